@@ -9,9 +9,17 @@ from importlib.util import find_spec
 
 __version__ = "0.1.0"
 
+# Whether a public module gets its earlier members and keywords when it is imported. The application turns this off.
+adds_aliases_on_import = True
+
 
 def deprecated_names(module: str) -> Callable[[str], object]:
-    """Return a module-level `__getattr__` that finds the module's earlier names; see `nasclustergui.deprecated`."""
+    """Return a module-level `__getattr__` that finds the module's earlier names; see `nasclustergui.deprecated`.
+
+    Call this last in the module, because it also adds the aliases to the module's classes.
+    """
+    if adds_aliases_on_import:
+        import_module("nasclustergui.deprecated").install_module_aliases(module)
 
     def find(name: str) -> object:
         # The import system probes modules for names such as `__path__`, and packages for submodules not yet loaded.

@@ -7,8 +7,8 @@
     members: Renamed attributes and methods, by class.
     keywords: Renamed parameters, by function.
 
-Members and keywords are added to the classes only once an earlier module or name is imported or an external subsystem
-is loaded, so the application itself neither pays for them nor can come to depend on them.
+Code that imports this package gets the earlier members and keywords with each module. The application adds them only
+when it loads an external subsystem, so it neither pays for them nor can come to depend on them.
 """
 
 from __future__ import annotations
@@ -72,13 +72,22 @@ def install_aliases(*, qt: bool = False) -> None:
 
     Those of `nasclustergui.ui` are added separately, with `qt`, because the command line must not load Qt.
     """
-    for path, keywords in _table()["keywords"].items():
+    for path in (*_table()["keywords"], *_table()["members"]):
         if path.startswith("ui.") == qt:
+            module = import_module(_PREFIX + path.partition(":")[0])
+            install_module_aliases(module.__name__)
+
+
+@cache
+def install_module_aliases(module_name: str) -> None:
+    """Add aliases for the earlier members and keywords of one module, whose definitions are complete."""
+    prefix = f"{module_name.removeprefix(_PREFIX)}:"
+    for path, keywords in _table()["keywords"].items():
+        if path.startswith(prefix):
             _alias_keywords(path, keywords)
     for path, members in _table()["members"].items():
-        if path.startswith("ui.") == qt:
-            module, _colon, class_name = path.partition(":")
-            _alias_members(getattr(import_module(_PREFIX + module), class_name), members)
+        if path.startswith(prefix):
+            _alias_members(getattr(import_module(module_name), path.removeprefix(prefix)), members)
 
 
 def _alias_keywords(path: str, keywords: Mapping[str, str]) -> None:

@@ -96,12 +96,12 @@ class Manager(ABC, Generic[S]):
     For each step, the executor calls `check`, `run`, `follow` and `verify`, in that order; see `execution.driver`.
 
     Attributes:
-        runs_locally: Whether its steps run on this workstation, so that they need not name a node.
-        state_recorder: Stores the results of `read` in recordings. Decorate `read` with `recorded` to use it.
+        runs_on_workstation: Whether its steps run on this workstation, so that they need not name a node.
+        state_recorder: Stores the results of `read` in recordings. Decorate `read` with `record_and_replay`.
         playback_fallback_state: The state to show for recordings from releases that did not support the service.
     """
 
-    runs_locally = False
+    runs_on_workstation = False
     state_recorder: StateRecorder | None = None
     playback_fallback_state: S | None = None
 

@@ -10,6 +10,9 @@ from pathlib import Path
 
 import pytest
 
+import nasclustergui
+
+nasclustergui.adds_aliases_on_import = False  # as in the application
 os.environ.setdefault("QT_QPA_PLATFORM", "offscreen")
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # its threads spin for 0.1 s when NumPy is imported
 OUTPUT = Path(__file__).resolve().parent / "output"

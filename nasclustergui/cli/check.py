@@ -115,7 +115,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
         label = _plugin_label(Severity.UNKNOWN)
         title = unreadable
     # silenced (`quiet`) problems are not counted
-    other_count = sum(not item.quiet for item in current_problems[1:] if verdict.problem is not None)
+    other_count = sum(not item.silence_reason for item in current_problems[1:] if verdict.problem is not None)
     others = (
         ngettext("{n} more problem.", "{n} more problems.", other_count).format(n=other_count) if other_count else ""
     )

@@ -13,12 +13,11 @@ from nasclustergui.cli.check import unreadable_reason
 from nasclustergui.cli.session import selected_profile_file
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_json
 from nasclustergui.core.cluster_health import ClusterHealth
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
@@ -35,7 +34,7 @@ def probe(options: Namespace) -> int:
     with closing(Session(profile, credentials)) as session:
         session.nodes.connect_all()
         session.skip_slow_nodes()
-        state = run_job(Job("health", quiet=True), session.read_in_full)
+        state = run_without_progress("health", session.read_in_full)
     # A missing passphrase does no harm if another key works, and otherwise the login is refused.
     lacks_password = any(prompt.kind is not PromptKind.PASSPHRASE for prompt in declined_prompts)
     print_json(asdict(summarize_health(state, lacks_password)))

@@ -13,11 +13,10 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import ask_secret, print_note
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.units import day_time
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
@@ -102,7 +101,7 @@ def status(options: Namespace) -> int:
     with open_session(options) as session:
         from nasclustergui.cli.status import show_status
 
-        state = run_job(Job("status", quiet=True), session.read_all)
+        state = run_without_progress("status", session.read_all)
         return show_status(state, as_json=options.json)
 
 

@@ -8,7 +8,7 @@ from functools import partial
 from nasclustergui.cli.session import selected_profile_file
 from nasclustergui.console.exit_codes import Exit, exit_code
 from nasclustergui.console.host_keys import confirm_host_key
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import (
     ask_secret,
     error_data,
@@ -35,7 +35,7 @@ def route(options: Namespace) -> Exit:
     profile = _load_profile(options.cluster)
     config = SshConfig(profile.ssh)
     tasks = {host: partial(_resolve_route, config, _node_for_host(profile, host)) for host in options.hosts}
-    routes = run_job(Job("route", quiet=True), partial(gather, tasks))
+    routes = run_without_progress("route", partial(gather, tasks))
     if options.json:
         print_json(
             {
@@ -91,7 +91,7 @@ def trust(options: Namespace) -> Exit:
     try:
         while True:
             tasks = {name: partial(_check_host_key, nodes, name) for name in nodes}
-            results = run_job(Job("trust", quiet=True), partial(gather, tasks))
+            results = run_without_progress("trust", partial(gather, tasks))
             unknown = {error.host: error for error in results.values() if isinstance(error, HostKeyUnknown)}
             new = [error for host, error in unknown.items() if host not in rejected]
             if not new:

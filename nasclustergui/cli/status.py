@@ -57,7 +57,7 @@ def status_data(state: ClusterState) -> dict[str, Any]:
         "errors": {name: {"error": str(error), "hint": error.hint} for name, error in errors.items()},
     }
     for subsystem in subsystems():
-        data |= subsystem.status_json(state.fresh(subsystem))
+        data |= subsystem.status_json(state.fresh_state_of(subsystem))
     return data
 
 
@@ -76,7 +76,7 @@ def _node_data(state: ClusterState, node: NodeState) -> dict[str, Any]:
         **dict(zip(("cpu_percent", "memory_percent", "disk_percent"), usage, strict=True)),
     }
     for subsystem in subsystems():
-        data |= subsystem.node_json(state.of(subsystem), node.name)
+        data |= subsystem.node_json(state.state_of(subsystem), node.name)
     if not node.online:
         data |= {"error": node.error or _("no response yet"), "hint": node.hint, "hangs": node.hangs}
     return data
@@ -113,7 +113,7 @@ def _show_text(state: ClusterState) -> None:
     if state.profile.etcd.endpoints:
         print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
     print_line()
-    states = [(subsystem, state.of(subsystem)) for subsystem in configured_subsystems(state.profile)]
+    states = [(subsystem, state.state_of(subsystem)) for subsystem in configured_subsystems(state.profile)]
     # one more column for each subsystem that reports a value per node
     extra_columns = [
         subsystem.name for subsystem, subsystem_state in states if subsystem.node_json(subsystem_state, "")
@@ -121,7 +121,7 @@ def _show_text(state: ClusterState) -> None:
     columns = (_("Node"), _("Address"), _("Role"), _("Status"), _("CPU"), _("Memory"), _("Disk"), *extra_columns)
     print_table([columns, *(_node_row(state, node) for node in state.nodes.nodes)])
     for subsystem in configured_subsystems(state.profile):
-        subsystem.print_status(state.fresh(subsystem), state.errors.get(subsystem.id))
+        subsystem.print_status(state.fresh_state_of(subsystem), state.errors.get(subsystem.id))
 
 
 def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
@@ -134,6 +134,6 @@ def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
         *(
             value or DASH
             for subsystem in configured_subsystems(state.profile)
-            for value in subsystem.node_json(state.of(subsystem), node.name).values()
+            for value in subsystem.node_json(state.state_of(subsystem), node.name).values()
         ),
     )

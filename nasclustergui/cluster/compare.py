@@ -60,7 +60,7 @@ def events_between(old: ClusterState, new: ClusterState) -> Iterator[Event]:
     """Yield the node and service events between two states of the cluster."""
     yield from nodes_health.changes(old.nodes, new.nodes)
     for subsystem, subsystem_state in new.subsystem_states:
-        if (before := old.of(subsystem)) is not None:
+        if (before := old.state_of(subsystem)) is not None:
             yield from subsystem.events(before, subsystem_state)
 
 
@@ -71,7 +71,7 @@ def _collect_settings(state: ClusterState) -> dict[str, str]:
         settings[_("{node}: system").format(node=node.name)] = " · ".join(filter(None, (node.system, node.kernel)))
         settings[_("{node}: role").format(node=node.name)] = state.role(node.name)
     for subsystem in configured_subsystems(state.profile):
-        if (subsystem_state := state.of(subsystem)) is not None:
+        if (subsystem_state := state.state_of(subsystem)) is not None:
             settings[_("{service}: version").format(service=subsystem.name)] = subsystem.version(subsystem_state)
             settings |= subsystem.settings(subsystem_state)
     return {name: value for name, value in settings.items() if value}

@@ -13,7 +13,7 @@ _SMB_PORT = 445
 
 
 def smb_balancer_problems(state: ClusterState) -> Iterator[Problem]:
-    balancer_state = state.of(BALANCER)
+    balancer_state = state.state_of(BALANCER)
     if balancer_state is None:
         return
     scans = state.discovery.scans

@@ -93,7 +93,7 @@ def _rows_from_edges(
     entry = next(entry for entry, candidate in subsystem_entries() if candidate is subsystem)
     components = [
         TopologyMember(component.node, state=component.row_state, label=component.row[1], detail=component.name)
-        for component in subsystem.node_components(state.of(subsystem), state.profile)
+        for component in subsystem.node_components(state.state_of(subsystem), state.profile)
         if component.name
     ]
     components.sort(key=lambda member: STATES_BY_URGENCY.index(member.state), reverse=True)

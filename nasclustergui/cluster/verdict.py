@@ -51,7 +51,7 @@ class Verdict:
     @property
     def state(self) -> str:
         """The display state, which selects icon and colour. It is never "ok" while anything is unknown or silenced."""
-        if self.problem is not None and (self.problem.quiet or self.problem.planned):
+        if self.problem is not None and (self.problem.silence_reason or self.problem.planned):
             return problem_state(self.problem)
         return (Severity.OK if self.severity is Severity.INFO else self.severity).name.lower()
 
@@ -94,7 +94,7 @@ def _mark_stale(problems: tuple[Problem, ...], name: str, state: ClusterState) -
 def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
     """Adjust the problem of an unreachable node to what it hosts.
 
-    It is only a warning if users are known to lose nothing without the node (`carries_nothing`).
+    It is only a warning if users are known to lose nothing without the node (`has_no_workload`).
     """
     if not problem.unreachable_node:
         return problem
@@ -108,7 +108,7 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
         # This is why nothing can be read. An untrusted host key ranks above a failed login.
         urgency = Urgency.CLUSTER_BLOCKED if node.untrusted else Urgency.NODE_BLOCKED
         return replace(problem, severity=Severity.CRITICAL, urgency=urgency)
-    if problem.severity > Severity.WARN and state.carries_nothing(problem.unreachable_node):
+    if problem.severity > Severity.WARN and state.has_no_workload(problem.unreachable_node):
         return replace(problem, severity=Severity.WARN)
     return problem
 
@@ -117,7 +117,9 @@ def _apply_silences(problem: Problem, state: ClusterState) -> Problem:
     """Downgrade a silenced problem, so that it is listed but neither counted nor used as the headline."""
     for subsystem, subsystem_state in state.subsystem_states:
         if reason := subsystem.silence_reason(subsystem_state, problem):
-            return replace(problem, severity=Severity.INFO, text=join_sentences(reason, problem.text), quiet=reason)
+            return replace(
+                problem, severity=Severity.INFO, text=join_sentences(reason, problem.text), silence_reason=reason
+            )
     return problem
 
 
@@ -154,7 +156,11 @@ def _without_secondary_problems(problems: list[Problem]) -> list[Problem]:
         for problem in problems
         if problem.unreachable_node and problem.severity >= Severity.CRITICAL
     }
-    return [problem for problem in problems if not problem.explained_by or problem.explained_by not in offline]
+    return [
+        problem
+        for problem in problems
+        if not problem.hidden_if_unreachable or problem.hidden_if_unreachable not in offline
+    ]
 
 
 class FirstSeenTracker:
@@ -173,7 +179,7 @@ class FirstSeenTracker:
 def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdict:
     """Return the verdict for the sorted result of `find_problems`."""
     alerts = group_problems(problems, state)
-    has_fault = any(problem.severity > Severity.INFO or problem.quiet for problem in problems)
+    has_fault = any(problem.severity > Severity.INFO or problem.silence_reason for problem in problems)
     if not state.read_at and not problems:
         return Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…"))
     if not has_fault and (waiting := _waiting_for(state)):
@@ -193,7 +199,7 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdi
         )
         return Verdict(Severity.OK, _("Healthy"), _online_summary(state), " · ".join(summaries))
     # a silenced fault says more about the cluster than a piece of information does
-    worst = max(problems, key=lambda problem: (problem.severity, bool(problem.quiet)))
+    worst = max(problems, key=lambda problem: (problem.severity, bool(problem.silence_reason)))
     worst_alert = next(alert for alert in alerts if worst in alert.problems)
     return Verdict(
         severity=worst.severity,
@@ -211,7 +217,7 @@ def _waiting_for(state: ClusterState) -> str:
     """Name what has not been read yet. The cluster is not healthy until everything has been read once."""
     offline = ", ".join(node.name for node in state.nodes.nodes if not node.online)
     known = (subsystem for subsystem in configured_subsystems(state.profile) if subsystem.has_state)
-    return offline or next(filter(None, (subsystem.awaited_data(state.of(subsystem)) for subsystem in known)), "")
+    return offline or next(filter(None, (subsystem.awaited_data(state.state_of(subsystem)) for subsystem in known)), "")
 
 
 def severity_label(severity: Severity) -> str:
@@ -226,14 +232,14 @@ def severity_label(severity: Severity) -> str:
 
 
 def _cluster_label(worst: Problem) -> str:
-    is_only_information = worst.severity is Severity.INFO and not worst.quiet and not worst.planned
+    is_only_information = worst.severity is Severity.INFO and not worst.silence_reason and not worst.planned
     return _("Healthy") if is_only_information else problem_label(worst)
 
 
 def problem_label(problem: Problem) -> str:
     if problem.planned:
         return _("In maintenance")
-    return _("Silenced") if problem.quiet else severity_label(problem.severity)
+    return _("Silenced") if problem.silence_reason else severity_label(problem.severity)
 
 
 def problem_state(problem: Problem) -> str:
@@ -241,7 +247,7 @@ def problem_state(problem: Problem) -> str:
     if problem.planned:
         return "maint"  # maintenance
     # a silenced problem looks like something that is stopped
-    return "stopped" if problem.quiet else max(problem.severity, Severity.INFO).name.lower()
+    return "stopped" if problem.silence_reason else max(problem.severity, Severity.INFO).name.lower()
 
 
 def _online_summary(state: ClusterState) -> str:
@@ -264,12 +270,12 @@ class HeadlineTracker:
         """Return an event for a new headline or for the end of the last problem, or () if nothing changed."""
         grouped = (problem for alert in verdict.alerts for problem in alert.problems)
         problems = (verdict.problem, *verdict.other_problems, *grouped)
-        active_keys = {problem.key for problem in problems if problem is not None and not problem.quiet}
+        active_keys = {problem.key for problem in problems if problem is not None and not problem.silence_reason}
         before = self._reported
         self._reported = {headline for headline in self._reported if headline[0] in active_keys}
         if verdict.problem is not None and verdict.severity > Severity.INFO:
             return self._report(verdict.problem, at)
-        resolved = verdict.problem is None or not verdict.problem.quiet
+        resolved = verdict.problem is None or not verdict.problem.silence_reason
         had_fault = any(not key.startswith(MAINTENANCE_KEY_PREFIX) for key, _severity, _title in before)
         if had_fault and not self._reported and resolved and verdict.severity <= Severity.INFO:
             return (

@@ -6,8 +6,9 @@ import argparse
 import math
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, languages
 
 # Adds the common options; the flag is True for a command that makes changes.
@@ -197,3 +198,7 @@ def listed_commands(subparsers: Any) -> dict[str, argparse.ArgumentParser]:
         if parser not in listed.values() and not parser.get_default("hidden_command"):
             listed[name] = parser
     return listed
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

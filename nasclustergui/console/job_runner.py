@@ -80,6 +80,11 @@ class ConnectedSession(Protocol):
 def run_query(session: ConnectedSession, title: str, task: Callable[[Job], T]) -> T:
     """Connect to the nodes and run a read-only task with `run_job`."""
     session.nodes.connect_all()
+    return run_without_progress(title, task)
+
+
+def run_without_progress(title: str, task: Callable[[Job], T]) -> T:
+    """Run a task with `run_job`, without printing its progress."""
     return run_job(Job(title, quiet=True), task)
 
 

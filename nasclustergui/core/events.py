@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
+from typing import TYPE_CHECKING
+
+from nasclustergui import deprecated_names
 
 
 class Severity(IntEnum):
@@ -64,9 +67,9 @@ class Problem:
             seen.
         urgency: Orders problems of equal severity, highest first. See `Urgency` for the levels.
         unreachable_node: The node that this problem reports as unreachable. Its workload determines the severity.
-        explained_by: If this node is unreachable, that explains the problem, which is then not shown separately.
+        hidden_if_unreachable: A node whose outage would explain the problem, which is then not shown separately.
         nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
-        quiet: A sentence on why the problem is silenced. If set, the problem is only informational.
+        silence_reason: A sentence on why the problem is silenced. If set, the problem is only informational.
         caused_by_nodes: The nodes whose joint outage would explain the problem. While they are down, it is listed
             as a consequence of that outage.
         caused_by_problems: The keys of problems that would each explain this one. It is listed as a consequence of
@@ -84,9 +87,9 @@ class Problem:
     since: float | None = None
     urgency: int = Urgency.NORMAL
     unreachable_node: str = ""
-    explained_by: str = ""
+    hidden_if_unreachable: str = ""
     nodes: tuple[str, ...] = ()
-    quiet: str = ""
+    silence_reason: str = ""
     caused_by_nodes: tuple[str, ...] = ()
     caused_by_problems: tuple[str, ...] = ()
     planned: bool = False
@@ -119,3 +122,7 @@ class Event:
     text: str = ""
     subject: str = ""
     kind: TimelineEventKind = TimelineEventKind.OTHER
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

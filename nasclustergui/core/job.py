@@ -8,8 +8,9 @@ import time
 from collections import deque
 from collections.abc import Callable, Mapping
 from enum import StrEnum
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import Cancelled
 
 _job_numbers = itertools.count(1)
@@ -161,3 +162,7 @@ class Job:
                     self._cancel_callbacks.remove(callback)
 
         return unregister
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -14,7 +14,7 @@ class Driver(Protocol):
     """What a subsystem provides for running its steps. The executor itself knows no service.
 
     All methods run in a worker thread, may block, and must honour cancellation of `job`. A driver with the attribute
-    `runs_locally` contacts its service from this workstation, so its steps need not name a node.
+    `runs_on_workstation` contacts its service from this workstation, so its steps need not name a node.
     """
 
     def check(self, step: Step, job: Job) -> None:

@@ -71,7 +71,7 @@ class Executor:
         for step in plan.steps:
             if step.driver not in self._drivers:
                 raise InvalidInput(_("The component “{driver}” is not available.").format(driver=step.driver))
-            is_local = not step.node and getattr(self._drivers[step.driver], "runs_locally", False)
+            is_local = not step.node and getattr(self._drivers[step.driver], "runs_on_workstation", False)
             if not is_local and self.profile.node(step.node) is None:
                 text = _("The profile {cluster} has no node “{node}”.")
                 raise InvalidInput(text.format(cluster=plan.cluster, node=step.node))

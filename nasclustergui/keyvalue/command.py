@@ -8,9 +8,8 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.location import StoreLocation
@@ -34,7 +33,7 @@ class KeyCommand:
 
     def read(self, title: str, query: Callable[..., T], *args: object) -> T:
         """Call `query(keyspace, *args, job)` in a job and return its result."""
-        return run_job(Job(title, quiet=True), lambda job: query(self.keyspace(), *args, job))
+        return run_without_progress(title, lambda job: query(self.keyspace(), *args, job))
 
     def run(self, plan: Plan) -> Exit:
         return run_plan_command(self.session, plan, self.options)

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 
-from nasclustergui.console.job_runner import Interrupted, run_job
+from nasclustergui.console.job_runner import Interrupted, run_without_progress
 from nasclustergui.console.terminal import print_note
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.i18n import _
@@ -63,7 +63,7 @@ def _wait_until(is_over: Callable[[], bool]) -> None:
             job.sleep(_POLL_INTERVAL)
 
     try:
-        run_job(Job("hold", quiet=True), wait)
+        run_without_progress("hold", wait)
     except Interrupted as stopped:
         print_note(_("Released."))
         raise Interrupted(stopped.code) from stopped

@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.codec import from_plain, type_hints
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -162,7 +163,7 @@ class HasStateRecorder(Protocol):
 K = TypeVar("K", bound=HasStateRecorder)
 
 
-def recorded(read: Callable[Concatenate[K, P], T]) -> Callable[Concatenate[K, P], T]:
+def record_and_replay(read: Callable[Concatenate[K, P], T]) -> Callable[Concatenate[K, P], T]:
     """Decorate a manager's `read` so that its states are recorded and replayed."""
 
     @wraps(read)
@@ -173,3 +174,7 @@ def recorded(read: Callable[Concatenate[K, P], T]) -> Callable[Concatenate[K, P]
         return read_live() if manager.state_recorder is None else manager.state_recorder.read(read_live)
 
     return wrapper
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

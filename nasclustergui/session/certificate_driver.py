@@ -47,7 +47,7 @@ class CertificateSession(Protocol):
 class CertificateDriver:
     """Runs and verifies certificate steps. An empty node name stands for this workstation."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, session: CertificateSession) -> None:
         self._session = session

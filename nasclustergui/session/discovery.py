@@ -19,7 +19,7 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.machines.daemons.catalog import CATALOG, ClusterService
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
-from nasclustergui.recording.states import StateRecorder, recorded
+from nasclustergui.recording.states import StateRecorder, record_and_replay
 from nasclustergui.registry import subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session import shared_settings
@@ -92,7 +92,7 @@ class DiscoveryReader:
             fallback_state=UNAVAILABLE,
         )
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> DiscoveryState:
         """Scan the connected nodes and read the dismissals. Other nodes keep their last scan."""
         tasks: dict[str, Any] = {"scan": partial(self._scan, self._connected()), "dismissals": self._try_dismissals}

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_note
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.session import Session
 
@@ -19,7 +18,7 @@ def reject_drained_nodes(session: Session, nodes: Iterable[str]) -> None:
     for subsystem in configured_subsystems(session.profile):
         if subsystem.has_drains:
             try:
-                state = run_job(Job(_("Check for drained nodes"), quiet=True), session.require_manager(subsystem).read)
+                state = run_without_progress(_("Check for drained nodes"), session.require_manager(subsystem).read)
             except NasError as error:
                 print_note(_("Could not check whether a node is drained: {reason}").format(reason=error))
             else:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, unchecked_service_gap, with_container_note
 from nasclustergui.session.discovery import discovery_modules, known_services
@@ -30,9 +31,9 @@ class DiscoveredCluster(Protocol):
     @property
     def discovery(self) -> DiscoveryState: ...
 
-    def of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
+    def state_of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
 
-    def fresh(self, subsystem: Subsystem[S, Any]) -> S | None: ...
+    def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
 
 
 def find_gaps(state: DiscoveredCluster) -> tuple[Gap, ...]:
@@ -43,7 +44,7 @@ def find_gaps(state: DiscoveredCluster) -> tuple[Gap, ...]:
     gaps: list[Gap] = []
     for subsystem, module in discovery_modules():
         if hasattr(module, "find_gaps"):
-            gaps += module.find_gaps(state.fresh(subsystem), inventory)
+            gaps += module.find_gaps(state.fresh_state_of(subsystem), inventory)
     gaps += unsupported_services(inventory)
     return tuple(gaps)
 
@@ -69,6 +70,10 @@ def _inventory(state: DiscoveredCluster) -> DaemonInventory:
             scans[node.name] = scan
     rescheduled: set[str] = set()  # Containers that an orchestrator restarts elsewhere if their node fails.
     for subsystem, module in discovery_modules():
-        if hasattr(module, "rescheduled_containers") and (subsystem_state := state.of(subsystem)) is not None:
+        if hasattr(module, "rescheduled_containers") and (subsystem_state := state.state_of(subsystem)) is not None:
             rescheduled.update(module.rescheduled_containers(subsystem_state))
     return DaemonInventory(state.profile, scans, frozenset(rescheduled))
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -29,7 +29,7 @@ ProfileEdit = Callable[[Profile], Profile]
 class ProfileDriver:
     """Runs profile steps. For each step, the executor calls `check`, `run`, `follow` (wait) and `verify`."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, change: Callable[[ProfileEdit], None], stored: Callable[[], Profile] | None = None) -> None:
         """`change` applies an edit to the active profile and its file, and may raise InvalidInput.

@@ -133,7 +133,7 @@ class FilesDriver:
     The commands are emulated rather than run, because Windows does not have them.
     """
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, cluster: Cluster | None = None) -> None:
         self._cluster = cluster

@@ -56,13 +56,13 @@ class ClusterState:
         """Everything that exists in the cluster but is not checked, including what users have dismissed."""
         return find_gaps(self)
 
-    def of(self, subsystem: Subsystem[S, Any]) -> S | None:
+    def state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's last good state."""
         return self.states.get(subsystem.id)
 
-    def fresh(self, subsystem: Subsystem[S, Any]) -> S | None:
+    def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's state, or None if its latest reading failed."""
-        return None if subsystem.id in self.errors else self.of(subsystem)
+        return None if subsystem.id in self.errors else self.state_of(subsystem)
 
     @cached_property
     def subsystem_states(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
@@ -127,7 +127,7 @@ class ClusterState:
             for subsystem in configured_subsystems(self.profile)
             if subsystem.id in self.states or subsystem.id in self.errors
         )
-        state_of = self.fresh if node.name in self.unreachable_but_serving_nodes else self.of
+        state_of = self.fresh_state_of if node.name in self.unreachable_but_serving_nodes else self.state_of
         return join_sentences(
             *(subsystem.outage_text(state_of(subsystem), node, self.offline_nodes) for subsystem in candidates)
         )
@@ -144,7 +144,7 @@ class ClusterState:
     def components_on(self, node: str) -> tuple[NodeComponent, ...]:
         return self._components.get(node, ())
 
-    def carries_nothing(self, node: str) -> bool:
+    def has_no_workload(self, node: str) -> bool:
         """Return whether users would lose nothing without the node. False unless every subsystem has been read."""
         return not self.unread and not any(component.vital for component in self.components_on(node))
 

@@ -12,7 +12,9 @@ from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.section import build_splitter
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Cell,
     ContentStack,
     Icon,
@@ -26,8 +28,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
+    fixed_space,
     row,
+    stretched,
 )
 from nasclustergui.window.about_line import AboutLine
 
@@ -50,22 +53,24 @@ class AboutDialog(DialogFrame):
         )
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._jobs = jobs
-        columns = [(_("Component"), -1), (_("Version"), 84), (_("Licence"), 160)]
-        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
-        self.tree = Tree(columns, flat=True, hide_below={1: 330, 2: 300}, name=_("Components"), severity_first=False)
+        columns = [(_("Component"), STRETCH), (_("Version"), 84), (_("Licence"), 160)]
+        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        self.tree = Tree(
+            columns, flat=True, hide_below_width={1: 330, 2: 300}, name=_("Components"), severity_first=False
+        )
         self.filter = SearchField(_("Filter components and licences"), 260)
         self.text = OutputView(_("Licence"), wrap=True, fill="surface", style="caption")
-        self._homepage: Label = label("", "caption", "text2", select=True)
-        self._count_label = label("", "caption", "text3")
+        self._homepage: Label = Label("", "caption", "text_secondary", select=True)
+        self._count_label = Label("", "caption", "text_muted")
         self.close_button = button(_("Close"), on_click=self.accept)
-        self._homepage_box = box(row(self._homepage, None, margins=(10, 8, 10, 0)))
-        right = box(col(self._homepage_box, (self.text, 1), gap=0))
+        self._homepage_box = box(row(self._homepage, FLEXIBLE_SPACE, margins=(10, 8, 10, 0)))
+        right = box(col(self._homepage_box, stretched(self.text), gap=0))
         self._stack = ContentStack(build_splitter({self.tree: 4, right: 5}, horizontal=True), _("Loading licences…"))
-        heading = label(_("Components and licences"), "heading")
-        head = box(row(heading, self._count_label, None, self.filter, margins=(16, 8, 12, 8)))
-        body = Panel(col(head, Separator(), (self._stack, 1), gap=0, margins=(1, 1, 1, 8)))
-        footer = row((AboutLine(), 1), 16, self.close_button, margins=(24, 12, 24, 12))
-        self.compose(col((body, 1), gap=0, margins=(24, 16, 24, 16)), footer)
+        heading = Label(_("Components and licences"), "heading")
+        head = box(row(heading, self._count_label, FLEXIBLE_SPACE, self.filter, margins=(16, 8, 12, 8)))
+        body = Panel(col(head, Separator(), stretched(self._stack), gap=0, margins=(1, 1, 1, 8)))
+        footer = row(stretched(AboutLine()), fixed_space(16), self.close_button, margins=(24, 12, 24, 12))
+        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.filter.textChanged.connect(self.tree.set_filter)
         self.filter.down_pressed.connect(self.tree.setFocus)
         self.tree.row_changed.connect(lambda _key: self._show_text())

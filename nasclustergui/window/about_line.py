@@ -14,7 +14,7 @@ from nasclustergui.local.paths import bugs_file
 from nasclustergui.local.resource_usage import ResourceUsage, resource_usage
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import Label, button, label, row
+from nasclustergui.ui.widgets.parts import Label, button, row, stretched
 
 UPDATE_INTERVAL_MS = 2000
 
@@ -45,9 +45,9 @@ class AboutLine(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.text: Label = label("", "caption", "text2", wrap=True, select=True)
+        self.text: Label = Label("", "caption", "text_secondary", wrap=True, select=True)
         self.copy_button = button(_("Copy for bug report"), "quiet", "copy", small=True, on_click=copy_report)
-        self.setLayout(row((self.text, 1), self.copy_button))
+        self.setLayout(row(stretched(self.text), self.copy_button))
         self._timer = repeating_timer(self, UPDATE_INTERVAL_MS, self._show)
         self._timer.start()
         self._show()

@@ -15,7 +15,7 @@ from nasclustergui.local.profiles import StoredProfile
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.ui.widgets.parts import Panel, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Panel, button, col, row, stretched
 from nasclustergui.window.cluster_list import ClusterList
 from nasclustergui.window.health_monitor import HealthMonitor
 
@@ -75,11 +75,11 @@ class ClusterChooser(DialogFrame):
         self.remove_button = button(_("Remove…"), "danger-quiet", "trash-2", on_click=self._on_remove)
         self.close_button = button(_("Close"), on_click=self.reject)
         self.open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
-        body = Panel(col((self.cluster_list, 1), gap=0, margins=(1, 1, 1, 8)))
+        body = Panel(col(stretched(self.cluster_list), gap=0, margins=(1, 1, 1, 8)))
         left = (self.new_button, self.edit_button, self.remove_button)
         right = (self.close_button, self.cluster_list.new_window_button, self.open_button)
-        footer = row(*left, None, *right, margins=(24, 12, 24, 12))
-        self.compose(col((body, 1), gap=0, margins=(24, 16, 24, 16)), footer)
+        footer = row(*left, FLEXIBLE_SPACE, *right, margins=(24, 12, 24, 12))
+        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.cluster_list.open_requested.connect(self._on_open)
         self.cluster_list.new_window_requested.connect(self.accept)
         self.cluster_list.tree.delete_requested.connect(self._on_remove)

@@ -16,12 +16,25 @@ from nasclustergui.local.profiles import StoredProfile
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.menus import MenuEntry, build_row_menu
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.environment import environment_label
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
-from nasclustergui.ui.widgets.parts import Banner, Cell, ContentStack, Row, Tree, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    Banner,
+    Cell,
+    ContentStack,
+    Label,
+    Row,
+    Tree,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 from nasclustergui.window.health_monitor import HealthMonitor, HealthObservation
 
 HEALTH_TICK_MS = 1000
@@ -35,9 +48,9 @@ def _health_cells(observation: HealthObservation | None, is_checking: bool) -> t
     """Return the status and its age. A status that is no longer current is grey and says so."""
     if observation is None:
         text = _("Checking…") if is_checking else _("Not checked")
-        return Cell(text, CellKind.STATE, state=DisplayState.UNKNOWN), Cell(DASH, role="text3")
+        return Cell(text, CellKind.STATE, state=DisplayState.UNKNOWN), Cell(DASH, role="text_muted")
     health = observation.health
-    age = Cell(_("{time} ago").format(time=duration(int(observation.age))), role="text3")
+    age = Cell(_("{time} ago").format(time=duration(int(observation.age))), role="text_muted")
     if observation.is_current or health.severity is Severity.UNKNOWN:
         return Cell(health.label, CellKind.STATE, state=_HEALTH_STATES[health.severity], tip=health.title), age
     text = _("Last known: {status}").format(status=health.label)
@@ -46,17 +59,23 @@ def _health_cells(observation: HealthObservation | None, is_checking: bool) -> t
 
 def _profile_row(stored: StoredProfile, is_current: bool, monitor: HealthMonitor) -> Row:
     profile = stored.profile
-    file = Cell(stored.path.name, role="text3", tip=str(stored.path))
+    file = Cell(stored.path.name, role="text_muted", tip=str(stored.path))
     if profile is None:
         error_text = stored.error.with_hint if stored.error is not None else ""
         name = Cell(stored.path.stem, CellKind.NAME, "server", strong=True, tip=error_text)
         unusable = Cell(_("Invalid"), CellKind.STATE, state=DisplayState.CRITICAL, tip=error_text)
-        unknown = Cell(DASH, role="text3")
+        unknown = Cell(DASH, role="text_muted")
         return Row(str(stored.path), (name, unusable, unknown, unknown, unknown, file), data=stored)
     parts = [profile.location, _("read-only") if profile.read_only else "", _("open") if is_current else ""]
     n = len(profile.nodes)
     cells = (
-        Cell(profile.name, CellKind.NAME, "server", sub=" · ".join(part for part in parts if part), strong=True),
+        Cell(
+            profile.name,
+            CellKind.NAME,
+            "server",
+            secondary_text=" · ".join(part for part in parts if part),
+            strong=True,
+        ),
         *_health_cells(monitor.observation(stored.path), monitor.is_checking(stored.path)),
         Cell(environment_label(profile.environment), role="text"),
         Cell(ngettext("{n} node", "{n} nodes", n).format(n=n)),
@@ -97,25 +116,29 @@ class ClusterList(QWidget):
         self._monitor = monitor
         self.stored_profiles: tuple[StoredProfile, ...] = ()
         columns = [
-            (_("Cluster"), -1),
+            (_("Cluster"), STRETCH),
             (_("Status"), 220),
             (_("Checked"), 120),
             (_("Environment"), 104),
             (_("Size"), 90),
             (_("File"), 150),
         ]
-        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
-        self.tree = Tree(columns, flat=True, hide_below={5: 900, 4: 700}, name=_("Clusters"), severity_first=False)
+        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        self.tree = Tree(
+            columns, flat=True, hide_below_width={5: 900, 4: 700}, name=_("Clusters"), severity_first=False
+        )
         self._stack = ContentStack(self.tree, _("Loading cluster profiles…"))
         self._error_banner = Banner(DisplayState.CRITICAL, title="")
         self._error_box = box(row(self._error_banner, margins=(12, 8, 12, 6)))
         self._error_box.hide()
-        self.health_label = label("", "caption", "text2", wrap=True)
+        self.health_label = Label("", "caption", "text_secondary", wrap=True)
         self.health_label.setMinimumHeight(theme.px(20))
         self.new_window_button = button(
             _("Open in new window"), icon="external-link", on_click=self._open_in_new_window
         )
-        self.setLayout(col((self._stack, 1), self._error_box, row(self.health_label, margins=(14, 6, 14, 0)), gap=0))
+        self.setLayout(
+            col(stretched(self._stack), self._error_box, row(self.health_label, margins=(14, 6, 14, 0)), gap=0)
+        )
         self.tree.set_menu(self._build_menu)
         monitor.changed.connect(self._show_rows)
         repeating_timer(self, HEALTH_TICK_MS, self._update_health).start()

@@ -13,13 +13,14 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.ui.charts.playback_bar import PlaybackBar, PlaybackTimeField, step_button
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Badge
 from nasclustergui.ui.widgets.content_stack import ContentStack
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
-from nasclustergui.ui.widgets.parts import Label, Panel, button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, button, col, fixed_space, row, stretched
 
 SIZE = QSize(1100, 620)
 
@@ -46,10 +47,10 @@ class _SnapshotPanel(Panel):
     def __init__(self, caption: str) -> None:
         self._time = Label("", "strong")
         self._badge = Badge(DisplayState.UNKNOWN, label="")
-        self._title = Label("", "body", "text2", wrap=True)
+        self._title = Label("", "body", "text_secondary", wrap=True)
         # In `row` and `col`, None is a stretch, a number is a spacing, and (widget, n) has the stretch factor n
-        head = row(Label(caption, "caption", "text3"), self._time, None, self._badge)
-        super().__init__(col(head, self._title, None, gap=4, margins=(14, 10, 14, 10)), fill="inset")
+        head = row(Label(caption, "caption", "text_muted"), self._time, FLEXIBLE_SPACE, self._badge)
+        super().__init__(col(head, self._title, FLEXIBLE_SPACE, gap=4, margins=(14, 10, 14, 10)), fill="inset")
 
     def show_snapshot(self, snapshot: ClusterSnapshot) -> None:
         self._time.set_text(snapshot.name)
@@ -69,9 +70,9 @@ class CompareDialog(DialogFrame):
         self.reference = player.snapshot()
         self._other = self.reference  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
-        columns = [(_("Difference"), -1), (_("Before"), 130), (_("After"), 200)]
-        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
-        self.tree = Tree(columns, flat=True, hide_below={1: 560}, name=_("Comparison"), severity_first=False)
+        columns = [(_("Difference"), STRETCH), (_("Before"), 130), (_("After"), 200)]
+        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        self.tree = Tree(columns, flat=True, hide_below_width={1: 560}, name=_("Comparison"), severity_first=False)
         self.tree.columns.stretch_share = 0.5
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.field = PlaybackTimeField(player.bar.slider)
@@ -85,13 +86,13 @@ class CompareDialog(DialogFrame):
         next_button.clicked.connect(lambda: player.step(1))
         keep = button(_("Use as reference"), small=True, on_click=self._use_as_reference)
         keep.setToolTip(_("Keep the displayed time as the reference, then go to another time."))
-        other = label(_("Compare with"), "caption", "text2")
-        choose = row(other, previous_button, self.field, next_button, 8, keep, None, gap=6)
-        sides = row(*((side, 1) for side in self._sides), gap=12)
+        other = Label(_("Compare with"), "caption", "text_secondary")
+        choose = row(other, previous_button, self.field, next_button, fixed_space(8), keep, FLEXIBLE_SPACE, gap=6)
+        sides = row(*(stretched(side) for side in self._sides), gap=12)
         self.copy_button = button(_("Copy as text"), icon="copy", on_click=self._copy)
         close = button(_("Close"), on_click=self.close)
-        body = col(sides, choose, (self._stack, 1), gap=12, margins=(24, 16, 24, 12))
-        self.compose(body, row(None, self.copy_button, close, margins=(24, 12, 24, 12)))
+        body = col(sides, choose, stretched(self._stack), gap=12, margins=(24, 16, 24, 12))
+        self.compose(body, row(FLEXIBLE_SPACE, self.copy_button, close, margins=(24, 12, 24, 12)))
         self._sides[0].show_snapshot(self.reference)
 
     def snapshots(self) -> tuple[ClusterSnapshot, ClusterSnapshot]:
@@ -133,4 +134,6 @@ class CompareDialog(DialogFrame):
 def _difference_row(number: int, difference: SnapshotDifference) -> Row:
     state = SEVERITY_STATES[difference.severity]
     what = Cell(difference.title, CellKind.NAME, theme.STATES[state][0], state=state)
-    return Row(f"{number}/{difference.title}", (what, Cell(difference.before, role="text2"), Cell(difference.after)))
+    return Row(
+        f"{number}/{difference.title}", (what, Cell(difference.before, role="text_secondary"), Cell(difference.after))
+    )

@@ -36,6 +36,7 @@ from nasclustergui.subsystem import Subsystem
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Button,
     ElidedLabel,
@@ -45,7 +46,7 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
+    fixed_space,
     row,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
@@ -225,14 +226,16 @@ class ConnectionResultRow(QWidget):
         name = ElidedLabel(result.subject, "strong")
         name.setMinimumWidth(_NAME_WIDTH)
         name.setMaximumWidth(_NAME_WIDTH)
-        icon = Icon("key-round" if is_service(result.subject) else "server", "text2")
+        icon = Icon("key-round" if is_service(result.subject) else "server", "text_secondary")
         self.badge = Badge(result.state, result.label)
-        self.text: Label = label("", "body", "text2", wrap=True, select=True)
-        self.hint: Label = label("", "caption", "text3", wrap=True, select=True)
-        self.route: Label = label("", "caption", "text3", wrap=True, select=True)
+        self.text: Label = Label("", "body", "text_secondary", wrap=True, select=True)
+        self.hint: Label = Label("", "caption", "text_muted", wrap=True, select=True)
+        self.route: Label = Label("", "caption", "text_muted", wrap=True, select=True)
         self.explain_button: Button = button(_("Details…"), small=True)
-        head = row(icon, name, self.badge, None, self.explain_button)
-        self.setLayout(col(head, self.text, self.hint, self.route, 4, Separator(), gap=4, margins=(0, 6, 0, 0)))
+        head = row(icon, name, self.badge, FLEXIBLE_SPACE, self.explain_button)
+        self.setLayout(
+            col(head, self.text, self.hint, self.route, fixed_space(4), Separator(), gap=4, margins=(0, 6, 0, 0))
+        )
         self.show_result(result)
 
     def show_result(self, result: ConnectionResult) -> None:
@@ -274,7 +277,7 @@ class ConnectionTestDialog(InspectionDialog):
             widget.explain_button.clicked.connect(lambda _on, subject=subject: self._explain_changed_key(subject))
         self.offer = DiscoveryOffer()
         self._discovering = False
-        inner = box(col(*self.rows.values(), self.offer, None, gap=4, margins=(24, 10, 24, 10)))
+        inner = box(col(*self.rows.values(), self.offer, FLEXIBLE_SPACE, gap=4, margins=(24, 10, 24, 10)))
         self.stop_button = button(_("Stop"), icon="circle-stop", on_click=self.runner.stop)
         self.retry_button = button(_("Test again"), icon="refresh-cw", on_click=self.start)
         self.keys_button = button(_("Verify host keys…"), "primary", "fingerprint", on_click=self._verify_keys)

@@ -18,7 +18,7 @@ from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
 from nasclustergui.ui.dialogs.frame import SmallDialog
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Field, Icon, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import Banner, Field, Icon, Label, box, button, col, row, stretched
 
 _NODE_PASSWORD_KINDS = (PromptKind.PASSWORD, PromptKind.SUDO_PASSWORD)
 _PASSPHRASE_KINDS = (PromptKind.PASSPHRASE, PromptKind.CA_PASSPHRASE)
@@ -238,7 +238,7 @@ class CredentialDialog(SmallDialog):
         parent: QWidget | None = None,
     ) -> None:
         title, verb, self._empty_field_hint = _dialog_texts(question.kind)
-        super().__init__(title, question.subject, profile, icon=Icon("key-round", "text2", 20), parent=parent)
+        super().__init__(title, question.subject, profile, icon=Icon("key-round", "text_secondary", 20), parent=parent)
         self.prompt = question
         self.field = QLineEdit()
         self.field.setEchoMode(QLineEdit.EchoMode.Password)
@@ -251,8 +251,10 @@ class CredentialDialog(SmallDialog):
         self.share_check.setVisible(can_share)
         self.ok_button = button(verb, "primary", on_click=self.accept)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
-        self._note = label("", "caption", "text2", wrap=True)
-        self.compose(self._body(), row(Icon("info", "text3"), (self._note, 1), self.cancel_button, self.ok_button))
+        self._note = Label("", "caption", "text_secondary", wrap=True)
+        self.compose(
+            self._body(), row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.ok_button)
+        )
         self.field.textChanged.connect(self._update)
         self.ok_button.setDefault(True)
         self.field.setFocus()
@@ -267,7 +269,7 @@ class CredentialDialog(SmallDialog):
             items.append(Banner(DisplayState.CRITICAL, reason, _("It was tried once and will not be used again.")))
         field = Field(question.text, self.field)
         field.label.setWordWrap(True)
-        line = row((field, 1), self.reveal_button, gap=4)
+        line = row(stretched(field), self.reveal_button, gap=4)
         line.setAlignment(self.reveal_button, Qt.AlignmentFlag.AlignBottom)
         items += [box(line), self.share_check]
         if question.kind is not PromptKind.ANSWER:
@@ -275,7 +277,7 @@ class CredentialDialog(SmallDialog):
             self.remember_check.setToolTip(question.cannot_remember_reason)
             items.append(self.remember_check)
             if not question.can_remember and question.cannot_remember_reason:
-                items.append(label(question.cannot_remember_reason, "caption", "text3", wrap=True))
+                items.append(Label(question.cannot_remember_reason, "caption", "text_muted", wrap=True))
         else:
             self.remember_check.hide()
         return col(*items, gap=10)

@@ -23,17 +23,20 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     CopyLine,
     ElidedLabel,
     Icon,
+    Label,
     Panel,
     Tag,
     box,
     button,
     col,
-    label,
+    fixed_space,
     row,
     state_icon,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
@@ -57,10 +60,10 @@ class HostKeyRow(Panel):
         self.check = QCheckBox()
         accessible_name = _("Accept the key of {node}, {fingerprint}")
         self.check.setAccessibleName(accessible_name.format(node=error.machine, fingerprint=error.fingerprint))
-        name = label(error.machine, "strong")
+        name = Label(error.machine, "strong")
         name.setBuddy(self.check)
-        host = label(error.host, "caption", "text3", select=True)
-        head = row(self.check, name, host, None, Tag(error.key_type, mono=True))
+        host = Label(error.host, "caption", "text_muted", select=True)
+        head = row(self.check, name, host, FLEXIBLE_SPACE, Tag(error.key_type, mono=True))
         self.setLayout(col(head, fingerprint_line(error.fingerprint), margins=(14, 10, 14, 12)))
 
 
@@ -100,17 +103,21 @@ class HostKeyDialog(SmallDialog):
             parent=parent,
         )
         self.rows: list[HostKeyRow] = []
-        self._explanation = label("", "body", "text2", wrap=True)
+        self._explanation = Label("", "body", "text_secondary", wrap=True)
         self._commands = col(gap=6)
         self._list = col()
         self._area = _KeyList(self._list)
         self.all_check = QCheckBox(_("Select all"))
         self.accept_button = button("", "primary", on_click=self.accept)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
-        self._note = label("", "caption", "text2", wrap=True)
-        instruction = label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)
-        body = col(self._explanation, self.all_check, (self._area, 1), 4, instruction, self._commands)
-        self.compose(body, row(Icon("info", "text3"), (self._note, 1), self.cancel_button, self.accept_button))
+        self._note = Label("", "caption", "text_secondary", wrap=True)
+        instruction = Label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)
+        body = col(
+            self._explanation, self.all_check, stretched(self._area), fixed_space(4), instruction, self._commands
+        )
+        self.compose(
+            body, row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.accept_button)
+        )
         self.all_check.clicked.connect(self._on_all)
         self.cancel_button.setDefault(True)
         self.cancel_button.setFocus()
@@ -237,10 +244,10 @@ class HostKeyChangedDialog(SmallDialog):
     """
 
     def __init__(self, error: HostKeyChanged, profile: Profile | None = None, parent: QWidget | None = None) -> None:
-        sub = _("The connection to {node} was stopped before any data was sent").format(node=error.machine)
+        subtitle = _("The connection to {node} was stopped before any data was sent").format(node=error.machine)
         super().__init__(
             title=_("Host key changed"),
-            subtitle=sub,
+            subtitle=subtitle,
             profile=profile,
             width=640,
             icon=state_icon(DisplayState.CRITICAL, 20),
@@ -249,31 +256,36 @@ class HostKeyChangedDialog(SmallDialog):
         self.error = error
         self.close_button = button(_("Close"), on_click=self.reject)
         self.retry_button = button(_("Reconnect"), icon="refresh-cw", on_click=self.accept)
-        self.compose(self._body(), row(None, self.retry_button, self.close_button))
+        self.compose(self._body(), row(FLEXIBLE_SPACE, self.retry_button, self.close_button))
         self.close_button.setDefault(True)
         self.close_button.setFocus()
 
     def _body(self) -> QLayout:
         error = self.error
-        items: list[QWidget | int] = [label(str(error), "strong", wrap=True, select=True)]
-        items.append(label(error.hint, "body", "text2", wrap=True, select=True))
+        items: list[QWidget | int] = [Label(str(error), "strong", wrap=True, select=True)]
+        items.append(Label(error.hint, "body", "text_secondary", wrap=True, select=True))
         if error.stored:
             detail = _("Stored in line {line} of {file}").format(line=error.line, file=error.file)
             items.append(_key_panel(_("Stored key"), error.stored, detail))
         if error.shown:
             items.append(_key_panel(_("Key presented now"), error.shown, error.key_type))
         if command := remove_key_command(error):
-            items += [4, label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)]
+            items += [4, Label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)]
             items.append(CopyLine(console_command(error.key_type), "#"))
             items.append(
-                label(_("If it prints the new key, remove the old one on this workstation:"), "strong", wrap=True)
+                Label(_("If it prints the new key, remove the old one on this workstation:"), "strong", wrap=True)
             )
             items.append(CopyLine(command, "$"))
         return col(*items)
 
 
 def _key_panel(title: str, fingerprint: str, detail: str) -> Panel:
-    head = row(label(title, "label", "text2"), 8, (ElidedLabel(detail, "caption", "text3", middle=True), 999), None)
+    head = row(
+        Label(title, "label", "text_secondary"),
+        fixed_space(8),
+        stretched(ElidedLabel(detail, "caption", "text_muted", middle=True), factor=999),
+        FLEXIBLE_SPACE,
+    )
     return Panel(col(head, fingerprint_line(fingerprint), gap=6, margins=(14, 10, 14, 12)), radius=8)
 
 

@@ -13,7 +13,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.card import Background
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col, row
 from nasclustergui.window.main_window import MainWindow
 
 
@@ -22,8 +22,16 @@ class LoadingPage(Background):
 
     def __init__(self, text: str) -> None:
         super().__init__("canvas")
-        self.text_label = Label(text, "heading", "text2", align=Qt.AlignmentFlag.AlignCenter)
-        self.setLayout(col(None, row(None, Icon("hourglass", "text3", 28), None), self.text_label, None, gap=12))
+        self.text_label = Label(text, "heading", "text_secondary", align=Qt.AlignmentFlag.AlignCenter)
+        self.setLayout(
+            col(
+                FLEXIBLE_SPACE,
+                row(FLEXIBLE_SPACE, Icon("hourglass", "text_muted", 28), FLEXIBLE_SPACE),
+                self.text_label,
+                FLEXIBLE_SPACE,
+                gap=12,
+            )
+        )
 
     def hideEvent(self, event: QHideEvent) -> None:
         if self.isHidden():

@@ -25,7 +25,7 @@ from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow, button
 from nasclustergui.ui.widgets.card import Background
 from nasclustergui.ui.widgets.environment import EnvironmentStripe
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import box, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PageScrollArea, PageStack
 from nasclustergui.ui.widgets.status_bar import StatusBar
 from nasclustergui.ui.widgets.toast import ToastManager
@@ -44,12 +44,12 @@ class PageHeader(QWidget):
 
     def __init__(self, title: str, subtitle: str = "", actions: Sequence[QWidget] = ()) -> None:
         super().__init__()
-        self.subtitle = ElidedLabel(subtitle, "caption", "text3")
+        self.subtitle = ElidedLabel(subtitle, "caption", "text_muted")
         self.subtitle.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Fixed)  # shrinks first
         texts = col(Label(title, "title"), self.subtitle, gap=1)
         others = (action for action in actions if not isinstance(action, Button))
         buttons = OverflowButtonRow([action for action in actions if isinstance(action, Button)], small=False)
-        self.setLayout(row((texts, 1), *others, buttons, gap=8, margins=(24, 12, 24, 10)))
+        self.setLayout(row(stretched(texts), *others, buttons, gap=8, margins=(24, 12, 24, 10)))
 
 
 class MainWindow(QWidget):
@@ -123,9 +123,15 @@ class MainWindow(QWidget):
         self._unused_pages: frozenset[str] = frozenset()
         self._dock_layout = col()
         self._bar_layout = col()
-        right = col((self.headers, 0), (PageScrollArea(self.stack), 1), self._dock_layout, self.status_bar, gap=0)
-        below = row(self._sidebar_area, (Background("canvas", right), 1), gap=0)
-        self._layout = col(self.environment_stripe, self._bar_layout, (below, 1), gap=0)
+        right = col(
+            stretched(self.headers, factor=0),
+            stretched(PageScrollArea(self.stack)),
+            self._dock_layout,
+            self.status_bar,
+            gap=0,
+        )
+        below = row(self._sidebar_area, stretched(Background("canvas", right)), gap=0)
+        self._layout = col(self.environment_stripe, self._bar_layout, stretched(below), gap=0)
         self.setLayout(self._layout)
         self.setMinimumSize(
             QSize(theme.px(MINIMUM_SIZE[0]), theme.px(MINIMUM_SIZE[1])).boundedTo(max_window_size(self))

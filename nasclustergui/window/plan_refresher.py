@@ -15,7 +15,7 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, button, col, row
 
 DIALOG_DELAY_MS = 400  # after this delay, a dialog shows the wait and lets the user cancel
 
@@ -77,9 +77,11 @@ class PlanRefresher(QObject):
 
     def _show_dialog(self) -> None:
         dialog = SmallDialog(self._title, _("Reading the current state for the plan…"), parent=self._window)
-        text = label(_("A node or a lock is slow to respond. Nothing has been changed."), "body", "text2", wrap=True)
+        text = Label(
+            _("A node or a lock is slow to respond. Nothing has been changed."), "body", "text_secondary", wrap=True
+        )
         cancel = button(_("Cancel"), on_click=dialog.reject)
-        dialog.compose(col(text), row(None, cancel))
+        dialog.compose(col(text), row(FLEXIBLE_SPACE, cancel))
         dialog.rejected.connect(self.stop)
         self.progress_dialog = dialog
         dialog.open()

@@ -15,7 +15,7 @@ from nasclustergui.local import profiles
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.profile_part import ProfilePart
-from nasclustergui.ui.widgets.parts import Icon, Label, button, col, label, row
+from nasclustergui.ui.widgets.parts import Icon, Label, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.connection_test import ConnectionTestDialog, Tester
 from nasclustergui.window.profile_form import ProfileForm
@@ -65,12 +65,12 @@ class ProfileDialog(DialogFrame):
         self.discard_button = button(_("Discard"), "danger-quiet", on_click=self._discard)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.save_button = button(_("Save cluster"), "primary", "check", on_click=self.accept)
-        self._icon = Icon("info", "text3")
-        self.hint: Label = label("", "caption", "text2", wrap=True)
+        self._icon = Icon("info", "text_muted")
+        self.hint: Label = Label("", "caption", "text_secondary", wrap=True)
         self.discard_button.hide()
-        left = (self.import_button, self._icon, (self.hint, 1), self.test_button)
+        left = (self.import_button, self._icon, stretched(self.hint), self.test_button)
         footer = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(16, 12, 24, 12))
-        self.compose(col((FormScrollArea(self.form), 1), gap=0), footer)
+        self.compose(col(stretched(FormScrollArea(self.form)), gap=0), footer)
         self.form.edited.connect(self._on_edited)
         self.form.nodes.hosts_button.clicked.connect(self._on_import_hosts)
         for part in self.form.services:
@@ -118,9 +118,9 @@ class ProfileDialog(DialogFrame):
             text = self._error_text
         self._icon.set_state(state)
         if state == "info":
-            self._icon.set_icon("info", "text3")
+            self._icon.set_icon("info", "text_muted")
         self.hint.set_text(text)
-        self.hint.set_role(state if state in ("warn", "critical") else "text2")
+        self.hint.set_role(state if state in ("warn", "critical") else "text_secondary")
 
     def test_connection(self) -> None:
         """Test the profile in the form, and offer what discovery finds."""

@@ -17,7 +17,18 @@ from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_color, environment_tag
 from nasclustergui.ui.widgets.list_fields import FilesField, PathField
-from nasclustergui.ui.widgets.parts import Field, Panel, clear_layout, col, combo, label, row, side_by_side
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Label,
+    Panel,
+    clear_layout,
+    col,
+    combo,
+    row,
+    side_by_side,
+    stretched,
+)
 from nasclustergui.window.profile_form_nodes import MissingValue, NodesForm, form_problems
 from nasclustergui.window.profile_form_server import ServerForm
 
@@ -66,8 +77,8 @@ class StripePreview(Panel):
         super().__init__(fill="inset", radius=8)
         self._stripe = EnvironmentStripe()
         self._tag = row()
-        self._name = label("", "medium")
-        labels = row(self._tag, self._name, None, gap=10, margins=(12, 6, 12, 8))
+        self._name = Label("", "medium")
+        labels = row(self._tag, self._name, FLEXIBLE_SPACE, gap=10, margins=(12, 6, 12, 8))
         self.setLayout(col(self._stripe, labels, gap=0, margins=(1, 1, 1, 0)))
 
     def show_cluster(self, name: str, environment: Environment, colour: str) -> None:
@@ -75,7 +86,7 @@ class StripePreview(Panel):
         clear_layout(self._tag)
         self._tag.addWidget(environment_tag(environment, colour))
         self._name.set_text(name or _("Cluster name"))
-        self._name.set_role("text" if name else "text3")
+        self._name.set_role("text" if name else "text_muted")
 
 
 class ClusterForm(ProfilePart):
@@ -98,9 +109,15 @@ class ClusterForm(ProfilePart):
             "colour": Field(_("Banner colour"), self.colour),
             "location": Field(_("Location"), self.location),
         }
-        name, environment, colour, location = (col(field, None) for field in self.fields.values())
-        first = row((name, 5), (environment, 5), (colour, 4), (location, 4), gap=14)
-        self.setLayout(col(first, row((self.preview, 1), self.gluster, self.read_only, gap=16), gap=12))
+        name, environment, colour, location = (col(field, FLEXIBLE_SPACE) for field in self.fields.values())
+        first = row(
+            stretched(name, factor=5),
+            stretched(environment, factor=5),
+            stretched(colour, factor=4),
+            stretched(location, factor=4),
+            gap=14,
+        )
+        self.setLayout(col(first, row(stretched(self.preview), self.gluster, self.read_only, gap=16), gap=12))
         for edit in (self.name, self.location):
             edit.textChanged.connect(self._on_edited)
         for box in (self.environment, self.colour):
@@ -174,7 +191,7 @@ class SshLoginForm(ProfilePart):
         }
         login = side_by_side(self.fields["ssh.user"], self.fields["ssh.port"])
         files = (Field(_("SSH configuration"), self.config_choice), self.config, self.known_hosts)
-        self.setLayout(col(label(_("Login"), "heading"), login, self.keys, self.agent, *files, None, gap=12))
+        self.setLayout(col(Label(_("Login"), "heading"), login, self.keys, self.agent, *files, FLEXIBLE_SPACE, gap=12))
         for edit in (self.user, self.keys.lines, self.known_hosts.edit, self.config.edit):
             edit.textChanged.connect(self._on_edited)
         for signal in (self.port.valueChanged, self.config_choice.currentIndexChanged, self.agent.toggled):
@@ -238,8 +255,8 @@ class ProfileForm(QWidget):
         node_lists = [part for part in self.services if any(name.endswith(".nodes") for name in part.fields)]
         others = [part for part in self.services if part not in node_lists]
         groups = ([self.login, *others], node_lists, self.servers)
-        rows = [row(*((_card(part), 1) for part in group), gap=12) for group in groups]
-        self.setLayout(col(_card(self.cluster), (self.nodes, 1), *rows, gap=12, margins=(24, 16, 24, 16)))
+        rows = [row(*(stretched(_card(part)) for part in group), gap=12) for group in groups]
+        self.setLayout(col(_card(self.cluster), stretched(self.nodes), *rows, gap=12, margins=(24, 16, 24, 16)))
         for part in self._parts:
             part.edited.connect(self._validate)
         self._validate()

@@ -27,7 +27,19 @@ from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import draw_icon, role_color
 from nasclustergui.ui.theme.style import size_columns
-from nasclustergui.ui.widgets.parts import Field, Icon, Label, Panel, Separator, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Icon,
+    Label,
+    Panel,
+    Separator,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 from nasclustergui.window.profile_form_node_model import (
     CLIPBOARD_COLUMNS,
     COLUMNS,
@@ -58,16 +70,18 @@ class NodesForm(ProfilePart):
         self.hosts_button = button(_("From ~/.ssh/config…"), icon="terminal", small=True)
         self.paste_button = button(_("Paste list"), icon="copy", small=True, on_click=self._on_paste)
         self.remove_button = button(_("Remove"), "danger-quiet", "x", small=True, on_click=self.table.remove_rows)
-        self._count = label("", "caption", "text3")
-        self._note: Label = label("", "caption", "text2", wrap=True)
-        self._note_icon = Icon("info", "text3", 14)
+        self._count = Label("", "caption", "text_muted")
+        self._note: Label = Label("", "caption", "text_secondary", wrap=True)
+        self._note_icon = Icon("info", "text_muted", 14)
         self._general_problem = ""  # a problem that concerns no single cell
         self._cell_problems: dict[tuple[int, str], str] = {}
         buttons = (self.remove_button, self.hosts_button, self.paste_button, self.add_button)
-        head = row(label(_("Nodes"), "heading"), self._count, None, *buttons, margins=(16, 10, 12, 10))
-        footer = row(self._note_icon, (self._note, 1), gap=6, margins=(14, 8, 14, 8))
-        panel = Panel(col(head, Separator(), (self.table, 1), Separator(), box(footer), gap=0, margins=(1, 1, 1, 1)))
-        self.setLayout(col((panel, 1), gap=0))
+        head = row(Label(_("Nodes"), "heading"), self._count, FLEXIBLE_SPACE, *buttons, margins=(16, 10, 12, 10))
+        footer = row(self._note_icon, stretched(self._note), gap=6, margins=(14, 8, 14, 8))
+        panel = Panel(
+            col(head, Separator(), stretched(self.table), Separator(), box(footer), gap=0, margins=(1, 1, 1, 1))
+        )
+        self.setLayout(col(stretched(panel), gap=0))
         self.model.edited.connect(self._on_edited)
         self.table.selectionModel().currentChanged.connect(lambda _now, _before: self._update_note())
         self.table.selectionModel().selectionChanged.connect(self._on_selection)
@@ -113,8 +127,8 @@ class NodesForm(ProfilePart):
     def _show_note(self, problem_text: str) -> None:
         about = _("Empty cells use the defaults under Login. Ctrl+V pastes a list of hosts, one per line.")
         self._note.set_text(problem_text or about)
-        self._note.set_role("critical" if problem_text else "text3")
-        self._note_icon.set_icon("octagon-x" if problem_text else "info", "critical" if problem_text else "text3")
+        self._note.set_role("critical" if problem_text else "text_muted")
+        self._note_icon.set_icon("octagon-x" if problem_text else "info", "critical" if problem_text else "text_muted")
 
     def _on_edited(self) -> None:
         n = len(self.model.nodes())

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile, ServerKind, ServerProfile, with_server
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import Field, box, col, label, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, side_by_side
 
 
 class ServerForm(ProfilePart):
@@ -34,7 +34,7 @@ class ServerForm(ProfilePart):
         data = side_by_side(fields["tenant"], fields["node_label"])
         self._details = box(col(access, self.token, ca, data, gap=12))
         title = _("Existing Loki") if kind is ServerKind.LOKI else _("Existing Prometheus or VictoriaMetrics")
-        self.setLayout(col(label(title, "heading"), fields["url"], self._details, None, gap=12))
+        self.setLayout(col(Label(title, "heading"), fields["url"], self._details, FLEXIBLE_SPACE, gap=12))
         for signal in (self.token.toggled, *(edit.textChanged for edit in self.edits.values())):
             signal.connect(self._on_edited)
         self._on_edited()

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.registry import Entry, subsystem_entries
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.widgets.parts import Button, Icon, Label, box, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Icon, Label, box, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.main_window import MainWindow
 
@@ -40,19 +40,21 @@ class ServicesDialog(DialogFrame):
         self.install_button = button(
             _("Install a service…"), icon="plus", small=True, on_click=partial(self._install, "")
         )
-        more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text2", wrap=True)
-        lines.append(box(row((more, 1), self.install_button, gap=10)))
+        more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text_secondary", wrap=True)
+        lines.append(box(row(stretched(more), self.install_button, gap=10)))
         self.grafana_button = button(_("Set up Grafana…"), icon="plus", small=True, on_click=self.accept)
         self.grafana_button.clicked.connect(lambda: window.action_requested.emit("grafana.setup"))
         about = _("Dashboards of the whole cluster, with Prometheus and Loki as data sources.")
-        lines.append(box(row((Label(about, "caption", "text2", wrap=True), 1), self.grafana_button, gap=10)))
+        lines.append(
+            box(row(stretched(Label(about, "caption", "text_secondary", wrap=True)), self.grafana_button, gap=10))
+        )
         self.edit_button = button(_("Open cluster settings…"), "primary", on_click=self.accept)
         self.edit_button.clicked.connect(window.edit_cluster_requested)
         self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
         self.discover_button.clicked.connect(window.discovery_requested)
         close = button(_("Close"), on_click=self.reject)
-        service_list = FormScrollArea(box(col(*lines, None, gap=12, margins=(24, 16, 24, 20))))
-        footer = row(self.discover_button, None, close, self.edit_button, margins=(24, 12, 24, 12))
+        service_list = FormScrollArea(box(col(*lines, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 20))))
+        footer = row(self.discover_button, FLEXIBLE_SPACE, close, self.edit_button, margins=(24, 12, 24, 12))
         self.compose(col(service_list), footer)
         self.finished.connect(self.deleteLater)
 
@@ -65,8 +67,10 @@ class ServicesDialog(DialogFrame):
             text = _("Install it, or add an existing installation in the cluster settings.")
         else:
             text = absence.with_hint
-        hint = Label(text, "caption", "text2", wrap=True)
-        layout = row(Icon(entry.icon, "text2", 16), (col(Label(entry.title, "strong"), hint, gap=2), 1), gap=10)
+        hint = Label(text, "caption", "text_secondary", wrap=True)
+        layout = row(
+            Icon(entry.icon, "text_secondary", 16), stretched(col(Label(entry.title, "strong"), hint, gap=2)), gap=10
+        )
         if absence is None:
             show = button(_("Show page"), small=True, on_click=partial(self._show_page, entry.id))
             self.page_buttons[entry.id] = show

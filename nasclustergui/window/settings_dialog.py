@@ -21,7 +21,18 @@ from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Field, Label, Separator, button, col, combo, label, row, side_by_side
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Banner,
+    Field,
+    Label,
+    Separator,
+    button,
+    col,
+    combo,
+    row,
+    side_by_side,
+)
 from nasclustergui.window.about_line import AboutLine
 from nasclustergui.window.updates import UpdatesField
 
@@ -69,11 +80,11 @@ class SettingsDialog(SmallDialog):
         self.updates_field = UpdatesField(updates, jobs, settings.updates) if updates is not None else None
         self.about_button = button(_("Version and licences…"), "quiet", "info", on_click=self._on_about)
         self.close_button = button(_("Close"), on_click=self.accept)
-        self._language_note = label(_("The language changes at the next start."), "caption", "text3", wrap=True)
+        self._language_note = Label(_("The language changes at the next start."), "caption", "text_muted", wrap=True)
         self._language_note.hide()
         self._error_banner = Banner(DisplayState.CRITICAL, title="")
         self._error_banner.hide()
-        self.compose(self._body(), row(self.about_button, None, self.close_button))
+        self.compose(self._body(), row(self.about_button, FLEXIBLE_SPACE, self.close_button))
         self._save_timer = single_shot_timer(self, _SAVE_DELAY_MS, self._save)
         choices_by_setting = {"theme": self.theme_choice, "text_scale": self.scale_choice}
         choices_by_setting |= {
@@ -173,7 +184,7 @@ class SettingsDialog(SmallDialog):
 def _hint(text: str, editor: QWidget) -> Label:
     """Return a hint for an editor, to be placed below its row."""
     editor.setAccessibleDescription(text)
-    return label(text, "caption", "text3", wrap=True)
+    return Label(text, "caption", "text_muted", wrap=True)
 
 
 def _combo_box(items: Sequence[tuple[str, object]], current: object) -> QComboBox:

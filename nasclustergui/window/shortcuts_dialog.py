@@ -10,7 +10,8 @@ from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.qt_translations import native_shortcut_text
-from nasclustergui.ui.widgets.parts import Cell, Row, SearchField, Tree, button, col, row
+from nasclustergui.ui.tables.columns import STRETCH
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Cell, Row, SearchField, Tree, button, col, row, stretched
 from nasclustergui.window.commands import window_menus
 from nasclustergui.window.main_window import MainWindow
 
@@ -25,14 +26,14 @@ class ShortcutsDialog(DialogFrame):
         super().__init__(_("Keyboard shortcuts"), subtitle, profile=None, size=QSize(720, 600), parent=window)
         self.filter = SearchField(_("Filter"))
         self.table = Tree(
-            [(_("Command"), -1), (_("Shortcut"), 220), (_("Where"), 140)], flat=True, name=_("Keyboard shortcuts")
+            [(_("Command"), STRETCH), (_("Shortcut"), 220), (_("Where"), 140)], flat=True, name=_("Keyboard shortcuts")
         )
         self.table.setSortingEnabled(False)
         self.table.update_rows([_shortcut_row(*shortcut) for shortcut in _shortcuts(window)])
         self.filter.textChanged.connect(self.table.set_filter)
         self.filter.down_pressed.connect(self.table.setFocus)
-        body = col(row(None, self.filter), (self.table, 1), margins=(24, 12, 24, 12))
-        self.compose(body, row(None, button(_("Close"), on_click=self.reject), margins=(24, 12, 24, 12)))
+        body = col(row(FLEXIBLE_SPACE, self.filter), stretched(self.table), margins=(24, 12, 24, 12))
+        self.compose(body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.reject), margins=(24, 12, 24, 12)))
 
 
 def _shortcuts(window: MainWindow) -> Iterator[Shortcut]:

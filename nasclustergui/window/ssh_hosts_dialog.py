@@ -12,9 +12,12 @@ from nasclustergui.remote.ssh.config_hosts import ConfiguredHost, configured_hos
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Cell,
     ContentStack,
+    Label,
     Panel,
     Row,
     SearchField,
@@ -23,8 +26,8 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 
 _SIZE = QSize(760, 560)
@@ -64,18 +67,20 @@ class SshHostsDialog(DialogFrame):
         self._jobs = jobs
         self._hosts: tuple[ConfiguredHost, ...] = ()
         self._selected: set[str] = set()
-        columns = [(_("Host"), -1), (_("Address"), 220), (_("User"), 110), (_("File"), 130)]
-        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
-        self.tree = _HostTree(columns, flat=True, hide_below={3: 640, 2: 520}, name=_("Hosts"), severity_first=False)
+        columns = [(_("Host"), STRETCH), (_("Address"), 220), (_("User"), 110), (_("File"), 130)]
+        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        self.tree = _HostTree(
+            columns, flat=True, hide_below_width={3: 640, 2: 520}, name=_("Hosts"), severity_first=False
+        )
         self.filter = SearchField(_("Filter hosts"), 260)
         self._stack = ContentStack(self.tree, _("Reading ~/.ssh/config…"))
-        self._count = label("", "caption", "text2")
+        self._count = Label("", "caption", "text_secondary")
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.continue_button = button(_("Continue…"), "primary", on_click=self.accept)
-        head = box(row(self.filter, None, self._count, margins=(12, 8, 16, 8)))
-        body = Panel(col(head, Separator(), (self._stack, 1), gap=0, margins=(1, 1, 1, 8)))
-        footer = row(None, self.cancel_button, self.continue_button, margins=(24, 12, 24, 12))
-        self.compose(col((body, 1), gap=0, margins=(24, 16, 24, 16)), footer)
+        head = box(row(self.filter, FLEXIBLE_SPACE, self._count, margins=(12, 8, 16, 8)))
+        body = Panel(col(head, Separator(), stretched(self._stack), gap=0, margins=(1, 1, 1, 8)))
+        footer = row(FLEXIBLE_SPACE, self.cancel_button, self.continue_button, margins=(24, 12, 24, 12))
+        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.filter.textChanged.connect(self.tree.set_filter)
         self.filter.down_pressed.connect(self.tree.setFocus)
         self.tree.toggled.connect(self.toggle)
@@ -127,5 +132,5 @@ class SshHostsDialog(DialogFrame):
 def _host_row(host: ConfiguredHost, is_selected: bool) -> Row:
     icon, state_text, state = ("square-check", _("selected"), "info") if is_selected else ("square", "", "")
     address, user = (Cell(printable(text) or "—") for text in (host.address, host.user))
-    name = Cell(text=printable(host.alias), kind=CellKind.NAME, icon=icon, sub=state_text, state=state)
-    return Row(host.alias, (name, address, user, Cell(host.file.name, role="text3")))
+    name = Cell(text=printable(host.alias), kind=CellKind.NAME, icon=icon, secondary_text=state_text, state=state)
+    return Row(host.alias, (name, address, user, Cell(host.file.name, role="text_muted")))

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.remote.updates import Release, UpdateChecker
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import Label, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, button, col, row, stretched
 
 DUE_POLL_MS = 3_600_000  # how often to test whether a check is due
 
@@ -64,12 +64,16 @@ class UpdatesField(QWidget):
         self.check = QCheckBox(_("Check for updates once a day"))
         self.check.setChecked(enabled)
         about = _("Contacts {host}. Sends nothing about you or your clusters, and installs nothing.")
-        self.status: Label = label(about.format(host=updates.channel.host), "caption", "text3", wrap=True)
+        self.status: Label = Label(about.format(host=updates.channel.host), "caption", "text_muted", wrap=True)
         self.check_button = button(_("Check now"), "quiet", "refresh-cw", small=True, on_click=self.check_now)
         self.release_notes_button = button(_("Release notes"), "link", small=True, on_click=self._open)
         self.release_notes_button.hide()
         self.setLayout(
-            col(row(self.check, None, self.check_button), box(row((self.status, 1), self.release_notes_button)), gap=2)
+            col(
+                row(self.check, FLEXIBLE_SPACE, self.check_button),
+                box(row(stretched(self.status), self.release_notes_button)),
+                gap=2,
+            )
         )
 
     def check_now(self) -> None:

@@ -19,16 +19,18 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.command_link import CommandLinkButton
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Background,
     Banner,
+    Label,
     Panel,
     Separator,
     box,
     button,
     clear_layout,
     col,
-    label,
     row,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.cluster_list import ClusterList
@@ -65,23 +67,27 @@ class WelcomePage(Background):
         self._jobs = jobs
         self._drafts = col()
         self.cluster_list = ClusterList(jobs, monitor=monitor)
-        heading = label(_("Clusters on this workstation"), "heading")
+        heading = Label(_("Clusters on this workstation"), "heading")
         open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
-        head = box(row(heading, None, self.cluster_list.new_window_button, open_button, margins=(16, 8, 10, 8)))
-        self._card = Panel(col(head, Separator(), (self.cluster_list, 1), gap=0, margins=(1, 1, 1, 8)))
+        head = box(
+            row(heading, FLEXIBLE_SPACE, self.cluster_list.new_window_button, open_button, margins=(16, 8, 10, 8))
+        )
+        self._card = Panel(col(head, Separator(), stretched(self.cluster_list), gap=0, margins=(1, 1, 1, 8)))
         self._card.hide()
         text = _(
             "Manage the storage, nodes and configuration of a NAS cluster in one place. "
             "The application connects to the nodes over SSH and reads etcd; "
             "nothing needs to be installed on them."
         )
-        self._intro_label = label(text, "body", "text2", wrap=True)
-        title = label(_("NAS Cluster GUI"), "display")
+        self._intro_label = Label(text, "body", "text_secondary", wrap=True)
+        title = Label(_("NAS Cluster GUI"), "display")
         self._create_buttons()
-        parts = (title, self._intro_label, self._drafts, (self._card, 1), self._button_panel(), self._footer())
-        middle = box(col(*parts, None, gap=16, margins=(24, 24, 24, 12)))
+        parts = (title, self._intro_label, self._drafts, stretched(self._card), self._button_panel(), self._footer())
+        middle = box(col(*parts, FLEXIBLE_SPACE, gap=16, margins=(24, 24, 24, 12)))
         middle.setMaximumWidth(theme.px(_WIDTH) + 48)
-        self.setLayout(col(FormScrollArea(box(row(None, (middle, 8), None, gap=0))), gap=0))
+        self.setLayout(
+            col(FormScrollArea(box(row(FLEXIBLE_SPACE, stretched(middle, factor=8), FLEXIBLE_SPACE, gap=0))), gap=0)
+        )
         self.cluster_list.open_requested.connect(self.open_requested)
         self.cluster_list.loaded.connect(self._on_loaded)
 
@@ -137,7 +143,7 @@ class WelcomePage(Background):
     def _footer(self) -> QWidget:
         settings = button(_("Settings…"), "quiet", "settings", on_click=self.settings_requested.emit)
         about = button(_("About"), "quiet", "info", on_click=self.about_requested.emit)
-        return box(row(settings, about, None))
+        return box(row(settings, about, FLEXIBLE_SPACE))
 
     def refresh(self) -> None:
         """Reload the stored clusters and update the available actions."""

@@ -261,7 +261,7 @@ class Workspace(QObject):
     def _update_unused_services(self, state: ClusterState) -> None:
         """Hide the services that were never found on a node. One that cannot be read may well be there."""
         self._unused_services -= {
-            subsystem.id for subsystem in subsystems() if subsystem.is_in_use(state.of(subsystem))
+            subsystem.id for subsystem in subsystems() if subsystem.is_in_use(state.state_of(subsystem))
         }
         hidden = (name for name in self._unused_services if name in state.states or name not in state.errors)
         self.main_window.set_unused_pages([self.services[name].page_id for name in hidden])

@@ -81,7 +81,7 @@ def _figures(lab: Lab) -> Iterator[Figure]:
     garbage = GarbageCollector(app.frame)  # as in the application
     garbage.start()
     try:
-        app.wait(lambda: app.controller.state.of(ETCD) is not None, "etcd to be read")
+        app.wait(lambda: app.controller.state.state_of(ETCD) is not None, "etcd to be read")
         first = _timed(app, lambda: _open(app), lambda: bool(_section(app).model.tree.rows))
         section = _section(app)
         yield _first_rows_figure("the page", first, lab)

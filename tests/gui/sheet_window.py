@@ -9,9 +9,11 @@ from nasclustergui.core.units import NBSP
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.widgets.environment import EnvironmentStripe
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Background,
     Banner,
     Cell,
+    Label,
     OutputView,
     OverflowButtonRow,
     Panel,
@@ -23,8 +25,8 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 from nasclustergui.ui.widgets.sidebar import PageEntry, Sidebar
 from nasclustergui.ui.widgets.status_bar import StatusBar
@@ -51,7 +53,7 @@ EMPTY_CELL = Cell()
 
 def usage_cell(value: float | None, stale: bool = False) -> Cell:
     if value is None:
-        return Cell("—", role="text3")
+        return Cell("—", role="text_muted")
     state = "warn" if value >= 0.8 else "accent"
     return Cell(f"{value:.0%}".replace("%", NBSP + "%"), CellKind.METER, value=value, state=state, stale=stale)
 
@@ -60,7 +62,7 @@ def brick_row(
     key: str, node: str, state: str, word: str, value: float, work: Cell = EMPTY_CELL, stale: bool = False
 ) -> Row:
     cells = (
-        Cell(node, CellKind.NAME, "hard-drive", sub="/bricks/sdd/data", stale=stale),
+        Cell(node, CellKind.NAME, "hard-drive", secondary_text="/bricks/sdd/data", stale=stale),
         EMPTY_CELL,
         Cell(word, CellKind.STATE, state=state),
         work,
@@ -73,7 +75,7 @@ def brick_row(
 
 def storage_rows() -> list[Row]:
     """Return the rows of the sample volumes."""
-    heal = Cell("source of the heal", role="text3")
+    heal = Cell("source of the heal", role="text_muted")
     old = Cell("last read 02:58:03", stale=True)
     bricks = (
         brick_row(key="d1", node="node1", state="ok", word="Online", value=0.64, work=heal),
@@ -83,10 +85,10 @@ def storage_rows() -> list[Row]:
 
     def of_set(key: str, name: str, sub: str, state: Cell, work: str, up: str, *children: Row) -> Row:
         cells = (
-            Cell(name, CellKind.NAME, "layers", sub=sub),
+            Cell(name, CellKind.NAME, "layers", secondary_text=sub),
             Cell("3 replicas"),
             state,
-            Cell(work, role="text2"),
+            Cell(work, role="text_secondary"),
             Cell(up),
             EMPTY_CELL,
             Cell("12.0" + TIB, CellKind.NUMBER),
@@ -112,11 +114,11 @@ def storage_rows() -> list[Row]:
             *bricks,
         ),
     )
-    degraded = Cell("Degraded", CellKind.STATE, state="critical", sub="set 2: 2 of 3")
+    degraded = Cell("Degraded", CellKind.STATE, state="critical", secondary_text="set 2: 2 of 3")
     rebalance = Cell("62" + NBSP + "%, 1 h 24 min left", CellKind.PROGRESS, value=0.62)
     heal_work = Cell("78" + NBSP + "%, 6 min left", CellKind.PROGRESS, value=0.78)
     healthy = Cell("Healthy", CellKind.STATE, state="ok")
-    stopped = Cell("Stopped", CellKind.STATE, state="stopped", sub="since 21 Nov")
+    stopped = Cell("Stopped", CellKind.STATE, state="stopped", secondary_text="since 21 Nov")
     return [
         volume("archive", "Dispersed 4 + 2", healthy, EMPTY_CELL, "6 of 6 up", 0.58, "28.0"),
         volume("scratch", "Distributed 3", stopped, EMPTY_CELL, "0 of 3 up", None, "6.0"),
@@ -133,7 +135,7 @@ def storage_rows() -> list[Row]:
         volume(
             "vm-images",
             "Replicated 2 + arbiter",
-            Cell("Healing", CellKind.STATE, state="busy", sub="312 files"),
+            Cell("Healing", CellKind.STATE, state="busy", secondary_text="312 files"),
             heal_work,
             "3 of 3 up",
             0.44,
@@ -153,7 +155,7 @@ def storage_tree() -> Tree:
         ("Used", 112),
         ("Size", 84),
     ]
-    tree = Tree(heads, right_aligned=(6,), hide_below={1: 1080, 4: 900}, name="Volumes")
+    tree = Tree(heads, right_aligned=(6,), hide_below_width={1: 1080, 4: 900}, name="Volumes")
     tree.update_rows(storage_rows())
     tree.select_key("data")
     return tree
@@ -180,8 +182,8 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
         tabs.addTab(name)
     tabs.setDrawBase(False)
     tabs.setExpanding(False)
-    tools = row(tabs, None, SearchField("Filter volumes and bricks", 240), margins=(8, 8, 12, 6))
-    table = Panel(col(tools, Separator(), (storage_tree(), 1), gap=0, margins=(1, 1, 1, 8)))
+    tools = row(tabs, FLEXIBLE_SPACE, SearchField("Filter volumes and bricks", 240), margins=(8, 8, 12, 6))
+    table = Panel(col(tools, Separator(), stretched(storage_tree()), gap=0, margins=(1, 1, 1, 8)))
     flow = OverflowButtonRow(
         [
             button("Replace failed disk…", "primary", "disc", small=True),
@@ -196,7 +198,9 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
     output.write(
         ["02:15:04 node1  $ gluster volume rebalance media start", "02:15:14 node1  volume rebalance: media: success"]
     )
-    detail = Panel(col(row(label("data", "heading"), Tag("Replicated"), (flow, 1)), output, margins=(16, 12, 16, 10)))
+    detail = Panel(
+        col(row(Label("data", "heading"), Tag("Replicated"), stretched(flow)), output, margins=(16, 12, 16, 10))
+    )
     detail.setFixedHeight(170)
     note = Banner(
         "wait", "New configuration runs on trial: 1 min 42 s left", "Without your confirmation the old file comes back."
@@ -206,6 +210,6 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
     status.set_freshness("ok", "Live", "read 03:12:08, every 5 s")
     status.set_jobs(f"2 jobs: rebalance media 62{NBSP}%, heal vm-images 78{NBSP}%")
     status.set_hints([("Ctrl+K", "Find or run"), ("Ctrl+J", "Jobs")])
-    body = box(col(note, (table, 1), detail, gap=12, margins=(24, 4, 24, 12)))
-    page = Background("canvas", col(head, (body, 1), Separator(), status, gap=0))
-    return box(col(EnvironmentStripe(environment), (row(side, (page, 1), gap=0), 1), gap=0))
+    body = box(col(note, stretched(table), detail, gap=12, margins=(24, 4, 24, 12)))
+    page = Background("canvas", col(head, stretched(body), Separator(), status, gap=0))
+    return box(col(EnvironmentStripe(environment), stretched(row(side, stretched(page), gap=0)), gap=0))

@@ -148,12 +148,12 @@ class App:
         state = self.controller.state
         volumes = [
             (v.name, str(v.status), [b.online for b in v.bricks], v.heal_pending, [str(t.state) for t in v.tasks])
-            for v in (state.of(GLUSTER).volumes if state.of(GLUSTER) else ())
+            for v in (state.state_of(GLUSTER).volumes if state.state_of(GLUSTER) else ())
         ]
         jobs = [(j.title, str(j.state), j.step, str(j.error or "")) for j in self.jobs.all[:4]]
         errors = {name: str(error) for name, error in state.errors.items()}
         links = {n.name: (str(n.link), n.error) for n in state.nodes.nodes}
-        status = state.of(GLUSTER).status_error if state.of(GLUSTER) else ""
+        status = state.state_of(GLUSTER).status_error if state.state_of(GLUSTER) else ""
         dialog_texts = [[text.text() for text in dialog.findChildren(QLabel)[:3]] for dialog in self.dialogs()]
         return (
             f"verdict {self.controller.verdict.title!r}, {links}, {volumes}, {jobs}, {errors}, {status!r}, "
@@ -170,17 +170,17 @@ class App:
         def ready() -> bool:
             state = self.controller.state
             online = all(node.online for node in state.nodes.nodes)
-            has_storage = state.of(GLUSTER) is not None and bool(self.controller.disks)
+            has_storage = state.state_of(GLUSTER) is not None and bool(self.controller.disks)
             read = (has_storage or not self.session.has(GLUSTER)) and not unscanned_nodes(state)
             return online and read and not state.errors
 
         self.wait(ready, "the cluster to be read")
         if self.session.has(ETCD):
-            self.wait(lambda: self.controller.state.of(ETCD) is not None, "etcd to be read")
+            self.wait(lambda: self.controller.state.state_of(ETCD) is not None, "etcd to be read")
 
     def volume(self, name: str) -> Volume | None:
         """Return the volume as the application currently sees it."""
-        gluster = self.controller.state.of(GLUSTER)
+        gluster = self.controller.state.state_of(GLUSTER)
         return gluster.volume(name) if gluster is not None else None
 
     def wait_volume(

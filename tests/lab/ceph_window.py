@@ -36,7 +36,7 @@ class CephWindow(App):
         self.page("ceph")
 
     def wait_state(self, condition: Callable[[CephState], object]) -> None:
-        self.wait(lambda: (state := self.controller.state.of(CEPH)) and condition(state), "Ceph's state", TIMEOUT)
+        self.wait(lambda: (state := self.controller.state.state_of(CEPH)) and condition(state), "Ceph's state", TIMEOUT)
 
     def refresh(self) -> None:
         """Show the cluster as it is now, without waiting for the next poll."""

@@ -25,14 +25,14 @@ class DrbdApp(App):
                 poller.stop()
 
         def is_read() -> bool:
-            state = self.controller.state.fresh(DRBD)
+            state = self.controller.state.fresh_state_of(DRBD)
             return state is not None and not any(node.error for node in state.nodes)
 
         self.wait(is_read, "DRBD to be read", WAIT_SECONDS)
         self.page("drbd")
 
     def describe(self) -> str:
-        return f"{super().describe()}, {self.controller.state.of(DRBD)}"
+        return f"{super().describe()}, {self.controller.state.state_of(DRBD)}"
 
     def resource(self, name: str = "r0") -> Resource:
         """Return the resource as the page shows it."""

@@ -84,7 +84,7 @@ class FullWindow:
 
         def online() -> bool:
             state = self.controller.state
-            return state.of(GLUSTER) is not None and all(node.online for node in state.nodes.nodes)
+            return state.state_of(GLUSTER) is not None and all(node.online for node in state.nodes.nodes)
 
         self.wait(online, "all nodes online", seconds)
 

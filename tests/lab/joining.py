@@ -33,7 +33,7 @@ def open_window(cluster: Lab) -> Iterator[FullWindow]:
             window.type(question.field, "lab-nasadmin")
             window.click(question.ok_button)
             window.wait_online()
-            window.wait(lambda: window.controller.state.of(ETCD) is not None, "etcd to be read")
+            window.wait(lambda: window.controller.state.state_of(ETCD) is not None, "etcd to be read")
             yield window
         finally:
             window.close()

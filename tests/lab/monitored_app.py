@@ -131,8 +131,8 @@ class MonitoredApp(App):
     def is_healthy(self) -> bool:
         """Return whether there are no problems and all readings are current."""
         state = self.controller.state
-        gluster = state.of(GLUSTER)
-        etcd = state.of(ETCD)
+        gluster = state.state_of(GLUSTER)
+        etcd = state.state_of(ETCD)
         if self.controller.problems or state.errors or gluster is None or gluster.status_error:
             return False
         bricks = [b for v in gluster.volumes if v.status is VolumeStatus.STARTED for b in v.bricks]
@@ -187,7 +187,7 @@ class MonitoredApp(App):
         row = self.node_row(name)
         state = row.cells[3]
         assert (state.text, state.state) == ("Not responding", "stale")
-        assert state.sub.startswith("last seen ")
+        assert state.secondary_text.startswith("last seen ")
         assert all(cell.stale for cell in row.cells if cell.kind == "meter")
         self.wait(
             lambda: math.isnan(self.controller.series_store.series(name, "cpu_percent").last), "a gap in the chart", 20

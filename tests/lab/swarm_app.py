@@ -39,7 +39,7 @@ class SwarmApp(App):
     def wait_open(self) -> None:
         """Wait until Docker has been read."""
         self.page("docker")
-        self.wait(lambda: self.controller.state.of(DOCKER) is not None, "Docker to be read")
+        self.wait(lambda: self.controller.state.state_of(DOCKER) is not None, "Docker to be read")
 
     @property
     def docker(self) -> DockerPage:
@@ -49,7 +49,7 @@ class SwarmApp(App):
 
     @property
     def state(self) -> DockerState:
-        current = self.controller.state.of(DOCKER)
+        current = self.controller.state.state_of(DOCKER)
         assert current is not None
         return current
 

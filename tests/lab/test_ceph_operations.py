@@ -20,7 +20,7 @@ LAB = CEPH_LAB
 @pytest.fixture
 def window(cluster: Lab) -> Iterator[CephWindow]:
     with CephWindow.on(cluster) as opened:
-        if opened.controller.state.of(CEPH).pool("vms") is None:
+        if opened.controller.state.state_of(CEPH).pool("vms") is None:
             opened.run("pools.create", name="vms", pg_count=8)
         yield opened
 

@@ -92,7 +92,7 @@ def test_unreadable_image_does_not_empty_the_list(cluster: Lab, session: Session
 
 class CephWindow(App):
     def wait_open(self) -> None:
-        self.wait(lambda: (state := self.controller.state.of(CEPH)) and state.images, "the images", WAIT_SECONDS)
+        self.wait(lambda: (state := self.controller.state.state_of(CEPH)) and state.images, "the images", WAIT_SECONDS)
 
     def wait_for_problem(self, text: str) -> Severity:
         def severities() -> list[Severity]:
@@ -113,7 +113,7 @@ def test_window_names_each_fault(cluster: Lab) -> None:
             cluster.exec(n, "systemctl", "kill", "--signal=STOP", f"ceph-osd@{n - 1}")
         app.session.expire()
         effects = CEPH.check_reboot(
-            app.controller.state.of(CEPH), None, app.session, frozenset({"node1"}), Job("check")
+            app.controller.state.state_of(CEPH), None, app.session, frozenset({"node1"}), Job("check")
         )
         assert [effect.title for effect in effects] == ["Not all Ceph daemons respond: osd.*"]
         app.wait_for_problem("rbd on node")
@@ -124,12 +124,12 @@ def test_window_names_each_fault(cluster: Lab) -> None:
         ratios = ("nearfull", "backfillfull", "full")
         ceph.run_commands(cluster.spec, *(f"osd set-{ratio}-ratio 0.0001" for ratio in ratios))
         assert app.wait_for_problem("An OSD is full") is Severity.CRITICAL
-        assert app.controller.state.of(CEPH).pool("vms").available == 0
+        assert app.controller.state.state_of(CEPH).pool("vms").available == 0
         ceph.run_commands(cluster.spec, *(f"osd set-{ratio}-ratio 0.9" for ratio in ratios))
 
         cluster.exec(1, "systemctl", "stop", "ceph-mgr@node1")
         app.wait_for_problem("usage and placement groups are unknown")
-        assert app.controller.state.of(CEPH).pool("vms").stored is None
+        assert app.controller.state.state_of(CEPH).pool("vms").stored is None
 
         for n in (2, 3):
             cluster.exec(n, "systemctl", "stop", f"ceph-mon@node{n}")
@@ -137,7 +137,11 @@ def test_window_names_each_fault(cluster: Lab) -> None:
         for n in (2, 3):
             cluster.exec(n, "systemctl", "start", f"ceph-mon@node{n}")
         cluster.exec(1, "systemctl", "start", "ceph-mgr@node1")
-        app.wait(lambda: (state := app.controller.state.fresh(CEPH)) and state.placement_groups, "Ceph", WAIT_SECONDS)
+        app.wait(
+            lambda: (state := app.controller.state.fresh_state_of(CEPH)) and state.placement_groups,
+            "Ceph",
+            WAIT_SECONDS,
+        )
 
 
 def test_manager_serves_the_metrics_of_the_dashboard(cluster: Lab, session: Session) -> None:

@@ -57,7 +57,7 @@ def window(cluster: Lab) -> Iterator[FullWindow]:
         try:
             opened.wait(lambda: opened.opener.workspace is not None, "the cluster to open")
             opened.wait(lambda: all(node.online for node in opened.controller.state.nodes.nodes), "all nodes online")
-            opened.wait(lambda: opened.controller.state.of(CONSUL) is not None, "Consul to be read")
+            opened.wait(lambda: opened.controller.state.state_of(CONSUL) is not None, "Consul to be read")
             yield opened
         finally:
             opened.close()

@@ -41,7 +41,7 @@ def _token() -> Iterator[None]:
 
 def wait_state(app: App, condition: Callable[[ConsulState], object], what: str) -> None:
     app.controller.pollers["consul"].poll_now()
-    app.wait(lambda: (state := app.controller.state.fresh(CONSUL)) and condition(state), what, PATIENCE)
+    app.wait(lambda: (state := app.controller.state.fresh_state_of(CONSUL)) and condition(state), what, PATIENCE)
 
 
 def open_dialog(app: App, action: str) -> Any:

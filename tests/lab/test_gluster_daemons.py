@@ -94,7 +94,7 @@ def test_dead_self_heal_daemon(app: MonitoredApp, cluster: Lab, monkeypatch: pyt
         patch.setattr(heal_daemon_watch, "START_SECONDS", 3600)
         cluster.sh(2, KILL_HEAL_DAEMON)
         app.wait_volume("files", lambda volume: volume.shd_online.get("node2") is False, "the offline daemon")
-        assert not app.controller.state.of(GLUSTER).stopped_heal_daemons, "it may still be starting"
+        assert not app.controller.state.state_of(GLUSTER).stopped_heal_daemons, "it may still be starting"
     app.wait_for_alert("The self-heal daemon on node2 is not running", TIMEOUT)
     wait_for_status(app, cluster, "gluster/heal-daemon/node2")
     app.wait(lambda: not cluster.sh(1, "gluster volume start files force", check=False).returncode, "the lock")

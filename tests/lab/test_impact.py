@@ -98,7 +98,7 @@ def read_cluster(session: Session) -> ClusterState:
 
 
 def pool_of(seen: ClusterState) -> GlusterState:
-    pool = seen.of(GLUSTER)
+    pool = seen.state_of(GLUSTER)
     assert pool is not None
     return pool
 

@@ -41,5 +41,5 @@ def test_incident_bundle_without_prior_recording(cluster: Lab, tmp_path: Path) -
         with closing(playback_session(playback)) as session:
             state = session.read_all(Job("look"))
         clock.set_playback_clock(None)
-    assert [volume.name for volume in state.of(GLUSTER).volumes] == ["data"]
-    assert len(state.of(ETCD).members) == 2
+    assert [volume.name for volume in state.state_of(GLUSTER).volumes] == ["data"]
+    assert len(state.state_of(ETCD).members) == 2

@@ -76,7 +76,7 @@ class OperatorApp(App):
 
     @property
     def state(self) -> K3sState:
-        return self.controller.state.of(K3S) or K3sState()
+        return self.controller.state.state_of(K3S) or K3sState()
 
     def wait_open(self) -> None:
         self.wait(lambda: self.state.nodes, "the K3s state", 180)

@@ -279,7 +279,7 @@ def test_pods_of_a_dead_node_are_not_shown_as_running(app: App, page: K3sPage, c
     cluster.poweroff(2)
 
     def state() -> K3sState:
-        return app.controller.state.of(K3S)
+        return app.controller.state.state_of(K3S)
 
     wait_for_text(lambda: row_text(page, DATABASE_POD), "Node lost.*0/1")
     assert state().node_on("node2").status == "Ready"

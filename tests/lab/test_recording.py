@@ -48,22 +48,22 @@ class Snapshot(NamedTuple):
 
 
 def bricks(state: ClusterState) -> tuple[Brick, ...]:
-    gluster = state.of(GLUSTER)
+    gluster = state.state_of(GLUSTER)
     return tuple(brick for volume in gluster.volumes for brick in volume.bricks) if gluster else ()
 
 
 def pending(state: ClusterState) -> int:
-    gluster = state.of(GLUSTER)
+    gluster = state.state_of(GLUSTER)
     return sum(volume.heal_pending or 0 for volume in gluster.volumes) if gluster else 0
 
 
 def server_states(state: ClusterState) -> list[ServerStatus]:
-    balancer = state.of(BALANCER)
+    balancer = state.state_of(BALANCER)
     return [server.status for one in balancer.balancers for server in one.servers] if balancer else []
 
 
 def voters(state: ClusterState) -> int:
-    etcd = state.of(ETCD)
+    etcd = state.state_of(ETCD)
     return etcd.quorum.online_voters if etcd else 0
 
 

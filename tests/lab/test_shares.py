@@ -65,7 +65,7 @@ def exclusive_open(lab: Lab, node: int, share: str = "team") -> Iterator[str]:
 
 
 def test_share_from_the_window_admits_only_its_users_and_networks(cluster: Lab, run: CommandLine, app: App) -> None:
-    app.wait(lambda: app.controller.state.of(SHARE), "the shares", 120)
+    app.wait(lambda: app.controller.state.state_of(SHARE), "the shares", 120)
     app.page("share")
     page = app.workspace.services["share"]
     app.wait(lambda: page.tables["smb"].tree.select_key("team") and page.create_button.isEnabled(), "the page", 120)

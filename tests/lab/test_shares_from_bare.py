@@ -93,7 +93,7 @@ def create_share_and_export(window: FullWindow) -> None:
     window.type(share.name, SHARE)
     run_form(window, share)
     run_form(window, open_form(window, "share.nfs.setup", NfsSetupDialog))
-    window.wait(lambda: window.controller.state.of(SHARE_SUBSYSTEM).nfs.config, "the NFS servers", TIMEOUT)
+    window.wait(lambda: window.controller.state.state_of(SHARE_SUBSYSTEM).nfs.config, "the NFS servers", TIMEOUT)
     export = open_form(window, "share.nfs.create", NfsExportDialog)
     window.type(export.name, SHARE)
     window.type(export.directory, SHARE)

@@ -51,5 +51,5 @@ def test_services_are_reported_until_they_are_reinstalled(cluster: Lab) -> None:
         install_services(cluster)
         state = read_state(cluster)
         assert expected.isdisjoint(problem.title for problem in find_problems(state))
-        assert state.of(SCALING).leader == "node1"
+        assert state.state_of(SCALING).leader == "node1"
         assert list(registered_roles(cluster)) == ["node1"]

@@ -27,14 +27,14 @@ for n in {1..100}; do exec 3<>/dev/tcp/10.77.0.11/80; printf 'GET / HTTP/1.0\r\n
 
 def page(app: App) -> BalancerPage:
     app.page("balancer")
-    app.wait(lambda: app.controller.state.of(BALANCER) is not None, "the balancers to be read")
+    app.wait(lambda: app.controller.state.state_of(BALANCER) is not None, "the balancers to be read")
     shown = app.workspace.services["balancer"]
     assert isinstance(shown, BalancerPage)
     return shown
 
 
 def state(app: App) -> BalancerState:
-    current = app.controller.state.of(BALANCER)
+    current = app.controller.state.state_of(BALANCER)
     assert current is not None
     return current
 

@@ -433,5 +433,5 @@ def test_forced_removal_leaves_files_and_requires_typed_confirmation(app: App, c
 
 
 def test_no_task_is_running_at_the_end(app: App, cluster: Lab) -> None:
-    found = [t.state for v in app.controller.state.of(GLUSTER).volumes for t in v.tasks]  # type: ignore[union-attr]
+    found = [t.state for v in app.controller.state.state_of(GLUSTER).volumes for t in v.tasks]  # type: ignore[union-attr]
     assert TaskState.RUNNING not in found

@@ -156,7 +156,9 @@ def test_plan_says_clients_are_unknown_after_the_timeout(app: App, cluster: Lab,
     finally:
         cluster.sh(3, "kill -CONT $(pidof glusterd)")
     app.wait(
-        lambda: not (app.controller.state.of(GLUSTER) and app.controller.state.of(GLUSTER).status_error), "calm", 90
+        lambda: not (app.controller.state.state_of(GLUSTER) and app.controller.state.state_of(GLUSTER).status_error),
+        "calm",
+        90,
     )
 
 

@@ -221,7 +221,9 @@ def test_network_failure_during_create_is_not_reported_as_success(app: App, clus
     message = f"{job.error} {getattr(job.error, 'hint', '')}"
     assert isinstance(job.error, OutcomeUnknown) or "node3" in message
     app.wait(
-        lambda: app.controller.state.of(GLUSTER) and not app.controller.state.of(GLUSTER).status_error, "the cable", 240
+        lambda: app.controller.state.state_of(GLUSTER) and not app.controller.state.state_of(GLUSTER).status_error,
+        "the cable",
+        240,
     )
 
     def status_matches() -> bool:

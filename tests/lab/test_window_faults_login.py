@@ -94,7 +94,7 @@ def answer_all(window: FullWindow, password: str) -> None:
             dialog.share_check.setChecked(True)
             window.type(dialog.field, password)
             window.click(dialog.ok_button)
-        return window.controller.state.of(GLUSTER) is not None
+        return window.controller.state.state_of(GLUSTER) is not None
 
     window.wait(answered, "the volumes, read with sudo", 120)
 
@@ -181,7 +181,7 @@ def test_changed_host_key_blocks_the_connection(cluster: Lab, tmp_path: Path, ou
         window.click(dialog.close_button)
         text = window.wait_alert(UNTRUSTED)
         assert "host key" in text
-        window.wait(lambda: window.controller.state.of(GLUSTER) is not None, "the other nodes to be asked")
+        window.wait(lambda: window.controller.state.state_of(GLUSTER) is not None, "the other nodes to be asked")
         assert refused_nodes(window) == ["node2"]
         assert UNTRUSTED in visible_texts(window.frame.status_bar)
         window.shot(output, "fault-host-key-alert")
@@ -209,8 +209,8 @@ def test_etcd_rejects_a_wrong_password(cluster: Lab, tmp_path: Path, output: Pat
         assert "The password was rejected" in visible_texts(question)
         window.type(question.field, "lab-nasadmin")
         window.click(question.ok_button)
-        window.wait(lambda: not window.controller.problems and window.controller.state.of(ETCD), "all to be well")
-        assert len(window.controller.state.of(ETCD).registrations) == 3  # type: ignore[union-attr]
+        window.wait(lambda: not window.controller.problems and window.controller.state.state_of(ETCD), "all to be well")
+        assert len(window.controller.state.state_of(ETCD).registrations) == 3  # type: ignore[union-attr]
 
 
 def test_window_with_open_prompt_closes_at_once(cluster: Lab, tmp_path: Path) -> None:

@@ -51,13 +51,13 @@ def glusterd(app: MonitoredApp, cluster: Lab, verb: str, *nodes: int) -> None:
 
 def queried_node(app: MonitoredApp) -> int:
     """Return the node that was queried last."""
-    gluster = app.controller.state.of(GLUSTER)
+    gluster = app.controller.state.state_of(GLUSTER)
     assert gluster is not None
     return int(gluster.queried_node.removeprefix("node"))
 
 
 def names(app: MonitoredApp) -> tuple[str, ...]:
-    gluster = app.controller.state.of(GLUSTER)
+    gluster = app.controller.state.state_of(GLUSTER)
     assert gluster is not None
     return tuple(sorted(volume.name for volume in gluster.volumes))
 

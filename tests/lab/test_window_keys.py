@@ -333,7 +333,7 @@ def test_no_change_is_missed_when_the_leader_fails(app: App, keys: KeysSection, 
     folder = f"{CONFIG}app/kill/"
     put(cluster, f"{folder}first", "0")
     select_key(app, keys, f"{folder}first")
-    state = app.controller.state.of(ETCD)
+    state = app.controller.state.state_of(ETCD)
     assert state is not None
     assert state.leader is not None
     leader = int(state.leader.node.removeprefix("node"))

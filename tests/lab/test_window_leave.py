@@ -66,8 +66,8 @@ def opened(cluster: Lab, profile: Path) -> Iterator[FullWindow]:
         window = FullWindow(profile)
         try:
             window.wait(lambda: window.opener.workspace is not None, "the cluster to be opened")
-            window.wait(lambda: window.controller.state.of(ETCD) is not None, "etcd to be read")
-            window.wait(lambda: window.controller.state.of(GLUSTER) is not None, "the volumes to be read")
+            window.wait(lambda: window.controller.state.state_of(ETCD) is not None, "etcd to be read")
+            window.wait(lambda: window.controller.state.state_of(GLUSTER) is not None, "the volumes to be read")
             yield window
         finally:
             window.close()

@@ -169,7 +169,7 @@ def test_failing_disk_raises_an_alert_that_opens_the_replacement_wizard(
         disk = app.row(app.view("disks").tree, "disk//dev/sda")
         assert (disk.cells[1].text, disk.cells[1].state) == ("Failing", "critical")
         assert [cell.text for cell in disk.cells[5:8]] == ["63,560", "1,320", "1,320"]
-        assert "bricks of data" in disk.cells[0].sub
+        assert "bricks of data" in disk.cells[0].secondary_text
         app.shot(output, "lab-machine-disks")
         app.wait(lambda: "nodes/node2/smart//dev/sda" in app.problems(), "the alert")
         severity, title, text, action = app.problems()["nodes/node2/smart//dev/sda"]

@@ -298,11 +298,11 @@ def test_repair_is_refused_without_majority(app: App, cluster: Lab) -> None:
     code, out, err = cli(cluster, "peer", "repair", "node3", "--yes", "--confirm", "node3")
     assert code == 0, out + err
     assert set(members(cluster, 3).values()) == {"Connected"}
-    gluster = app.controller.state.of(GLUSTER)
+    gluster = app.controller.state.state_of(GLUSTER)
     assert gluster is not None
     app.wait(lambda: _all_connected(app), "the app to see all connected")
 
 
 def _all_connected(app: App) -> bool:
-    gluster = app.controller.state.of(GLUSTER)
+    gluster = app.controller.state.state_of(GLUSTER)
     return gluster is not None and all(peer.state is PeerState.CONNECTED for peer in gluster.peers)

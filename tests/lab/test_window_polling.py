@@ -94,7 +94,7 @@ def test_polling_never_blocks_200_commands_of_another_client(app: MonitoredApp, 
         assert time.monotonic() < end
         app.wait(lambda: True, "the window to live")
         app.run_in_background(lambda: time.sleep(0.2))
-        state = app.controller.state.of(GLUSTER)
+        state = app.controller.state.state_of(GLUSTER)
         if state is not None and state.status_at != last:
             polls = polls + 1
             last = state.status_at

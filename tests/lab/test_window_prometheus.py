@@ -188,7 +188,7 @@ def page_of(window: FullWindow) -> MonitoringPage:
 
 
 def state_of(window: FullWindow) -> MonitoringState:
-    return window.controller.state.of(MONITORING) or MonitoringState()
+    return window.controller.state.state_of(MONITORING) or MonitoringState()
 
 
 def wait_with_refresh(window: FullWindow, until: Callable[[], object], what: str) -> None:

@@ -276,7 +276,7 @@ def test_command_line(cluster: Lab) -> None:
 
 
 def is_node_offline(app: App) -> bool:
-    state = app.controller.state.of(GLUSTER)
+    state = app.controller.state.state_of(GLUSTER)
     return state is not None and any(not peer.connected for peer in state.peers)
 
 

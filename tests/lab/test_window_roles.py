@@ -200,7 +200,7 @@ def test_promote_and_demote(app: App, cluster: Lab, profile: Path, output: Path)
     url = "https://10.77.0.14:2379"
     assert url in profiles.load_profile(profile).etcd.endpoints
     assert url in app.session.profile.etcd.endpoints
-    app.wait(lambda: app.controller.state.of(ETCD).role("node4") == "member", "the new member in the window")
+    app.wait(lambda: app.controller.state.state_of(ETCD).role("node4") == "member", "the new member in the window")
     app.wait(lambda: app.controller.state.role("node4") == "manager", "the new role in the window")
     app.page("nodes")
     app.shot(output, "lab-roles-nodes")
@@ -410,7 +410,10 @@ def test_quorum_is_protected_and_dead_manager_is_demoted_and_cleaned_up(
     dead = next(n for n in (2, 3) if f"node{n}" != app.controller.state.leader)
     cluster.poweroff(dead)
     app.wait(
-        lambda: app.controller.state.of(ETCD) is not None and app.controller.state.of(ETCD).quorum.online_voters == 2,
+        lambda: (
+            app.controller.state.state_of(ETCD) is not None
+            and app.controller.state.state_of(ETCD).quorum.online_voters == 2
+        ),
         "a silent member",
     )
     dialog = open_demote_dialog(app, "node1")

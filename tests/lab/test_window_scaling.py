@@ -35,7 +35,7 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
     assert isinstance(page, ScalingPage)
 
     def now() -> ScalingState:
-        return app.controller.state.of(SCALING) or ScalingState()
+        return app.controller.state.state_of(SCALING) or ScalingState()
 
     def press(part: ActionTable, verb: str) -> Job:
         (button,) = (one for one, its in part.row_actions.items() if its.id == verb)

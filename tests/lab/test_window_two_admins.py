@@ -187,7 +187,7 @@ def test_independent_changes_in_one_window_run_concurrently(app: App, cluster: L
 def test_the_leader_is_killed_while_the_lock_is_held(app: App, cluster: Lab, profile: Path) -> None:
     job = start_gated_plan(app, cluster, "Anna changes", 2)
     before = lock_key(cluster)
-    state = app.controller.state.of(ETCD)
+    state = app.controller.state.state_of(ETCD)
     assert state is not None
     assert state.leader is not None
     leader = int(state.leader.node.removeprefix("node"))

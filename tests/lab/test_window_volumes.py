@@ -30,7 +30,7 @@ def test_every_volume_type_is_created_and_deleted(app: App, cluster: Lab, output
     app.create("parity", VolumeType.DISPERSE, disks(3, 1, 2, 3, 4), data_bricks=3, redundancy=1)
     app.create("pairs", VolumeType.REPLICATE, disks(4, 1, 2, 3, 4), replicas=2)
     app.create("judge", VolumeType.ARBITER, disks(5, 1, 2, 3))
-    volumes = app.controller.state.of(GLUSTER)
+    volumes = app.controller.state.state_of(GLUSTER)
     assert volumes is not None
     found = {v.name: (v.type, len(v.sets), v.set_size, v.status) for v in volumes.volumes}
     assert found == {

@@ -256,7 +256,7 @@ def test_every_change_is_shown_once_and_in_order_despite_faults(app: App, cluste
 
 
 def registered(app: App) -> list[str]:
-    state = app.controller.state.of(ETCD)
+    state = app.controller.state.state_of(ETCD)
     return [] if state is None else [one.name for one in state.registrations]
 
 

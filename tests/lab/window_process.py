@@ -60,7 +60,7 @@ def _is_open() -> bool:
     return (
         opener is not None
         and opener.workspace is not None
-        and opener.workspace.controller.state.of(GLUSTER) is not None
+        and opener.workspace.controller.state.state_of(GLUSTER) is not None
     )
 
 

@@ -179,7 +179,7 @@ def show_load_balancer(guide: TourGuide) -> None:
     app = guide.app
 
     def serving() -> int:
-        state = app.controller.state.of(BALANCER)
+        state = app.controller.state.state_of(BALANCER)
         return len(state.balancers[0].serving_servers) if state is not None else 0
 
     app.workspace.run_action("balancer.show:web/node3")
@@ -196,7 +196,7 @@ def show_containers(guide: TourGuide) -> None:
     lab = guide.lab
 
     def nodes() -> set[str]:
-        state = app.controller.state.of(DOCKER)
+        state = app.controller.state.state_of(DOCKER)
         web = state.services_by_name.get("web") if state is not None else None
         if state is None or web is None or len(web.running) != 4:
             return set()

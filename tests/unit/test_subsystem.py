@@ -129,7 +129,7 @@ def test_earlier_manager_subclass_still_works() -> None:
 
     manager = External()
     assert manager.has_event_history
-    assert manager.runs_locally
+    assert manager.runs_on_workstation
     assert manager.playback_fallback_state == "empty"
     assert manager.disconnected_nodes(JOB) == {"node2"}
     assert manager.completed("state", JOB) == "state"

@@ -20,7 +20,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import Field, Label, box, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SIZE = QSize(600, 600)
@@ -42,10 +42,10 @@ class InstallServiceDialog(ValidatingDialog):
         for key, installer in INSTALLERS.items():
             self.service.addItem(installer.service.title, key)
         self.service.setCurrentIndex(max(0, self.service.findData(service)))
-        self._summary = Label("", "caption", "text2", wrap=True)
+        self._summary = Label("", "caption", "text_secondary", wrap=True)
         self.error = Label("", "body", "critical", wrap=True)
         self.nodes = {entry.name: QCheckBox(entry.name.replace("&", "&&")) for entry in profile.nodes}
-        self._node_list = FormScrollArea(box(col(*self.nodes.values(), None, gap=6)))
+        self._node_list = FormScrollArea(box(col(*self.nodes.values(), FLEXIBLE_SPACE, gap=6)))
         self.binary = PathField(_("Binary"), _("Select the binary"), _("From the release, for the nodes' architecture"))
         self.checksum = QLineEdit()
         self._binary_fields = box(col(self.binary, Field(_("SHA-256 checksum"), self.checksum), gap=12))
@@ -57,7 +57,7 @@ class InstallServiceDialog(ValidatingDialog):
             self._summary,
             self._binary_fields,
             heading,
-            (self._node_list, 1),
+            stretched(self._node_list),
             self.error,
         )
         self.service.currentIndexChanged.connect(self._on_service_changed)

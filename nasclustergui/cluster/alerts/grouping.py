@@ -69,7 +69,7 @@ def group_problems(problems: Sequence[Problem], state: ClusterState) -> tuple[Al
 
 def responsible_nodes(problem: Problem) -> frozenset[str]:
     """Return the nodes whose joint outage would explain the problem. Empty if no outage would."""
-    single_node = (problem.explained_by,) if problem.explained_by else ()
+    single_node = (problem.hidden_if_unreachable,) if problem.hidden_if_unreachable else ()
     return frozenset(problem.caused_by_nodes or problem.nodes or single_node)
 
 
@@ -96,7 +96,9 @@ class _CauseFinder:
         self._state = state
         self._by_key = {problem.key: problem for problem in problems}
         # The running maintenance. The problems that it explains are `planned` too, but they are silenced (`quiet`).
-        self._maintenance = next((problem for problem in problems if problem.planned and not problem.quiet), None)
+        self._maintenance = next(
+            (problem for problem in problems if problem.planned and not problem.silence_reason), None
+        )
         links = {node.name: node.link for node in state.nodes.nodes}
         connection_problems = [problem for problem in problems if problem.unreachable_node]
         self._refusals = [item for item in connection_problems if links.get(item.unreachable_node) is Link.REFUSED]

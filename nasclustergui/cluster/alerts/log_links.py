@@ -38,7 +38,7 @@ def nodes_for_subject(subject: str, state: ClusterState) -> tuple[str, ...]:
         return (subject,)
     service = next((subsystem for subsystem in subsystems() if subject in (subsystem.id, subsystem.name)), None)
     if service is not None:
-        subsystem_state = state.of(service)
+        subsystem_state = state.state_of(service)
         components = (
             tuple(service.node_components(subsystem_state, state.profile)) if subsystem_state is not None else ()
         )

@@ -27,17 +27,19 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page, badge_for
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Cell,
     CellKind,
     ContentStack,
+    Label,
     ProblemBanner,
     Row,
     Tree,
     button,
     col,
-    label,
     row,
 )
 
@@ -56,8 +58,8 @@ class AlertsPage(Page):
     def __init__(self) -> None:
         super().__init__()
         self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
-        columns = [(_("Alert"), -1), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
-        self.tree = Tree(columns, hide_below={2: 760}, name=_("Alerts"), severity_first=False)
+        columns = [(_("Alert"), STRETCH), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
+        self.tree = Tree(columns, hide_below_width={2: 760}, name=_("Alerts"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.notification_banner = ProblemBanner()
         self.setup_button = button(
@@ -90,14 +92,16 @@ class AlertsPage(Page):
         return ActionBar(buttons, menu=self._menu_groups)
 
     def _create_details(self) -> DetailsPane:
-        self._text = label("", "body", "text2", wrap=True, select=True)
-        self._consequences = label("", "body", "text2", wrap=True, select=True)
-        self._advice = label("", "body", wrap=True, select=True)
-        self._consequences_title = label(_("Consequences"), "label", "text3")
-        self._advice_title = label(_("What to do"), "label", "text3")
+        self._text = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._consequences = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._advice = Label("", "body", wrap=True, select=True)
+        self._consequences_title = Label(_("Consequences"), "label", "text_muted")
+        self._advice_title = Label(_("What to do"), "label", "text_muted")
         self.action_button = button("", "primary", small=True, on_click=self._on_action)
-        advice = (self._advice_title, self._advice, row(self.action_button, None))
-        self._details = DetailsPane(col(self._text, *advice, self._consequences_title, self._consequences, None, gap=8))
+        advice = (self._advice_title, self._advice, row(self.action_button, FLEXIBLE_SPACE))
+        self._details = DetailsPane(
+            col(self._text, *advice, self._consequences_title, self._consequences, FLEXIBLE_SPACE, gap=8)
+        )
         return self._details
 
     def header_actions(self) -> list[QWidget]:
@@ -120,7 +124,7 @@ class AlertsPage(Page):
 
     def set_state(self, state: ClusterState) -> None:
         """Show a banner if nobody would be notified of an alert, or if that cannot be determined."""
-        problem = notification_gap(state.of(MONITORING), state.errors.get(MONITORING.id))
+        problem = notification_gap(state.state_of(MONITORING), state.errors.get(MONITORING.id))
         if problem != self.notification_banner.problem:
             self.notification_banner.show_problem(problem)
 
@@ -168,7 +172,7 @@ class AlertsPage(Page):
     def _enable_buttons(self, alert: AlertGroup | None) -> None:
         cause = alert.cause if alert is not None else None
         is_active = cause is not None and cause.severity > Severity.INFO and not cause.planned
-        is_silenced = cause is not None and bool(cause.quiet) and not cause.planned
+        is_silenced = cause is not None and bool(cause.silence_reason) and not cause.planned
         for action_button in (self.acknowledge_button, self.silence_button):
             action_button.set_enabled(is_active, _("Select an alert that is not silenced."))
         self.unsilence_button.set_enabled(is_silenced, _("Select a silenced alert."))
@@ -216,7 +220,7 @@ class AlertsPage(Page):
 
 
 def _is_silenced(alert: AlertGroup) -> bool:
-    return bool(alert.worst.quiet)
+    return bool(alert.worst.silence_reason)
 
 
 def _summary(verdict: Verdict) -> str:
@@ -233,7 +237,7 @@ def _summary(verdict: Verdict) -> str:
 
 
 def _status_label(problem: Problem) -> str:
-    is_information = problem.severity <= Severity.INFO and not problem.quiet
+    is_information = problem.severity <= Severity.INFO and not problem.silence_reason
     return _("Information") if is_information else problem_label(problem)
 
 
@@ -255,10 +259,10 @@ def _problem_row(problem: Problem, title: str, worst: Problem, note: str = "") -
     """Return the row of a problem, with the status of `worst`."""
     state = problem_state(worst)
     cells = (
-        Cell(title, CellKind.NAME, icon=theme.STATES[state][0], sub=note, state=state),
+        Cell(title, CellKind.NAME, icon=theme.STATES[state][0], secondary_text=note, state=state),
         Cell(_status_label(worst), CellKind.STATE, state=state),
         Cell(problem.subject),
-        Cell(exact_time(problem.since), role="text3"),
+        Cell(exact_time(problem.since), role="text_muted"),
     )
     return Row(problem.key, cells, sort=(title, float(-worst.severity), problem.subject, problem.since), data=problem)
 

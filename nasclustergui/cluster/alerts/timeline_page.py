@@ -28,10 +28,25 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
-from nasclustergui.ui.widgets.parts import Cell, CellKind, ContentStack, Row, Tree, box, button, col, combo, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Cell,
+    CellKind,
+    ContentStack,
+    Label,
+    Row,
+    Tree,
+    box,
+    button,
+    col,
+    combo,
+    row,
+    stretched,
+)
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
@@ -73,17 +88,17 @@ class TimelinePage(Page):
         self._rows: dict[Incident, Row] = {}
         self._rows_day = ""  # the times in rows depend on the current date
         columns = [
-            (_("Event"), -1),
+            (_("Event"), STRETCH),
             (_("Time"), 150),
             (_("Severity"), 130),
             (pgettext("alert", "Subject"), 130),
             (_("Details"), 280),
         ]
-        self.tree = Tree(columns, hide_below={3: 700, 4: 900}, name=_("Events"), severity_first=False)
+        self.tree = Tree(columns, hide_below_width={3: 700, 4: 900}, name=_("Events"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
-        self._detail_text = label("", "body", "text2", wrap=True, select=True)
-        self._incident_text = label("", "body", "text2", wrap=True, select=True)
-        self._details = DetailsPane(col(self._detail_text, self._incident_text, None, gap=8))
+        self._detail_text = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._incident_text = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._details = DetailsPane(col(self._detail_text, self._incident_text, FLEXIBLE_SPACE, gap=8))
         self._details.hide()
         self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._show_logs)
         self.export_button = button(
@@ -94,7 +109,7 @@ class TimelinePage(Page):
             filter_hint=N_("Search events"),
             action_bar=ActionBar([self.logs_button], menu=self._menu_groups),
             details=self._details,
-            body=box(col(self._create_custom_range(), (self._stack, 1), self._create_footer(), gap=0)),
+            body=box(col(self._create_custom_range(), stretched(self._stack), self._create_footer(), gap=0)),
             filter_controls=self._create_filter_controls(),
         )
         self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
@@ -133,8 +148,8 @@ class TimelinePage(Page):
         for name, edit in ((_("From"), self.since_edit), (_("To"), self.until_edit)):
             edit.setAccessibleName(name)
             edit.dateTimeChanged.connect(lambda _time: self._update_rows())
-            fields += [label(name, "label", "text2"), edit]
-        self._custom_range = box(row(None, *fields, gap=8, margins=(12, 8, 12, 8)))
+            fields += [Label(name, "label", "text_secondary"), edit]
+        self._custom_range = box(row(FLEXIBLE_SPACE, *fields, gap=8, margins=(12, 8, 12, 8)))
         self._custom_range.hide()
         return self._custom_range
 
@@ -142,8 +157,8 @@ class TimelinePage(Page):
         self.older_button = button(
             _("Show older events"), "quiet", "chevron-down", small=True, on_click=self._show_older
         )
-        note = label(_("Only the newest matching events are listed."), "caption", "text2")
-        self._footer = box(row(None, note, self.older_button, None, gap=8, margins=(12, 6, 12, 0)))
+        note = Label(_("Only the newest matching events are listed."), "caption", "text_secondary")
+        self._footer = box(row(FLEXIBLE_SPACE, note, self.older_button, FLEXIBLE_SPACE, gap=8, margins=(12, 6, 12, 0)))
         self._footer.hide()
         return self._footer
 
@@ -324,10 +339,10 @@ def _event_row(key: str, event: Event, summary: str = "") -> Row:
     state = SEVERITY_STATES[event.severity]
     cells = (
         Cell(event.title, CellKind.NAME, icon=theme.STATES[state][0], state=state),
-        Cell(exact_time(event.at), role="text2"),
+        Cell(exact_time(event.at), role="text_secondary"),
         Cell(_event_label(event), CellKind.STATE, state=state),
         Cell(event.subject),
-        Cell(summary or event.text, sub=event.text if summary else "", role="text2"),
+        Cell(summary or event.text, secondary_text=event.text if summary else "", role="text_secondary"),
     )
     return Row(key, cells, sort=(event.title, event.at, float(-event.severity)), data=event)
 
@@ -353,7 +368,7 @@ def _unwatched_row(period: UnwatchedPeriod) -> Row:
     text = _("No window was open on this workstation. Only what the nodes and the audit log recorded is shown.")
     event = Event(at=period.until, severity=Severity.UNKNOWN, title=title, text=text)
     plain_row = _event_row(f"unwatched/{period.until!r}", event)
-    name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, role="text3")
+    name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, role="text_muted")
     return plain_row._replace(cells=(name, *plain_row.cells[1:]))
 
 

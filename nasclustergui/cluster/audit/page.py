@@ -29,10 +29,21 @@ from nasclustergui.ui.pages.menus import build_row_menu
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree, no_match_text
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.banner import Banner
-from nasclustergui.ui.widgets.parts import ContentStack, OutputView, Panel, Separator, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    ContentStack,
+    Label,
+    OutputView,
+    Panel,
+    Separator,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 MAX_ROWS = 1000  # older changes can be found with the filter
 POLL_INTERVAL_MS = 5000  # the file is polled while the page is visible, because other processes also write to it
@@ -51,8 +62,8 @@ class AuditPage(Page):
     def __init__(self, path: Path, cluster: str, jobs: Jobs) -> None:
         super().__init__()
         self.reader = AuditLogReader(path, cluster, jobs, self)
-        columns = [(_("Time"), 150), (_("Change"), -1), (_("Result"), 140), (_("User"), 120), (_("Nodes"), 190)]
-        self.tree = Tree(columns, flat=True, hide_below={4: 900, 3: 640}, name=_("Changes"), severity_first=False)
+        columns = [(_("Time"), 150), (_("Change"), STRETCH), (_("Result"), 140), (_("User"), 120), (_("Nodes"), 190)]
+        self.tree = Tree(columns, flat=True, hide_below_width={4: 900, 3: 640}, name=_("Changes"), severity_first=False)
         self.integrity_banner = Banner(DisplayState.WARNING, title="")
         self.integrity_banner.hide()
         self.detail = ChangeDetailPanel()
@@ -172,9 +183,9 @@ def _change_row(change: AuditedChange) -> Row:
     is_shell_session = change.outcome in SHELL_SESSION_OUTCOMES
     state = OUTCOME_STATES.get(change.outcome, "unknown")
     cells = (
-        Cell(exact_time(change.at), role="text2"),
+        Cell(exact_time(change.at), role="text_secondary"),
         Cell(change.title, CellKind.NAME, "terminal" if is_shell_session else "list-checks"),
-        Cell(DASH, role="text3")
+        Cell(DASH, role="text_muted")
         if is_shell_session
         else Cell(outcome_label(change.outcome), CellKind.STATE, state=state),
         Cell(change.user),
@@ -201,9 +212,9 @@ class ChangeDetailPanel(Panel):
         self.details: ChangeDetails | None = None
         self._change: AuditedChange | None = None
         self.title = ObjectTitle()
-        self.facts = label("", "caption", "text2", wrap=True)
+        self.facts = Label("", "caption", "text_secondary", wrap=True)
         self.console = OutputView(_("Commands"), wrap=True, fill="surface")
-        self.no_undo_label = label("", "caption", "text2", wrap=True)
+        self.no_undo_label = Label("", "caption", "text_secondary", wrap=True)
         self.copy_button = button(_("Copy commands"), icon="copy", small=True, on_click=self.copy_commands)
         logs_tip = _("Show the logs of the affected nodes at that time")
         self.logs_button = button(_("Logs"), icon="scroll-text", small=True, tip=logs_tip, on_click=self._on_logs)
@@ -211,8 +222,8 @@ class ChangeDetailPanel(Panel):
         self.buttons = (self.copy_button, self.logs_button, self.undo_button)
         head = col(self.title, self.facts, gap=3, margins=(15, 12, 15, 8))
         console_row = row(self.console, margins=(6, 0, 0, 0))
-        foot = row((self.no_undo_label, 1), margins=(16, 4, 12, 6))
-        super().__init__(col(head, Separator(), (console_row, 1), foot, gap=0, margins=(1, 1, 1, 4)))
+        foot = row(stretched(self.no_undo_label), margins=(16, 4, 12, 6))
+        super().__init__(col(head, Separator(), stretched(console_row), foot, gap=0, margins=(1, 1, 1, 4)))
         self.clear()
 
     def clear(self) -> None:

@@ -19,7 +19,7 @@ from nasclustergui.core.units import DASH
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.plans.form import message_row
-from nasclustergui.ui.widgets.parts import Button, Label, box, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, box, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SIZE = QSize(680, 560)
@@ -49,9 +49,9 @@ class UncheckedServicesDialog(FormDialog):
         self.add_to_profile_button = button(_("Add to profile…"), icon="plus", on_click=self.reject)
         self.add_to_profile_button.clicked.connect(lambda: extend_profile())
         entries = [*self._node_summary(node), *self._open_entries(), *self._dismissed_entries()]
-        reason_field = self.field("reason", _("Reason for dismissing"), self.reason)
-        listing = FormScrollArea(box(col(*entries, None, gap=14)))
-        self.build_layout((listing, 1), reason_field, buttons=(self.add_to_profile_button,))
+        reason_field = self.add_field("reason", _("Reason for dismissing"), self.reason)
+        listing = FormScrollArea(box(col(*entries, FLEXIBLE_SPACE, gap=14)))
+        self.build_layout(stretched(listing), reason_field, buttons=(self.add_to_profile_button,))
         self.add_to_profile_button.setVisible(any(gap.profile_can_fix for gap in state.gaps))
         if not self.choices:
             reason_field.hide()
@@ -84,11 +84,11 @@ class UncheckedServicesDialog(FormDialog):
             severity = Severity.UNKNOWN if first.blocks else Severity.INFO
             choices = {gap.key: QCheckBox(gap.subject.replace("&", "&&")) for gap in gaps}
             self.choices |= choices
-            self.watch(*choices.values())
+            self.revalidate_on_change(*choices.values())
             heading = message_row(severity, gap_title(gaps), join_sentences(first.reason, first.todo))
             entries.append(box(col(heading, col(*choices.values(), gap=4, margins=(26, 0, 0, 0)), gap=6)))
         if not entries and not self._state.discovery.dismissals:
-            entries.append(Label(_("No unchecked services found."), "body", "text2", wrap=True))
+            entries.append(Label(_("No unchecked services found."), "body", "text_secondary", wrap=True))
         return entries
 
     def _dismissed_entries(self) -> list[QWidget]:
@@ -100,7 +100,12 @@ class UncheckedServicesDialog(FormDialog):
             restore.clicked.connect(lambda _checked=False, key=key: self._restore(key))
             self.restore_buttons[key] = restore
             entries.append(
-                box(row((message_row(Severity.INFO, title, dismissal_text(dismissal)), 1), col(restore, None)))
+                box(
+                    row(
+                        stretched(message_row(Severity.INFO, title, dismissal_text(dismissal))),
+                        col(restore, FLEXIBLE_SPACE),
+                    )
+                )
             )
         return entries
 

@@ -49,7 +49,7 @@ def discovery_problems(state: ClusterState) -> Iterator[Problem]:
             text=error,
             action=Action("discovery.read", subject="", label=_("Refresh")),
             subject=node,
-            explained_by=node,
+            hidden_if_unreachable=node,
         )
     for gaps in group_gaps(open_gaps(state)):
         first = gaps[0]

@@ -7,13 +7,12 @@ from functools import partial
 
 from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.units import DASH, size
 from nasclustergui.machines.block_devices.model import BrickDiskSpec, DiskSurvey, SurveyedDevice
@@ -26,7 +25,7 @@ def list_disks(session: Session, options: Namespace) -> Exit:
     """Print one line per disk, and the errors of the nodes that could not be surveyed."""
     require_known_nodes(session, options.names)
     readers = {name: partial(session.machines.survey_disks, name) for name in options.names or session.nodes}
-    results = run_job(Job("disks", quiet=True), partial(gather, readers))
+    results = run_without_progress("disks", partial(gather, readers))
     errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
     surveys = [result for result in results.values() if isinstance(result, DiskSurvey)]
     disks = [(survey.node, device) for survey in surveys for device in survey.devices]
@@ -62,7 +61,7 @@ def wipe(session: Session, options: Namespace) -> Exit:
 
 def _read_survey(session: Session, node: str) -> DiskSurvey:
     require_known_nodes(session, [node], field="name")
-    return run_job(Job("disks", quiet=True), partial(session.machines.survey_disks, node))
+    return run_without_progress("disks", partial(session.machines.survey_disks, node))
 
 
 def _disk_line(node: str, device: SurveyedDevice) -> tuple[str, ...]:

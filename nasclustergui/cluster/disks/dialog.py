@@ -12,7 +12,7 @@ from nasclustergui.machines.block_devices.model import BrickDiskSpec, DiskSurvey
 from nasclustergui.machines.block_devices.plans import plan_prepare_disks
 from nasclustergui.machines.block_devices.text import describe_device, thin_lvm_label, thin_lvm_notice
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.widgets.parts import label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label
 
 
 class PrepareDiskDialog(FormDialog):
@@ -35,13 +35,13 @@ class PrepareDiskDialog(FormDialog):
         self.thin_box = QCheckBox(thin_lvm_label())
         self._fill_defaults()
         self.disk_box.currentIndexChanged.connect(self._fill_defaults)
-        self.watch(self.thin_box)
+        self.revalidate_on_change(self.thin_box)
         self.build_layout(
-            self.field("device", _("Disk"), self.disk_box),
-            self.field("mount_point", _("Mount point"), self.mount_point),
+            self.add_field("device", _("Disk"), self.disk_box),
+            self.add_field("mount_point", _("Mount point"), self.mount_point),
             self.thin_box,
-            label(thin_lvm_notice(), "caption", "text2", wrap=True),
-            None,
+            Label(thin_lvm_notice(), "caption", "text_secondary", wrap=True),
+            FLEXIBLE_SPACE,
         )
 
     def _fill_defaults(self) -> None:

@@ -14,12 +14,11 @@ from nasclustergui.cluster.drift.report import (
 )
 from nasclustergui.cluster.drift.table import drift_columns, drift_data, drift_explanation
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.registry import subsystems
 from nasclustergui.session.session import Session
@@ -27,7 +26,7 @@ from nasclustergui.session.session import Session
 
 def drift(session: Session, options: Namespace) -> Exit:
     """Return FAILED if there is drift that is not ignored, and UNREACHABLE if something could not be compared."""
-    report = run_job(Job("drift", quiet=True), lambda job: read_drift(session, session.read_all(job), job))
+    report = run_without_progress("drift", lambda job: read_drift(session, session.read_all(job), job))
     keys_by_planner = {plan_enforce: options.enforce, plan_adopt: options.adopt, plan_unignore: options.stop_ignoring}
     for planner, key in keys_by_planner.items():
         if key:

@@ -129,7 +129,7 @@ def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
 
 
 def _subsystem_drift(session: Session, state: ClusterState, subsystem: Subsystem[Any, Any], job: Job) -> list[Drift]:
-    subsystem_state = state.of(subsystem)
+    subsystem_state = state.state_of(subsystem)
     if subsystem.has_state and (subsystem_state is None or subsystem.id in state.errors):
         raise state.errors.get(subsystem.id) or NasError(_("No data has been read yet."))
     drifts: list[Drift] = []

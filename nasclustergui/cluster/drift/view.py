@@ -32,7 +32,7 @@ from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col
 
 COMPARE_TIMEOUT_MS = 60_000
 
@@ -107,7 +107,7 @@ class DriftSection(ActionTable):
             timeout_ms=COMPARE_TIMEOUT_MS,
         )
         self.facts = FactGrid()
-        self._pane = DetailsPane(col(self.facts, None))
+        self._pane = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
         self._pane.hide()
         self.details_pane = self._pane
         tree.row_changed.connect(self._show_details)
@@ -173,7 +173,7 @@ class IgnoreDriftDialog(PlanForm):
         self._key = key
         self._user = user
         self.reason = QLineEdit()
-        self.build_form(self.field("reason", _("Reason"), self.reason))
+        self.build_form(self.add_field("reason", _("Reason"), self.reason))
 
     def make_plan(self) -> Plan:
         return plan_ignore(self._report, self._key, self._user, reason=self.reason.text(), cluster=self._cluster_name)

@@ -32,13 +32,15 @@ class GrafanaSetupDialog(PlanForm):
         self.bind = QLineEdit(frontend.bind, placeholderText="10.0.0.100:3443")
         self.certificate = QLineEdit(frontend.certificate)
         self.reset_password = QCheckBox(_("Set a new password for admin"))
-        self.watch(self.reset_password)
-        bind = self.field("binds", _("Load balancer address"), self.bind, _("Leave empty for access through SSH only"))
-        certificate = self.field(
+        self.revalidate_on_change(self.reset_password)
+        bind = self.add_field(
+            "binds", _("Load balancer address"), self.bind, _("Leave empty for access through SSH only")
+        )
+        certificate = self.add_field(
             "certificate", _("Certificate"), self.certificate, _("A PEM file on the HAProxy nodes")
         )
         balancer = box(col(side_by_side(bind, certificate)))
-        self.build_form(self.field("node", _("Node"), self.node), self.source, balancer, self.reset_password)
+        self.build_form(self.add_field("node", _("Node"), self.node), self.source, balancer, self.reset_password)
         server = facts.grafana.server
         balancer.setVisible(facts.balancer is not None)
         self.source.setVisible(server is None or not server.is_installed)
@@ -63,10 +65,10 @@ class PushDashboardsDialog(PlanForm):
         self.node = combo([(_("This workstation"), ""), *((node.name, node.name) for node in profile.nodes)])
         self.ca = PathField(_("CA certificate"), _("CA certificate"))
         self.fields["grafana.ca"] = self.ca
-        self.watch(self.ca.edit)
+        self.revalidate_on_change(self.ca.edit)
         self.build_form(
-            self.field("grafana.url", _("URL"), self.url),
-            side_by_side(self.field("node", _("Connect from"), self.node), self.ca),
+            self.add_field("grafana.url", _("URL"), self.url),
+            side_by_side(self.add_field("node", _("Connect from"), self.node), self.ca),
         )
 
     def make_plan(self) -> Plan:

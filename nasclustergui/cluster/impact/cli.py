@@ -14,12 +14,11 @@ from nasclustergui.cluster.impact.simulation import (
 )
 from nasclustergui.cluster.nodes.cli.common import print_effects, require_known_nodes
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import Harm
-from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 
@@ -29,7 +28,7 @@ HARM_MARKERS = {Harm.NONE: "+", Harm.REDUCED_REDUNDANCY: "~", Harm.DEGRADED: "~"
 def simulate(session: Session, options: Namespace) -> Exit:
     """Print the impact of losing the given nodes and disks, or the fault tolerance if none are given."""
     require_known_nodes(session, options.names)
-    state = run_job(Job("simulate-failure", quiet=True), session.read_in_full)
+    state = run_without_progress("simulate-failure", session.read_in_full)
     disks = [_parse_disk(state, text) for text in options.disk]
     if options.names or disks:
         simulation = simulate_failure(state, options.names, disks)

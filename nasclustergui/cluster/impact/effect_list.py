@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import Effect
 from nasclustergui.core.units import short_time
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import box, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, col, row, state_icon, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -25,9 +25,13 @@ class EffectRow(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._icon = state_icon(DisplayState.OK)
-        self.title = label("", "medium", wrap=True, select=True)
-        self.text = label("", "caption", "text2", wrap=True, select=True)
-        self.setLayout(row(box(col(self._icon, None, margins=(0, 2, 0, 0))), (col(self.title, self.text, gap=1), 1)))
+        self.title = Label("", "medium", wrap=True, select=True)
+        self.text = Label("", "caption", "text_secondary", wrap=True, select=True)
+        self.setLayout(
+            row(
+                box(col(self._icon, FLEXIBLE_SPACE, margins=(0, 2, 0, 0))), stretched(col(self.title, self.text, gap=1))
+            )
+        )
 
     def show_effect(self, state: str, effect: Effect) -> None:
         self._icon.set_state(state)
@@ -42,7 +46,7 @@ class EffectList(FormScrollArea):
     def __init__(self) -> None:
         self.lines: list[EffectRow] = []
         self._list = col(gap=10, margins=(16, 12, 16, 12))
-        super().__init__(box(col(self._list, None, gap=0)))
+        super().__init__(box(col(self._list, FLEXIBLE_SPACE, gap=0)))
 
     def show_effects(self, effects: Sequence[tuple[str, Effect]]) -> None:
         """Show the effects, each paired with the display state of its icon, such as "warn"."""

@@ -41,7 +41,7 @@ def failure_effects(
                 SubsystemEffect(subsystem.id, effect)
                 for effect in _unreadable_effects(state, subsystem.id, subsystem.name)
             ]
-            subsystem_state = state.of(subsystem)
+            subsystem_state = state.state_of(subsystem)
             if subsystem_state is not None:
                 effects += [
                     SubsystemEffect(subsystem.id, effect) for effect in subsystem.impact(subsystem_state, scenario)

@@ -16,12 +16,11 @@ from nasclustergui.cluster.incident.collect import (
     unreplaced_words_note,
 )
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.units import size
 from nasclustergui.recording import OPTIONAL_PARTS
 from nasclustergui.recording.anonymize import Anonymizer
@@ -45,8 +44,8 @@ def export_bundle(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("The end must be after the start."), field="until")
     with _record_current_state(session, until) as extra_recordings:
         until = until if options.until else wall_time()  # include the reading that was just taken
-        collected = run_job(
-            Job("incident", quiet=True), lambda job: collect_incident(session, since, until, job, extra_recordings)
+        collected = run_without_progress(
+            "incident", lambda job: collect_incident(session, since, until, job, extra_recordings)
         )
     with closing(collected.draft) as draft:
         anonymizer = draft.create_anonymizer(options.replace) if options.anonymize or options.replace else None
@@ -67,7 +66,7 @@ def _record_current_state(session: Session, until: float) -> Iterator[list[Path]
             file = RecordingFile.create(path, recording_metadata(session.profile))
         with closing(Recorder(lambda _now: file)) as recorder:
             session.record(recorder)
-            run_job(Job("read", quiet=True), session.read_all)
+            run_without_progress("read", session.read_all)
             with translate_write_errors(path):
                 recorder.write()
             yield [path]

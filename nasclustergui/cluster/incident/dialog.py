@@ -31,7 +31,18 @@ from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Field, Separator, button, col, label, row, side_by_side
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Banner,
+    Field,
+    Label,
+    Separator,
+    button,
+    col,
+    row,
+    side_by_side,
+    stretched,
+)
 
 DEBOUNCE_MS = 600  # delay after the last keystroke in a field
 # Jobs with the same resource path run in order, so the unsaved bundle (the draft) is closed only after it is saved.
@@ -74,7 +85,7 @@ class IncidentDialog(SmallDialog):
         self.since, self.until_edit = (QLineEdit(_format_time(at)) for at in time_range)
         self._fields = Field(_("From"), self.since), Field(_("To"), self.until_edit)
         self.part_boxes = {name: QCheckBox(text) for name, text in part_labels().items()}
-        self._sizes = {name: label("", "caption", "text3") for name in self.part_boxes}
+        self._sizes = {name: Label("", "caption", "text_muted") for name in self.part_boxes}
         self.anonymize_box = QCheckBox(_("Anonymize names and addresses"))
         self.extra_words_edit = QLineEdit()
         self._banner = Banner(DisplayState.INFO, title="")
@@ -82,12 +93,12 @@ class IncidentDialog(SmallDialog):
         self.close_button = button(_("Cancel"), on_click=self.reject)
         self.save_button = button(_("Save…"), "primary", "save", on_click=self._on_save)
         self._timer = QTimer(self, singleShot=True, interval=DEBOUNCE_MS)
-        self.compose(self._body(), row(self.copy_button, None, self.close_button, self.save_button))
+        self.compose(self._body(), row(self.copy_button, FLEXIBLE_SPACE, self.close_button, self.save_button))
         self._connect()
         self._collect()
 
     def _body(self) -> QLayout:
-        part_rows = (row((box, 1), self._sizes[name]) for name, box in self.part_boxes.items())
+        part_rows = (row(stretched(box), self._sizes[name]) for name, box in self.part_boxes.items())
         hint = _(
             "Nodes become node1, node2 … and addresses become 10.0.0.1 … throughout. "
             "Volumes, files and keys keep their names."

@@ -9,11 +9,10 @@ from nasclustergui.cluster.maintenance.model import MaintenanceWork
 from nasclustergui.cluster.maintenance.plans import plan_end_maintenance, plan_maintenance, plan_resume_maintenance
 from nasclustergui.cluster.maintenance.read import read_maintenance_facts
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 
 
@@ -23,8 +22,8 @@ def maintain(session: Session, options: Namespace) -> Exit:
     if not options.names and requested != MaintenanceWork():
         raise InvalidInput(_("Specify the nodes, or “all”."), field="names")
     names = tuple(session.nodes) if options.names == ["all"] else tuple(options.names)
-    facts = run_job(
-        Job(_("Read cluster state"), quiet=True),
+    facts = run_without_progress(
+        _("Read cluster state"),
         partial(read_maintenance_facts, session, names=names, will_reboot=requested.reboot),
     )
     if options.end:

@@ -16,7 +16,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
-from nasclustergui.ui.widgets.parts import Field, box, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, row
 
 
 class MaintenanceDialog(NodeCheckDialog):
@@ -49,8 +49,8 @@ class MaintenanceDialog(NodeCheckDialog):
         command = Field(
             _("Command"), self.command, _("Optional. Runs as root on each node before the upgrade and reboot.")
         )
-        work = box(row(self.upgrade_box, self.reboot_box, self.pause_box, None))
-        self.lay_out_and_check(label(_("Nodes"), "heading"), check_box_grid(self.nodes.values()), work, command)
+        work = box(row(self.upgrade_box, self.reboot_box, self.pause_box, FLEXIBLE_SPACE))
+        self.lay_out_and_check(Label(_("Nodes"), "heading"), check_box_grid(self.nodes.values()), work, command)
 
     def set_facts(self, facts: MaintenanceFacts) -> None:
         self.facts = facts

@@ -70,7 +70,7 @@ class MaintenanceDriver:
         turn: The node that was worked on last and its phase, for the window. Outdated once its job has ended.
     """
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -204,10 +204,10 @@ class MaintenanceDriver:
         """Name the first thing that a subsystem is still waiting for, or a subsystem that has become unreadable."""
         session = self._session
         for subsystem, _reading in before.fresh_subsystem_states if before is not None else ():
-            if state.fresh(subsystem) is None:
+            if state.fresh_state_of(subsystem) is None:
                 return subsystem.name
         for subsystem, reading in state.fresh_subsystem_states:
-            earlier = before.fresh(subsystem) if before is not None else None
+            earlier = before.fresh_state_of(subsystem) if before is not None else None
             try:
                 missing = list(
                     subsystem.pending_recovery(earlier, reading, session.manager(subsystem), session, node, job)
@@ -252,13 +252,13 @@ def _lagging_component(state: ClusterState, node: str) -> str:
 
 
 def _swarm_lag(state: ClusterState, node: str) -> str:
-    swarm = state.fresh(DOCKER)
+    swarm = state.fresh_state_of(DOCKER)
     member = swarm.member_on(node) if swarm is not None else None
     return f"Docker ({node})" if member is not None and not is_reachable(member) else ""
 
 
 def _gluster_lag(state: ClusterState, node: str) -> str:
-    pool = state.fresh(GLUSTER)
+    pool = state.fresh_state_of(GLUSTER)
     for volume in pool.volumes if pool is not None else ():
         own_sets = [
             brick_set for brick_set in volume.sets if any((brick.node or brick.host) == node for brick in brick_set)
@@ -281,7 +281,7 @@ def _gluster_lag(state: ClusterState, node: str) -> str:
 
 
 def _etcd_lag(state: ClusterState, node: str) -> str:
-    etcd = state.fresh(ETCD)
+    etcd = state.fresh_state_of(ETCD)
     if etcd is None or etcd.leader is None:
         return ""
     member = next((member for member in etcd.members if member.node == node), None)

@@ -72,7 +72,7 @@ def maintenance_order(facts: MaintenanceFacts, names: Collection[str]) -> tuple[
     switchover, and leaders last, so that there is only one election.
     """
     state = facts.state
-    swarm = state.of(DOCKER)
+    swarm = state.state_of(DOCKER)
     leaders = {state.leader, swarm.leader.node if swarm is not None and swarm.leader else ""}
     chosen = [node.name for node in state.profile.nodes if node.name in names]
 
@@ -283,7 +283,7 @@ def _was_rebooted(facts: MaintenanceFacts, node: str) -> bool:
 
 def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> tuple[Step, ...]:
     """Return the steps that drain the node."""
-    etcd = facts.state.fresh(ETCD)
+    etcd = facts.state.fresh_state_of(ETCD)
     lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.DRAIN)
     if facts.records is None or facts.store in facts.state.errors:
         return lifecycle.steps
@@ -305,7 +305,7 @@ def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
 
 
 def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> tuple[Step, ...]:
-    monitoring = facts.state.fresh(MONITORING)
+    monitoring = facts.state.fresh_state_of(MONITORING)
     if monitoring is None:
         return ()
     reason = work.title.format(node=node)
@@ -323,7 +323,7 @@ def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) ->
 
 def _leftover_silence_steps(facts: MaintenanceFacts, node: str) -> tuple[Step, ...]:
     """End a silence left by an interrupted maintenance."""
-    monitoring = facts.state.fresh(MONITORING)
+    monitoring = facts.state.fresh_state_of(MONITORING)
     leftover_id = silence_id(node)
     leftover = tuple(item for item in monitoring.silences if item.id == leftover_id) if monitoring is not None else ()
     if monitoring is None or not leftover:

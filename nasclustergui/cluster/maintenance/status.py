@@ -84,7 +84,7 @@ def others_maintenance(lock: LockStatus, state: ClusterState) -> RunningMaintena
     )
     if node is None:
         return None
-    monitoring = state.of(MONITORING)
+    monitoring = state.state_of(MONITORING)
     silences = monitoring.silences if monitoring is not None else ()
     return RunningMaintenance(
         node=node,
@@ -132,7 +132,9 @@ def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
 def _as_expected(problem: Problem, maintenance: RunningMaintenance) -> Problem:
     """Return the problem as information that is silenced (`quiet`) and attributed to the maintenance (`planned`)."""
     reason = _("Expected during the maintenance of {node}.").format(node=maintenance.node)
-    return replace(problem, severity=Severity.INFO, text=reason, todo=(), action=None, quiet=reason, planned=True)
+    return replace(
+        problem, severity=Severity.INFO, text=reason, todo=(), action=None, silence_reason=reason, planned=True
+    )
 
 
 def mark_expected_events(

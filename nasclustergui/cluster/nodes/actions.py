@@ -106,7 +106,7 @@ def removal_unavailable_reason(state: ClusterState, node: NodeState) -> str:
     """Return why “Remove from cluster…” is unavailable, or "". A dead node can be removed too."""
     if len(state.profile.nodes) < 2:
         return _("This is the only node in the profile.")
-    if state.profile.gluster and state.fresh(GLUSTER) is None:
+    if state.profile.gluster and state.fresh_state_of(GLUSTER) is None:
         return _("Volume status is unavailable.")
     return ""
 

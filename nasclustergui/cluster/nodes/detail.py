@@ -21,7 +21,7 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB, DetailPage, DetailsPane, ObjectTitle
 from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.tabs import Tab
-from nasclustergui.ui.widgets.parts import Button, col
+from nasclustergui.ui.widgets.parts import Button, col, stretched
 
 if TYPE_CHECKING:
     from nasclustergui.cluster.disks.view import DiskActionBar
@@ -38,7 +38,7 @@ class NodePane(DetailsPane):
         charts_or_reasons = QStackedWidget()
         charts_or_reasons.addWidget(self.charts)
         charts_or_reasons.addWidget(self.reboot_check_bar.reasons_panel)
-        super().__init__(col(self.reboot_check_bar, (charts_or_reasons, 1)), buttons=[self.connect_button])
+        super().__init__(col(self.reboot_check_bar, stretched(charts_or_reasons)), buttons=[self.connect_button])
         self.reboot_check_bar.expanded.connect(lambda is_open: charts_or_reasons.setCurrentIndex(int(is_open)))
 
     def show_node(self, state: ClusterState, node: NodeState) -> None:

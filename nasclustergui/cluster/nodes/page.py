@@ -32,6 +32,7 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Button, Tree
 
@@ -281,7 +282,7 @@ class NodesPage(Page):
 
 def _node_tree() -> Tree:
     headers = [
-        (_("Node"), -1),
+        (_("Node"), STRETCH),
         (_("Address"), 120),
         (_("Role"), 90),
         (_("Status"), 204),
@@ -293,5 +294,5 @@ def _node_tree() -> Tree:
         (_("Updates"), 96),
     ]
     return Tree(
-        headers, right_aligned=(7, 8, 9), hide_below={1: 1100, 7: 1000, 8: 900, 2: 820, 9: 760}, name=_("Nodes")
+        headers, right_aligned=(7, 8, 9), hide_below_width={1: 1100, 7: 1000, 8: 900, 2: 820, 9: 760}, name=_("Nodes")
     )

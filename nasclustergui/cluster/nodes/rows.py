@@ -41,14 +41,14 @@ def _node_row(state: ClusterState, node: NodeState) -> Row:
         Cell(node.name, CellKind.NAME, "server", leader_note, strong=True, stale=stale),
         Cell(node.host, CellKind.MONO, stale=stale),
         Cell(role, stale=stale or state.is_role_stale(node.name)),
-        Cell(status.label, CellKind.STATE, sub=status.detail, state=status.state),
+        Cell(status.label, CellKind.STATE, secondary_text=status.detail, state=status.state),
         *(_meter(value, stale) for value in measured),
         Cell(rate(_network_rate(sample)), CellKind.NUMBER, stale=stale),
         Cell(duration(round(sample.uptime)) if sample else DASH, CellKind.NUMBER, stale=stale),
         updates_cell,
     )
     # An unresponsive node that hosts something sorts as critical, as in the overall status.
-    is_critical = status.state == "stale" and not state.carries_nothing(node.name)
+    is_critical = status.state == "stale" and not state.has_no_workload(node.name)
     rank = SEVERITY["critical" if is_critical else status.state]
     uptime = sample.uptime if sample else None
     sort = (node.name, node.host, role, float(rank), *measured, _network_rate(sample), uptime, update_count)
@@ -59,11 +59,11 @@ def _updates(state: ClusterState, node: NodeState) -> tuple[int | None, Cell]:
     """Return the number of pending updates, or None if it is unknown, and its cell."""
     details = state.machines.get(node.name)
     if details is None or details.updates is None:
-        return None, Cell(DASH, CellKind.NUMBER, role="text3", tip=_("The Software tab checks for updates."))
+        return None, Cell(DASH, CellKind.NUMBER, role="text_muted", tip=_("The Software tab checks for updates."))
     text, severity = updates_text(details.updates)
     pending = len(details.updates.updates or ())
     if not pending and severity == "unknown":
-        return None, Cell(DASH, CellKind.NUMBER, role="text3", tip=text)
+        return None, Cell(DASH, CellKind.NUMBER, role="text_muted", tip=text)
     role = "warn" if severity == "warn" else ""
     return pending, Cell(count(pending), CellKind.NUMBER, role=role, stale=not node.online, tip=text)
 
@@ -81,7 +81,7 @@ def _network_rate(sample: Sample | None) -> float | None:
 
 def _meter(value: float | None, stale: bool) -> Cell:
     if value is None:
-        return Cell(DASH, role="text3")
+        return Cell(DASH, role="text_muted")
     state = "warn" if value >= HIGH_PERCENT and not stale else "accent"
     return Cell(percent(value), CellKind.METER, state=state, value=value / 100.0, stale=stale)
 
@@ -103,7 +103,7 @@ def _component_row(component: NodeComponent, stale: bool) -> Row:
     if component.usage_text:
         used = Cell(component.usage_text, stale=stale)
     else:
-        used = Cell(DASH, role="text3") if component.belongs_to else EMPTY_CELL
+        used = Cell(DASH, role="text_muted") if component.belongs_to else EMPTY_CELL
     name = Cell(
         component.name, CellKind.NAME, component.icon, stale=stale or component.unresponsive, tip=component.tooltip
     )
@@ -111,7 +111,7 @@ def _component_row(component: NodeComponent, stale: bool) -> Row:
         name,
         EMPTY_CELL,
         Cell(component.belongs_to),
-        Cell(status, CellKind.STATE, sub=detail, state=state),
+        Cell(status, CellKind.STATE, secondary_text=detail, state=state),
         EMPTY_CELL,
         EMPTY_CELL,
         used,

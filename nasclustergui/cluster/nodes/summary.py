@@ -18,7 +18,7 @@ from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import SEVERITY
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import ElidedLabel, Meter, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Label, Meter, col, row, stretched
 
 MAX_LISTED_COMPONENTS = 8
 MAX_NAME_LENGTH = 24  # Characters; longer brick paths lose their beginning
@@ -33,7 +33,7 @@ class NodeSummary(Summary):
         self.component_card = SummaryCard(_("Bricks and services"))
         self._filesystem_lines: list[FileSystemLine] = []
         self._filesystem_list = col(gap=8)
-        self._no_filesystems = label(_("Not read yet"), "body", "text3")
+        self._no_filesystems = Label(_("Not read yet"), "body", "text_muted")
         filesystem_card = SummaryCard(_("File systems"), self._no_filesystems, self._filesystem_list)
         self.charts = NodeCharts(series_store)
         reasons = self.reboot_check_bar.reasons_panel
@@ -67,10 +67,10 @@ class NodeSummary(Summary):
 class FileSystemLine(QWidget):
     def __init__(self) -> None:
         super().__init__()
-        self._mount = ElidedLabel("", "mono", "text2", middle=True)
-        self._size = label("", "caption", "text3")
+        self._mount = ElidedLabel("", "mono", "text_secondary", middle=True)
+        self._size = Label("", "caption", "text_muted")
         self._meter = Meter()
-        self.setLayout(col(row((self._mount, 1), None, self._size, gap=8), self._meter, gap=2))
+        self.setLayout(col(row(stretched(self._mount), FLEXIBLE_SPACE, self._size, gap=8), self._meter, gap=2))
 
     def show_filesystem(self, filesystem: FileSystem, stale: bool) -> None:
         used, total = size_parts(filesystem.size - filesystem.free, filesystem.size)

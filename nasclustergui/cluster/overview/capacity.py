@@ -21,7 +21,7 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.card import draw_meter
-from nasclustergui.ui.widgets.parts import Panel, col, label, row
+from nasclustergui.ui.widgets.parts import Label, Panel, col, row
 
 Index = QModelIndex | QPersistentModelIndex
 NEARLY_FULL_FRACTION = 0.85
@@ -93,7 +93,7 @@ class _CapacityDelegate(QStyledItemDelegate):
         capacity = line.capacity
         if option.state & _HOVERED_OR_FOCUSED:
             painter.fillRect(option.rect, theme.role_color("hover"))
-        text_role = "warn" if line.is_warning and not capacity.stale else "text3"
+        text_role = "warn" if line.is_warning and not capacity.stale else "text_muted"
         rect = QRectF(option.rect.x() + 15, option.rect.y() + theme.px(3), option.rect.width() - 30, theme.px(20))
         usage_width = theme.text_width(line.usage_text, "caption")
         theme.draw_text(painter, rect, line.usage_text, "caption", text_role, align=_ALIGN_RIGHT)
@@ -182,7 +182,7 @@ class CapacityCard(Panel):
 
     def __init__(self, history: BackgroundReader[HistoryLoader] | None) -> None:
         self.list = CapacityList()
-        title = row(label(_("Capacity"), "heading"), margins=(15, 10, 15, 0))
+        title = row(Label(_("Capacity"), "heading"), margins=(15, 10, 15, 0))
         super().__init__(col(title, self.list, gap=4, margins=(1, 0, 1, 8)))
         self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Maximum)
         self._history = history

@@ -32,7 +32,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.topology.view import TopologyView
 from nasclustergui.ui.widgets.event_list import EventList
-from nasclustergui.ui.widgets.parts import Panel, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, box, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 # With more nodes, the topology and the capacities follow a new state in a later turn of the event loop, so that their
@@ -63,9 +63,9 @@ class OverviewPage(Page):
         self.throughput = ThroughputCard(SeriesStore() if series_store is None else series_store)
         self.events = EventList()
         self.simulation_card = FailureSimulationCard()
-        self._no_events = label(_("No recent events."), "body", "text3")
+        self._no_events = Label(_("No recent events."), "body", "text_muted")
         self._side_cards = PlainScrollArea(
-            box(col(self.capacity, (self.throughput, 1), (self._events_card(), 2), gap=12))
+            box(col(self.capacity, stretched(self.throughput), stretched(self._events_card(), factor=2), gap=12))
         )
         self._escape = QShortcut(QKeySequence(Qt.Key.Key_Escape), self, lambda: self.simulate_button.setChecked(False))
         self._update_timer = single_shot_timer(self, DEFERRED_UPDATE_MS, self._show_state)
@@ -75,21 +75,33 @@ class OverviewPage(Page):
 
     def _events_card(self) -> Panel:
         timeline = button(_("Timeline"), "link", small=True, on_click=lambda: self.command.emit("page:timeline"))
-        head = row(label(_("Recent events"), "heading"), None, timeline, margins=(15, 8, 10, 0))
+        head = row(Label(_("Recent events"), "heading"), FLEXIBLE_SPACE, timeline, margins=(15, 8, 10, 0))
         empty_note = row(self._no_events, margins=(15, 0, 15, 0))
         self.events.setMinimumHeight(theme.px(88))
         self.events.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Ignored)
-        return Panel(col(head, empty_note, (self.events, 1), gap=2, margins=(1, 0, 1, 8)))
+        return Panel(col(head, empty_note, stretched(self.events), gap=2, margins=(1, 0, 1, 8)))
 
     def _lay_out(self) -> None:
-        title = label(_("Topology"), "heading")
-        head = row(title, (self.tolerance_line, 100), None, self.simulate_button, gap=12, margins=(8, 8, 0, 0))
-        topology_card = Panel(col(head, (self.topology_view, 1), gap=4, margins=(8, 0, 8, 4)))
+        title = Label(_("Topology"), "heading")
+        head = row(
+            title,
+            stretched(self.tolerance_line, factor=100),
+            FLEXIBLE_SPACE,
+            self.simulate_button,
+            gap=12,
+            margins=(8, 8, 0, 0),
+        )
+        topology_card = Panel(col(head, stretched(self.topology_view), gap=4, margins=(8, 0, 8, 4)))
         for side in (self._side_cards, self.simulation_card):
             side.setMinimumWidth(theme.px(250))
             side.setMaximumWidth(theme.px(460))
-        lower = row((topology_card, 71), (self._side_cards, 29), (self.simulation_card, 29), gap=12)
-        self.setLayout(col(self.verdict, self.first_step_banner, (lower, 1), gap=12, margins=(24, 4, 24, 16)))
+        lower = row(
+            stretched(topology_card, factor=71),
+            stretched(self._side_cards, factor=29),
+            stretched(self.simulation_card, factor=29),
+            gap=12,
+        )
+        self.setLayout(col(self.verdict, self.first_step_banner, stretched(lower), gap=12, margins=(24, 4, 24, 16)))
 
     def _connect(self) -> None:
         view = self.topology_view

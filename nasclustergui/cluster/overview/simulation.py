@@ -24,7 +24,18 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import ElidedLabel, Panel, box, button, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    ElidedLabel,
+    Label,
+    Panel,
+    box,
+    button,
+    col,
+    row,
+    state_icon,
+    stretched,
+)
 
 COOLDOWN_FACTOR = 20  # after computing the fault tolerance, wait this many times its duration before the next run
 MAX_EXAMPLES = 6  # critical node sets offered as examples
@@ -44,8 +55,8 @@ class FaultToleranceLine(QWidget):
         self._cooldown = single_shot_timer(self, 0, self._compute)
         self._busy = False
         self._icon = state_icon(DisplayState.OK)
-        self.text = ElidedLabel("", "body", "text2")
-        self.setLayout(row(self._icon, (self.text, 100), None, gap=6))
+        self.text = ElidedLabel("", "body", "text_secondary")
+        self.setLayout(row(self._icon, stretched(self.text, factor=100), FLEXIBLE_SPACE, gap=6))
         self.hide()
 
     def set_state(self, state: ClusterState) -> None:
@@ -108,22 +119,24 @@ class FailureSimulationCard(Panel):
         self.disks: frozenset[tuple[str, str]] = frozenset()
         self.simulation: FailureSimulation | None = None
         self._cache_key: tuple[Any, ...] = ()
-        self._title = label("", "heading", wrap=True)
-        self._age = label("", "caption", "text3")
+        self._title = Label("", "heading", wrap=True)
+        self._age = Label("", "caption", "text_muted")
         done = button(_("Done"), "normal", small=True, on_click=lambda: self.closed.emit())
-        self._hint = label(
+        self._hint = Label(
             _("Click nodes or racks to simulate their failure. Right-click a node to select a disk."), wrap=True
         )
-        self._examples_title = label(_("Failures that cause an outage:"), "label", "text3")
+        self._examples_title = Label(_("Failures that cause an outage:"), "label", "text_muted")
         self._example_links = [button("", "link", small=True) for _n in range(MAX_EXAMPLES)]
         for n, link in enumerate(self._example_links):
             link.clicked.connect(lambda _on=False, n=n: self.select(self._critical_sets[n]))
         self._critical_sets: tuple[frozenset[str], ...] = ()
         self._effects = EffectList()
-        links = col(*(row(link, None) for link in self._example_links), gap=0, margins=(0, 0, 0, 0))
-        self._intro = box(col(self._hint, self._examples_title, links, None, gap=8, margins=(16, 8, 16, 8)))
-        head = row((col(self._title, self._age, gap=2), 1), box(col(done, None)), margins=(16, 10, 10, 0))
-        super().__init__(col(head, (self._intro, 1), (self._effects, 1), gap=4, margins=(1, 0, 1, 8)))
+        links = col(*(row(link, FLEXIBLE_SPACE) for link in self._example_links), gap=0, margins=(0, 0, 0, 0))
+        self._intro = box(col(self._hint, self._examples_title, links, FLEXIBLE_SPACE, gap=8, margins=(16, 8, 16, 8)))
+        head = row(
+            stretched(col(self._title, self._age, gap=2)), box(col(done, FLEXIBLE_SPACE)), margins=(16, 10, 10, 0)
+        )
+        super().__init__(col(head, stretched(self._intro), stretched(self._effects), gap=4, margins=(1, 0, 1, 8)))
         self.setAccessibleName(_("Simulate failure"))
         self._show()
 

@@ -18,7 +18,7 @@ from nasclustergui.ui.charts.axis import RATE, ValueAxis
 from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas
 from nasclustergui.ui.charts.strip_chart import draw_legend
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import ElidedLabel, Panel, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Label, Panel, col, row, stretched
 
 REFRESH_SECONDS = 5
 _MAX_MINUTES = 15
@@ -113,10 +113,10 @@ class _ThroughputChart(QWidget):
         painter.drawPixmap(plot.topLeft(), canvas.pixmap)
         for text, y in ((top_label, plot.top()), (self._axis.labels[0], plot.bottom())):
             rect = QRectF(plot.right() + 6, y - line_height / 2, label_width, line_height)
-            theme.draw_text(painter, rect, text, "tick", "text3")
+            theme.draw_text(painter, rect, text, "tick", "text_muted")
         below = QRectF(0, plot.bottom() + 2, plot.width(), line_height)
-        theme.draw_text(painter, below, _("{time} ago").format(time=duration(throughput.span)), "tick", "text3")
-        theme.draw_text(painter, below, _("now"), "tick", "text3", align=_ALIGN_RIGHT)
+        theme.draw_text(painter, below, _("{time} ago").format(time=duration(throughput.span)), "tick", "text_muted")
+        theme.draw_text(painter, below, _("now"), "tick", "text_muted", align=_ALIGN_RIGHT)
 
 
 class ThroughputCard(Panel):
@@ -124,9 +124,9 @@ class ThroughputCard(Panel):
 
     def __init__(self, store: SeriesStore) -> None:
         self.chart = _ThroughputChart()
-        self.coverage = ElidedLabel("", "caption", "text3")
-        title = row(label(_("Disk throughput"), "heading"), None, self.coverage)
-        super().__init__(col(title, (self.chart, 1), gap=6, margins=(16, 10, 16, 8)))
+        self.coverage = ElidedLabel("", "caption", "text_muted")
+        title = row(Label(_("Disk throughput"), "heading"), FLEXIBLE_SPACE, self.coverage)
+        super().__init__(col(title, stretched(self.chart), gap=6, margins=(16, 10, 16, 8)))
         explanation = _(
             "The sum over the physical disks of all nodes that are online. It includes replication, self-heal and "
             "everything else that runs on the nodes, but not reads from their caches."

@@ -14,7 +14,7 @@ from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import OverviewTile
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Icon, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Icon, Label, col, row
 
 _GAP = 18
 
@@ -40,7 +40,7 @@ def _tiles_with_versions(state: ClusterState) -> Iterator[tuple[OverviewTile, st
     yield nodes_tile(state), ""
     for subsystem in configured_subsystems(state.profile):
         if subsystem.has_state:
-            subsystem_state = state.of(subsystem)
+            subsystem_state = state.state_of(subsystem)
             version = "" if subsystem_state is None else subsystem.version(subsystem_state)
             for tile in subsystem.overview_tiles(subsystem_state, state.errors.get(subsystem.id)):
                 yield tile, version
@@ -57,9 +57,9 @@ class TileWidget(QWidget):
     def __init__(self, tile: OverviewTile) -> None:
         super().__init__()
         self.needs_attention = False
-        self._icon = Icon(tile.icon, "text3", 18)
-        self._value = label("", "medium")
-        texts = col(None, label(tile.title, "caption", "text3"), self._value, None, gap=1)
+        self._icon = Icon(tile.icon, "text_muted", 18)
+        self._value = Label("", "medium")
+        texts = col(FLEXIBLE_SPACE, Label(tile.title, "caption", "text_muted"), self._value, FLEXIBLE_SPACE, gap=1)
         self._layout = row(self._icon, texts, gap=7)
         self.setLayout(self._layout)
 
@@ -68,8 +68,8 @@ class TileWidget(QWidget):
         value = f"{tile.value} {tile.unit}".strip()
         self._value.set_text(value)
         self._layout.activate()  # Until then, the size hint is that of the previous value.
-        self._value.set_role("text3" if tile.stale else "text")
-        self._icon.set_icon(*(theme.STATES[tile.state] if self.needs_attention else (tile.icon, "text3")))
+        self._value.set_role("text_muted" if tile.stale else "text")
+        self._icon.set_icon(*(theme.STATES[tile.state] if self.needs_attention else (tile.icon, "text_muted")))
         lines = list(filter(None, (f"{tile.title}: {value}", tile.footer, version)))
         if (name := ". ".join(lines)) != self.accessibleName():
             self.setAccessibleName(name)
@@ -85,7 +85,7 @@ class TotalsRow(QWidget):
         self._current: list[TileWidget] = []  # a subsystem may withdraw a tile
         self._shown: list[tuple[OverviewTile, str]] = []
         self._row = row(gap=_GAP)
-        self.setLayout(row(None, self._row, gap=0, margins=(0, 0, _GAP // 2, 0)))
+        self.setLayout(row(FLEXIBLE_SPACE, self._row, gap=0, margins=(0, 0, _GAP // 2, 0)))
 
     def set_state(self, state: ClusterState) -> None:
         shown = list(_tiles_with_versions(state))

@@ -15,7 +15,20 @@ from nasclustergui.core.units import duration, exact_time
 from nasclustergui.ui.accessibility import announce
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, ElidedLabel, Icon, Panel, Separator, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    ElidedLabel,
+    Icon,
+    Label,
+    Panel,
+    Separator,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 MAX_ADVICE_LINES = 4  # lines under "What to do"
 MAX_OTHER_PROBLEMS = 2  # the remaining problems are on the Alerts page
@@ -27,7 +40,7 @@ class _OtherProblemLabel(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._icon = Icon("info", "unknown", 14)
-        self._text = ElidedLabel("", "body", "text2")
+        self._text = ElidedLabel("", "body", "text_secondary")
         self.setLayout(row(self._icon, self._text, gap=6))
 
     def show_problem(self, problem: Problem | None) -> None:
@@ -46,40 +59,45 @@ class VerdictCard(Panel):
         super().__init__()
         self._verdict: Verdict | None = None
         self._badge = Badge(DisplayState.UNKNOWN, _("Unknown"))
-        self._since = ElidedLabel("", "caption", "text3")
+        self._since = ElidedLabel("", "caption", "text_muted")
         self._details_link = button("", "link", small=True, on_click=self._on_details)
-        self._title = label("", "title", wrap=True)
-        self._text = label("", "body", "text2", wrap=True)
+        self._title = Label("", "title", wrap=True)
+        self._text = Label("", "body", "text_secondary", wrap=True)
         self._others = [_OtherProblemLabel() for _n in range(MAX_OTHER_PROBLEMS)]
         self._all_alerts_link = button(
             "", "link", small=True, on_click=lambda: self.action_requested.emit("page:alerts")
         )
-        self._advice_title = label(_("What to do"), "label", "text3")
+        self._advice_title = Label(_("What to do"), "label", "text_muted")
         self._advice = [
-            (label(str(n), "strong", "text3"), label("", "body", wrap=True)) for n in range(1, MAX_ADVICE_LINES + 1)
+            (Label(str(n), "strong", "text_muted"), Label("", "body", wrap=True))
+            for n in range(1, MAX_ADVICE_LINES + 1)
         ]
         self._action_button = button("", "primary", on_click=self._on_action)
         self._advice_box = self._advice_side()
         self._divider = Separator(vertical=True)
         self._columns = row(
-            (self._status_side(), _STATUS_STRETCH), self._divider, self._advice_box, gap=20, margins=(20, 10, 16, 12)
+            stretched(self._status_side(), factor=_STATUS_STRETCH),
+            self._divider,
+            self._advice_box,
+            gap=20,
+            margins=(20, 10, 16, 12),
         )
         self.setLayout(self._columns)
         self.setAccessibleName(_("Overall status"))
         self.show_verdict(Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…")))
 
     def _status_side(self) -> QWidget:
-        head = row(self._badge, self._since, None, self._details_link, self._all_alerts_link)
-        others = row(*self._others, None, gap=16)
-        return box(col(head, self._title, self._text, None, others, gap=3))
+        head = row(self._badge, self._since, FLEXIBLE_SPACE, self._details_link, self._all_alerts_link)
+        others = row(*self._others, FLEXIBLE_SPACE, gap=16)
+        return box(col(head, self._title, self._text, FLEXIBLE_SPACE, others, gap=3))
 
     def _advice_side(self) -> QWidget:
         for number, _text in self._advice:
             number.setFixedWidth(theme.px(12))
             number.setAlignment(Qt.AlignmentFlag.AlignTop)
-        self._advice_rows = [box(row(number, (text, 1))) for number, text in self._advice]
-        head = row(self._advice_title, None, self._action_button)
-        return box(col(head, *self._advice_rows, None, gap=4))
+        self._advice_rows = [box(row(number, stretched(text))) for number, text in self._advice]
+        head = row(self._advice_title, FLEXIBLE_SPACE, self._action_button)
+        return box(col(head, *self._advice_rows, FLEXIBLE_SPACE, gap=4))
 
     def show_verdict(self, verdict: Verdict) -> None:
         old = self._verdict

@@ -11,7 +11,7 @@ from nasclustergui.cluster.reboot.checks import LiveChecks, check_reboot_live, r
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, answer_for_effect, decision_data
 from nasclustergui.cluster.reboot.reservation import DEFAULT_RESERVATION_SECONDS, MAX_RESERVATION_SECONDS
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, LockHeld, ReadOnly
@@ -37,8 +37,8 @@ def may_reboot(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(text, field="hold_for")
     if options.release:
         return _release(session, options)
-    state, decision = run_job(
-        Job("may-reboot", quiet=True), lambda job: _decide_and_reserve(session, options.names, hold, job)
+    state, decision = run_without_progress(
+        "may-reboot", lambda job: _decide_and_reserve(session, options.names, hold, job)
     )
     reserved_seconds = hold if decision.answer is RebootAnswer.GO else 0.0
     if options.json:
@@ -52,7 +52,7 @@ def may_reboot(session: Session, options: Namespace) -> Exit:
 def prepare(session: Session, options: Namespace) -> Exit:
     """Run the fixes for the reasons against a reboot."""
     require_known_nodes(session, options.names)
-    _state, decision, _checks = run_job(Job("may-reboot", quiet=True), lambda job: _decide(session, options.names, job))
+    _state, decision, _checks = run_without_progress("may-reboot", lambda job: _decide(session, options.names, job))
     return run_plan_command(session, plan_prepare_reboot(decision, session.profile.name), options)
 
 
@@ -85,7 +85,7 @@ def _decide(
 
 
 def _release(session: Session, options: Namespace) -> Exit:
-    released = run_job(Job("release", quiet=True), lambda job: release_reboot(session, options.names, job))
+    released = run_without_progress("release", lambda job: release_reboot(session, options.names, job))
     if options.json:
         print_json(
             {"released": [{"who": reservation.user, "nodes": list(reservation.boot_ids)} for reservation in released]}

@@ -19,7 +19,17 @@ from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, ElidedLabel, Panel, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    ElidedLabel,
+    Label,
+    Panel,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 ANSWER_STATES = {RebootAnswer.GO: "ok", RebootAnswer.WAIT: "wait", RebootAnswer.NO: "critical"}
 
@@ -56,7 +66,7 @@ class RebootCheckBar(QWidget):
         self._shown_for: tuple[ClusterState, NodeState] | None = None
         self.badge = Badge(DisplayState.UNKNOWN, label="")
         self.title = ElidedLabel("", "medium")
-        self.read_time_label = ElidedLabel("", "caption", "text3")
+        self.read_time_label = ElidedLabel("", "caption", "text_muted")
         self.reasons_button = button(_("Reasons"), "quiet", "chevron-right", small=True)
         self.reasons_button.setCheckable(True)
         self.reasons_button.toggled.connect(self._on_toggled)
@@ -67,9 +77,9 @@ class RebootCheckBar(QWidget):
         self.prepare_button.hide()
         # "Prepare reboot" comes first, so that showing it does not shift the other buttons.
         buttons = (self.prepare_button, self.reasons_button, self.reboot_button)
-        question = row(label(_("Safe to reboot?"), "caption", "text3"), self.read_time_label, None)
-        answer = row(self.badge, self.title, None)
-        self.setLayout(row((col(question, answer, gap=2), 1), *buttons, gap=4))
+        question = row(Label(_("Safe to reboot?"), "caption", "text_muted"), self.read_time_label, FLEXIBLE_SPACE)
+        answer = row(self.badge, self.title, FLEXIBLE_SPACE)
+        self.setLayout(row(stretched(col(question, answer, gap=2)), *buttons, gap=4))
         self._list = EffectList()
         self.reasons_panel = Panel(col(self._list, margins=(1, 1, 1, 1)))
 

@@ -24,7 +24,7 @@ def instance_columns() -> list[Column[ServiceInstance]]:
         Column(_("Status"), lambda instance: badges[instance.health], ColumnKind.STATE, width=140),
         Column(_("Address"), _endpoint, ColumnKind.MONO, width=170),
         Column(_("Registered in"), lambda instance: instance.store.label, width=110),
-        Column(_("Tags"), lambda instance: ", ".join(instance.tags) or None, width=110, hide_below=1000),
+        Column(_("Tags"), lambda instance: ", ".join(instance.tags) or None, width=110, hide_below_width=1000),
         Column(_("Details"), lambda instance: instance.details or None, width=STRETCH),
     ]
 

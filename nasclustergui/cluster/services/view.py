@@ -78,7 +78,7 @@ class ServicesSection(ActionTable):
 
     def status_text(self) -> str:
         instance = self.selected_item(ServiceInstance)
-        balancers = self._cluster_state().of(BALANCER)
+        balancers = self._cluster_state().state_of(BALANCER)
         if instance is None or balancers is None:
             return ""
         names = {
@@ -95,7 +95,7 @@ class ServicesSection(ActionTable):
         return "route", title, text, self._first_buttons
 
     def _read(self, session: Session, job: Job) -> ServiceCatalog:
-        return read_catalog(session, job, consul=self._cluster_state().fresh(CONSUL))
+        return read_catalog(session, job, consul=self._cluster_state().fresh_state_of(CONSUL))
 
     def _show(self) -> None:
         catalog = self.catalog_query.value
@@ -124,7 +124,7 @@ class ServicesSection(ActionTable):
             raise NasError(self.state.incomplete[store])
 
     def _open_follow_dialog(self, instance: ServiceInstance) -> None:
-        balancers = self._cluster_state().of(BALANCER)
+        balancers = self._cluster_state().state_of(BALANCER)
         if balancers is None or not balancers.balancers:
             raise InvalidInput(_("Create a load balancer first."))
         suggestion = FollowSettings(instance.service, instance.store)

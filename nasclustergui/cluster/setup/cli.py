@@ -24,7 +24,7 @@ from nasclustergui.cluster.setup.session import SetupSession
 from nasclustergui.console.ensure import print_unchanged
 from nasclustergui.console.exit_codes import Exit, exit_code
 from nasclustergui.console.host_keys import confirm_host_key
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import (
     ask_secret,
@@ -113,7 +113,7 @@ def _prompt_handler(password_file: str) -> PromptHandler:
 
 
 def _read(task: Callable[[Job], T]) -> T:
-    return run_job(Job("setup", quiet=True), task)
+    return run_without_progress("setup", task)
 
 
 def _plan(session: SetupSession, credentials: SetupCredentials, report: CheckReport, job: Job) -> Plan:

@@ -49,7 +49,7 @@ def key_steps(session: Session, credentials: SetupCredentials) -> tuple[Step, ..
 class LoginKeyDriver:
     """Builds the key steps, and runs those that it has built."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, session: Session, credentials: SetupCredentials) -> None:
         self._session = session

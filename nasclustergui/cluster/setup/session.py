@@ -45,7 +45,7 @@ class SetupSession(Session):
 class ProfileMergeDriver:
     """Runs the step `nasclustergui profile merge`, whose input is a profile."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, session: Session) -> None:
         self._session = session

@@ -11,11 +11,10 @@ from nasclustergui.cluster.store_switch.driver import prepare_copy
 from nasclustergui.cluster.store_switch.model import StoreComparison
 from nasclustergui.cluster.store_switch.plans import backup_path, plan_copy, plan_switch
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind
@@ -55,4 +54,4 @@ def _run(make_plan: Callable[[StoreComparison, Profile, Path], Plan], session: S
 
 
 def _compare(session: Session, options: Namespace) -> StoreComparison:
-    return run_job(Job(_("Compare"), quiet=True), partial(prepare_copy, session, StoreKind(options.to)))
+    return run_without_progress(_("Compare"), partial(prepare_copy, session, StoreKind(options.to)))

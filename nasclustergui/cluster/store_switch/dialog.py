@@ -17,7 +17,7 @@ from nasclustergui.keyvalue.store_marker import other_store
 from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.widgets.parts import combo
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, combo
 
 
 class CopyKeysDialog(FormDialog):
@@ -36,8 +36,8 @@ class CopyKeysDialog(FormDialog):
         self.direction = combo(directions, _("Direction"))
         self.direction.currentIndexChanged.connect(self._compare)
         self.switch_box = QCheckBox(_("Switch the cluster to the copy"))
-        self.watch(self.switch_box)
-        self.build_layout(self.field("direction", _("Direction"), self.direction), self.switch_box, None)
+        self.revalidate_on_change(self.switch_box)
+        self.build_layout(self.add_field("direction", _("Direction"), self.direction), self.switch_box, FLEXIBLE_SPACE)
         self._compare()
 
     @property

@@ -23,7 +23,7 @@ def prepare_copy(session: Session, target: StoreKind, job: Job) -> StoreComparis
 class ComparisonDriver:
     """Runs `nasclustergui store verify`."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, session: Session) -> None:
         self._session = session

@@ -5,14 +5,13 @@ from __future__ import annotations
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import PlanOutdated, StoreError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import no_store_error
 from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
 from nasclustergui.session.session import Session
@@ -43,7 +42,7 @@ def _read_cluster_lock(session: Session) -> LockStatus:
     """Read the cluster lock. Raises StoreError if it is unavailable."""
     if not isinstance(session.guard, StoreGuard):
         raise no_store_error()
-    status = run_job(Job(_("Read the cluster lock"), quiet=True), session.guard.read)
+    status = run_without_progress(_("Read the cluster lock"), session.guard.read)
     if status.state is LockState.UNAVAILABLE:
         raise StoreError(status.unavailable_reason)
     return status

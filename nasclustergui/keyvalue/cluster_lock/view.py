@@ -15,6 +15,7 @@ from nasclustergui.ui.widgets.parts import (
     col,
     row,
     state_icon,
+    stretched,
 )
 
 
@@ -25,10 +26,10 @@ class ClusterLockStatus(QWidget):
         super().__init__()
         self._icon = state_icon(DisplayState.UNKNOWN)
         self.text = Label("", "strong", wrap=True)
-        self.details = Label("", "caption", "text2", wrap=True)
+        self.details = Label("", "caption", "text_secondary", wrap=True)
         self.break_button = button(_("Break lock…"), "danger-quiet", small=True, on_click=on_break)
         texts = col(self.text, self.details, gap=1)
-        self.setLayout(row(self._icon, (texts, 1), self.break_button, gap=10, margins=(16, 10, 12, 8)))
+        self.setLayout(row(self._icon, stretched(texts), self.break_button, gap=10, margins=(16, 10, 12, 8)))
         self.set_view(LockStatus())
 
     def set_view(self, status: LockStatus) -> None:

@@ -22,7 +22,19 @@ from nasclustergui.remote.keyvalue.types import printable, to_bytes
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import ElidedLabel, Field, Label, OutputView, TextArea, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    ElidedLabel,
+    Field,
+    Label,
+    OutputView,
+    TextArea,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 PlanFactory = Callable[..., Plan]
 
@@ -62,8 +74,10 @@ class KeyNameDialog(ValidatingDialog):
         self.value_edit = TextArea("", mono=True)
         self.key_field = Field(_("Key"), self.key, _("“/” separates folders, as in /cluster/config/smb/workgroup"))
         self.value_field = Field(_("Value"), self.value_edit)
-        self.help_label = Label("", "caption", "text2", wrap=True)
-        self.build_layout(self.key_field, self.help_label, (self.value_field, 1) if with_value else None)
+        self.help_label = Label("", "caption", "text_secondary", wrap=True)
+        self.build_layout(
+            self.key_field, self.help_label, stretched(self.value_field) if with_value else FLEXIBLE_SPACE
+        )
         self.key.textChanged.connect(self.refresh)
         self.value_edit.textChanged.connect(self.refresh)
         self.key.setFocus()
@@ -137,16 +151,22 @@ class MergeDialog(DialogFrame):
         self.result_edit.setAccessibleName(_("Merged text"))
         self._make_buttons()
         panes = [
-            col(label(_side_title(side), "label", "text2"), (self.version_views[side], 1), gap=4) for side in _SIDES
+            col(Label(_side_title(side), "label", "text_secondary"), stretched(self.version_views[side]), gap=4)
+            for side in _SIDES
         ]
-        columns = row(*((pane, 1) for pane in panes), gap=12)
+        columns = row(*(stretched(pane) for pane in panes), gap=12)
         self._status = Label("", "strong")
-        below = box(col(row(self._status, None, self._conflict_tools, gap=10), (self.result_edit, 1), gap=6))
+        below = box(
+            col(row(self._status, FLEXIBLE_SPACE, self._conflict_tools, gap=10), stretched(self.result_edit), gap=6)
+        )
         below.setVisible(self.merged is not None)
-        body = col((columns, 1), (below, 1), gap=12, margins=(24, 16, 24, 16))
-        self.reason_label = ElidedLabel("", "caption", "text2")
+        body = col(stretched(columns), stretched(below), gap=12, margins=(24, 16, 24, 16))
+        self.reason_label = ElidedLabel("", "caption", "text_secondary")
         buttons = (self.cancel_button, self.theirs_button, self.mine_button, self.review_button)
-        self.compose(body, row((self.reason_label, 100), None, *buttons, gap=8, margins=(24, 12, 24, 12)))
+        self.compose(
+            body,
+            row(stretched(self.reason_label, factor=100), FLEXIBLE_SPACE, *buttons, gap=8, margins=(24, 12, 24, 12)),
+        )
         self.result_edit.textChanged.connect(self._show_reason)
         self._show()
 

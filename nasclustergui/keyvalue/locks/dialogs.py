@@ -40,9 +40,9 @@ class AcquireLockForm(_PrefixedNameForm):
         self.name = QLineEdit(LOCKS_PREFIX)
         self.ttl = ttl_spin_box(DEFAULT_TTL)
         text = _(self.name_hint)
-        name = self.field("name", _("Name"), self.name, text)
+        name = self.add_field("name", _("Name"), self.name, text)
         text = _("How long other clients must wait if this workstation fails.")
-        self.build_form(name, self.field("ttl", _("TTL (seconds)"), self.ttl, text))
+        self.build_form(name, self.add_field("ttl", _("TTL (seconds)"), self.ttl, text))
         self.name.setFocus()
         self.name.end(False)
 
@@ -59,9 +59,9 @@ class CampaignForm(_PrefixedNameForm):
         )
         self.name = QLineEdit(ELECTIONS_PREFIX)
         self.value = QLineEdit(platform.node())
-        name = self.field("name", _("Name"), self.name, _(self.name_hint))
+        name = self.add_field("name", _("Name"), self.name, _(self.name_hint))
         text = _("The value that observers of the election see.")
-        self.build_form(name, self.field("value", _("Value"), self.value, text))
+        self.build_form(name, self.add_field("value", _("Value"), self.value, text))
         self.name.setFocus()
         self.name.end(False)
 

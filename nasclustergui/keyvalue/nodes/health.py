@@ -60,7 +60,7 @@ def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
             todo=todo,
             action=action,
             subject=name,
-            explained_by=name,  # not shown separately while this node is unreachable
+            hidden_if_unreachable=name,  # not shown separately while this node is unreachable
         )
 
 

@@ -30,6 +30,7 @@ from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Banner,
     ContentStack,
     ElidedLabel,
@@ -39,9 +40,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
     state_column_width,
+    stretched,
 )
 
 T = TypeVar("T")
@@ -66,9 +67,9 @@ class PrefixView(KeySection):
         self.delete_button = tool_button(_("Delete prefix…"), "trash-2", self.delete, "danger-quiet")
         self.cancel_button = tool_button(_("Stop"), "x", self._cancel, "quiet")
         self.cancel_button.hide()
-        self.status_label: Label = label("", "body", "text", wrap=True)
-        self.examples_label = ElidedLabel("", "caption", "text3")
-        self.folder = ElidedLabel("", "caption", "text3", middle=True)
+        self.status_label: Label = Label("", "body", "text", wrap=True)
+        self.examples_label = ElidedLabel("", "caption", "text_muted")
+        self.folder = ElidedLabel("", "caption", "text_muted", middle=True)
         self.folder_button = button(_("Change…"), "link", small=True, on_click=self._choose_folder)
         self.import_view = ImportPreviewView(reader, self._backup_path)
         self.import_view.plan_proposed.connect(self.plan_proposed)
@@ -84,12 +85,14 @@ class PrefixView(KeySection):
             menu=lambda: [[self.export_button, self.import_button, self.delete_button]],
             leading=[self.prefix_edit, self.count_button, self.cancel_button],
         )
-        backups = row(label(_("Backup folder"), "caption", "text3"), self.folder, self.folder_button, None, gap=6)
+        backups = row(
+            Label(_("Backup folder"), "caption", "text_muted"), self.folder, self.folder_button, FLEXIBLE_SPACE, gap=6
+        )
         facts = Panel(
             col(self.status_label, self.examples_label, backups, gap=4, margins=(14, 10, 14, 8)), fill="inset", radius=8
         )
         top = box(col(facts, margins=(12, 8, 12, 8)))
-        self.setLayout(col(self.action_bar, top, Separator(), (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, top, Separator(), stretched(self.stack), gap=0))
         self.setFocusProxy(self.prefix_edit)
         self._show()
 
@@ -303,7 +306,7 @@ class ImportPreviewView(KeySection):
         self._name = ""
         self._backup_path = backup_path
         self.title = ElidedLabel("", "strong", "text", middle=True)
-        self.status_label = ElidedLabel("", "caption", "text2")
+        self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.delete_extra = QCheckBox(_("Delete extra keys"))
         self.delete_extra.toggled.connect(lambda _on: self._show())
         self.refresh_button = tool_button(_("Refresh"), "refresh-cw", self.refresh_requested.emit, "quiet")
@@ -315,8 +318,8 @@ class ImportPreviewView(KeySection):
         self.diff = DiffView()
         texts = col(self.title, self.status_label, gap=1)
         tools = row(
-            (texts, 100),
-            None,
+            stretched(texts, factor=100),
+            FLEXIBLE_SPACE,
             self.delete_extra,
             self.refresh_button,
             self.review_button,
@@ -324,7 +327,7 @@ class ImportPreviewView(KeySection):
             margins=(12, 8, 12, 6),
         )
         banner = row(self.banner, margins=(12, 0, 12, 6))
-        self.setLayout(col(tools, banner, (build_splitter({self.tree: 3, self.diff: 1}), 1), gap=0))
+        self.setLayout(col(tools, banner, stretched(build_splitter({self.tree: 3, self.diff: 1})), gap=0))
 
     def clear(self) -> None:
         self.preview = None
@@ -419,7 +422,7 @@ def _preview_columns(
         text = summarize_value(kv.value if kv else None)
         if kv is not None and kv.flags:
             text += " · " + _("flags {n}").format(n=kv.flags)
-        return Cell(text, CellKind.MONO, role="text2")
+        return Cell(text, CellKind.MONO, role="text_secondary")
 
     def file_value(entry: KeyDifference) -> Cell:
         reason = faults.get(entry.key, "")

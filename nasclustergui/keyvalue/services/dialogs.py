@@ -21,7 +21,7 @@ from nasclustergui.core.services import (
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
 from nasclustergui.ui.widgets.fields import combo, side_by_side
-from nasclustergui.ui.widgets.parts import box, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -49,35 +49,35 @@ class ServiceRegistrationForm(PlanForm):
         for check_box in self.nodes.values():
             check_box.setChecked(True)
         self.preset.currentIndexChanged.connect(self._apply_preset)
-        self.watch(self.tls_skip_verify, self.replace_existing, *self.nodes.values())
+        self.revalidate_on_change(self.tls_skip_verify, self.replace_existing, *self.nodes.values())
         self._lay_out()
 
     def _lay_out(self) -> None:
         body = col(
             side_by_side(
-                self.field("preset", _("Preset"), self.preset),
-                self.field("name", _("Name"), self.name),
-                self.field("port", _("Port"), self.port),
+                self.add_field("preset", _("Preset"), self.preset),
+                self.add_field("name", _("Name"), self.name),
+                self.add_field("port", _("Port"), self.port),
             ),
             side_by_side(
-                self.field("address", _("Address"), self.address),
-                self.field("id", _("Instance ID"), self.instance_id),
-                self.field("tags", _("Tags"), self.tags),
+                self.add_field("address", _("Address"), self.address),
+                self.add_field("id", _("Instance ID"), self.instance_id),
+                self.add_field("tags", _("Tags"), self.tags),
             ),
             side_by_side(
-                self.field("check", _("Health check"), self.protocol),
-                self.field("path", _("Path"), self.path),
-                self.field("interval", _("Interval"), self.interval),
-                self.field("timeout", _("Timeout"), self.timeout),
+                self.add_field("check", _("Health check"), self.protocol),
+                self.add_field("path", _("Path"), self.path),
+                self.add_field("interval", _("Interval"), self.interval),
+                self.add_field("timeout", _("Timeout"), self.timeout),
             ),
             self.tls_skip_verify,
-            self.field("nodes", _("Nodes"), check_box_grid(self.nodes.values())),
+            self.add_field("nodes", _("Nodes"), check_box_grid(self.nodes.values())),
             self.replace_existing,
             self.consequences_panel,
-            None,
+            FLEXIBLE_SPACE,
             gap=12,
         )
-        self.build_layout((FormScrollArea(box(body)), 1))
+        self.build_layout(stretched(FormScrollArea(box(body))))
 
     def definition(self) -> ServiceDefinition:
         return ServiceDefinition(

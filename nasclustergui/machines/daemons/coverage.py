@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.daemons.catalog import ClusterService
@@ -121,3 +123,7 @@ def with_container_note(reason: str, daemons: Iterable[Daemon]) -> str:
     if any(daemon.in_container for daemon in daemons):
         return join_sentences(reason, _("It runs in a container."))
     return reason
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

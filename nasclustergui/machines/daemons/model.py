@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from nasclustergui import deprecated_names
 
 
 @dataclass(frozen=True)
@@ -47,3 +50,7 @@ class NodeDaemons:
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""
         return tuple(daemon for daemon in self.daemons if daemon.service == service)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -19,7 +19,7 @@ from nasclustergui.local.certificates import Certificate, read_certificate
 from nasclustergui.local.files import read_limited
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
-from nasclustergui.remote.etcd.recorded import recorded
+from nasclustergui.remote.etcd.recorded import record_and_replay
 from nasclustergui.remote.etcd.tls import MAX_PEM_BYTES, TlsFiles, load_tls, tls_fault
 from nasclustergui.remote.tls_probe import server_certificate, unverified_context
 
@@ -50,7 +50,7 @@ class ProfileCertificate:
     fault: str = ""
 
 
-@recorded
+@record_and_replay
 def own_files(client: EtcdClient) -> tuple[ProfileCertificate, ...]:
     """Read the CA and client certificates that the profile names."""
     named = (("cert", client.profile.cert), ("ca", client.profile.ca))
@@ -67,7 +67,7 @@ def common_name(profile: EtcdProfile) -> str:
     return str(names[0].value) if names else ""
 
 
-@recorded
+@record_and_replay
 def endpoint_states(client: EtcdClient) -> tuple[EndpointTls, ...]:
     """Probe all of the profile's endpoints in parallel.
 

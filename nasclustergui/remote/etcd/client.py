@@ -5,7 +5,7 @@ Every call blocks for up to `seconds` (8 by default), so never make one on the G
 profile, and Cancelled as soon as the job is cancelled or the client closed. Keys and values are bytes; strings are
 encoded as UTF-8. gRPC and the messages from `etcd3` are imported on the first call.
 
-The results of methods marked `@recorded` are stored in recordings and replayed from them.
+The results of methods marked `@record_and_replay` are stored in recordings and replayed from them.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from nasclustergui.remote.etcd.connection import MemberConnection, PendingQuery
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.errors import RpcFailed, short_reason
 from nasclustergui.remote.etcd.leases import EtcdLeases
-from nasclustergui.remote.etcd.recorded import recorded
+from nasclustergui.remote.etcd.recorded import record_and_replay
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
@@ -192,7 +192,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         self.stop_on_close(watch)
         return watch
 
-    @recorded
+    @record_and_replay
     def members(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[MemberInfo, ...]:
         """Return the member list from any member. Works without a leader."""
 
@@ -207,7 +207,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         """Return the status of the member at an endpoint. If it does not respond, `error` says why."""
         return self.statuses((endpoint,), seconds=seconds, job=job)[0]
 
-    @recorded
+    @record_and_replay
     def statuses(
         self, endpoints: Sequence[str] = (), *, seconds: float = 2.0, job: Job | None = None
     ) -> tuple[MemberStatus, ...]:
@@ -233,7 +233,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             fault = diagnose_tls(link) if failure.may_be_tls_error else ""
             return MemberStatus(endpoint.url, error=fault or short_reason(failure))
 
-    @recorded
+    @record_and_replay
     def alarms(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[Alarm, ...]:
         """Return the alarms of all members.
 

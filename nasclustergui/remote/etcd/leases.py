@@ -8,7 +8,7 @@ from typing import Any
 from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.etcd.connection import MemberConnection
-from nasclustergui.remote.etcd.recorded import recorded
+from nasclustergui.remote.etcd.recorded import record_and_replay
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper
@@ -33,14 +33,14 @@ class EtcdLeases(EtcdSession):
         request = messages().LeaseGrantRequest(TTL=ttl)
         return int(self._call("Lease.LeaseGrant", request, CallKind.WRITE, seconds=seconds, job=job).ID)
 
-    @recorded
+    @record_and_replay
     def leases(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[int, ...]:
         """Return the IDs of all leases. Requires etcd 3.3 or later."""
         # The stubs lack this method, so messages with the same wire format stand in; see `rpc.unary_methods`.
         reply = self._call("Lease.LeaseLeases", messages().StatusRequest(), seconds=seconds, job=job)
         return tuple(int(entry.memberID) for entry in reply.alarms)
 
-    @recorded
+    @record_and_replay
     def time_to_live(
         self, lease: int, *, keys: bool = True, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> LeaseInfo:

@@ -20,7 +20,7 @@ T = TypeVar("T")
 _IGNORED_ARGUMENTS = ("job", "seconds")  # Arguments that do not affect the result.
 
 
-def recorded(read: Callable[Concatenate[C, P], T]) -> Callable[Concatenate[C, P], T]:
+def record_and_replay(read: Callable[Concatenate[C, P], T]) -> Callable[Concatenate[C, P], T]:
     """Decorate a function or method that takes the client first and returns plain data.
 
     Recordings identify the call by the function's name and its keyword arguments' names, so these must not change.

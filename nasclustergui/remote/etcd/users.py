@@ -14,7 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.connection import MemberConnection
-from nasclustergui.remote.etcd.recorded import recorded
+from nasclustergui.remote.etcd.recorded import record_and_replay
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession
 
@@ -35,25 +35,25 @@ class Permission:
     end: bytes = b""  # The exclusive end; b"" means only `key`, and b"\0" all keys from `key` on.
 
 
-@recorded
+@record_and_replay
 def user_names(client: EtcdClient, job: Job | None = None) -> frozenset[str]:
     """Return all user names. Raises StoreError if the current user may not list them."""
     return frozenset(client._call("Auth.UserList", messages().AuthUserListRequest(), CallKind.READ, job=job).users)
 
 
-@recorded
+@record_and_replay
 def user_roles(client: EtcdClient, user: str, job: Job | None = None) -> tuple[str, ...]:
     """Return a user's roles. Every user may query their own."""
     return tuple(client._call("Auth.UserGet", messages().AuthUserGetRequest(name=user), CallKind.READ, job=job).roles)
 
 
-@recorded
+@record_and_replay
 def role_names(client: EtcdClient, job: Job | None = None) -> frozenset[str]:
     """Return all role names. Raises StoreError if the current user may not list them."""
     return frozenset(client._call("Auth.RoleList", messages().AuthRoleListRequest(), CallKind.READ, job=job).roles)
 
 
-@recorded
+@record_and_replay
 def role_permissions(client: EtcdClient, role: str, job: Job | None = None) -> tuple[Permission, ...]:
     """Return a role's permissions. Every user may query the roles they have."""
     reply = client._call("Auth.RoleGet", messages().AuthRoleGetRequest(role=role), CallKind.READ, job=job)
@@ -100,7 +100,7 @@ def user_add(client: EtcdClient, user: str, password: Secret | None, job: Job | 
     client._call("Auth.UserAdd", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
-@recorded
+@record_and_replay
 def auth_enabled(client: EtcdClient, job: Job | None = None) -> bool:
     """Return whether authentication is enabled.
 
@@ -143,7 +143,7 @@ def _authenticate(client: EtcdClient, user: str, password: Secret, job: Job | No
     client._call_any(attempt, access=CallKind.READ, subject="", seconds=DEFAULT_TIMEOUT, job=job)
 
 
-@recorded
+@record_and_replay
 def own_name(client: EtcdSession) -> str:
     """Return our etcd user: the one in the profile, else the client certificate's common name, else "".
 
@@ -155,7 +155,7 @@ def own_name(client: EtcdSession) -> str:
     return client.profile.user or common_name(client.profile)
 
 
-@recorded
+@record_and_replay
 def by_certificate(client: EtcdSession) -> bool:
     """Return whether the user is identified by the client certificate alone."""
     return not client.profile.user and bool(own_name(client))

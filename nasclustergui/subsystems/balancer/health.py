@@ -104,7 +104,7 @@ def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Pro
     severity = CRITICAL if is_down else WARN
     title = title.format(balancer=balancer.name, names=names, nodes=", ".join(hosts_without_server))
     key = f"balancer/{balancer.name}"
-    explained_by = down_servers[0].node if len(down_servers) == 1 and not is_down else ""
+    hidden_if_unreachable = down_servers[0].node if len(down_servers) == 1 and not is_down else ""
     text = join_sentences(text, exclusion_note(state, balancer.name), reason)
     yield Problem(
         key=key,
@@ -116,7 +116,7 @@ def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Pro
         subject=balancer.name,
         urgency=Urgency.SERVICE_OUTAGE if is_down else Urgency.NORMAL,
         caused_by_nodes=tuple(server.node or server.name for server in down_servers),
-        explained_by=explained_by,
+        hidden_if_unreachable=hidden_if_unreachable,
     )
 
 
@@ -166,7 +166,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
         severity = WARN if running_nodes else CRITICAL
         key = f"balancer/host/{host.node}"
         title = title.format(node=host.node)
-        explained_by = host.node if running_nodes else ""
+        hidden_if_unreachable = host.node if running_nodes else ""
         yield Problem(
             key=key,
             severity=severity,
@@ -176,7 +176,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             action=action,
             subject=host.node,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            explained_by=explained_by,
+            hidden_if_unreachable=hidden_if_unreachable,
             caused_by_nodes=(host.node,),
         )
 

@@ -17,7 +17,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.store_kind import cluster_store
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry
@@ -58,7 +58,7 @@ class BalancerManager(Manager[BalancerState]):
     def apply_profile(self, profile: Profile) -> None:
         self._profile = profile
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> BalancerState:
         """Read the current state. If no node can be read, raise the error of the first one."""
         return self.read_hosts(job, fresh=False)

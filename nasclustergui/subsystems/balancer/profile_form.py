@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import Field, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
 class BalancerProfileForm(ProfilePart):
@@ -19,7 +19,7 @@ class BalancerProfileForm(ProfilePart):
         self.nodes = LinesEdit(3)
         hint = _("The nodes that run HAProxy, one per line. Leave empty if the cluster has no load balancer.")
         self.fields = {"balancers": Field(_("Nodes"), self.nodes, hint)}
-        self.setLayout(col(label(_("Load balancers"), "heading"), *self.fields.values(), None, gap=12))
+        self.setLayout(col(Label(_("Load balancers"), "heading"), *self.fields.values(), FLEXIBLE_SPACE, gap=12))
         self.nodes.textChanged.connect(self.edited)
 
     def set_profile(self, profile: Profile) -> None:

@@ -52,7 +52,7 @@ def osd_columns() -> list[Column[Osd]]:
         Column("PGs", lambda osd: osd.pg_count, ColumnKind.COUNT, width=64),
         Column(_("Latency"), _latency_text, ColumnKind.NUMBER, sort_by=lambda osd: osd.latency_ms),
         Column(_("Device"), lambda osd: (", ".join(osd.devices), osd.device_class), width=140),
-        Column(_("Weight"), lambda osd: decimal(osd.reweight, 2), ColumnKind.NUMBER, hide_below=900),
+        Column(_("Weight"), lambda osd: decimal(osd.reweight, 2), ColumnKind.NUMBER, hide_below_width=900),
     ]
 
 
@@ -76,10 +76,10 @@ def pool_columns(state: CephState) -> list[Column[Pool]]:
         Column(_("Used"), _fill_level, ColumnKind.LEVEL, width=130),
         Column(pgettext("pool", "Stored"), lambda pool: pool.stored, ColumnKind.SIZE),
         Column(_("Available"), lambda pool: pool.available, ColumnKind.SIZE, tip=lambda _pool: available_tip),
-        Column(_("Provisioned"), lambda pool: provisioned.get(pool.name), ColumnKind.SIZE, hide_below=1000),
-        Column(_("Quota"), lambda pool: pool.quota_bytes or None, ColumnKind.SIZE, hide_below=900),
-        Column("PGs", lambda pool: pool.pg_num, ColumnKind.COUNT, width=64, hide_below=800),
-        Column(_("Application"), lambda pool: ", ".join(pool.applications) or None, hide_below=1100),
+        Column(_("Provisioned"), lambda pool: provisioned.get(pool.name), ColumnKind.SIZE, hide_below_width=1000),
+        Column(_("Quota"), lambda pool: pool.quota_bytes or None, ColumnKind.SIZE, hide_below_width=900),
+        Column("PGs", lambda pool: pool.pg_num, ColumnKind.COUNT, width=64, hide_below_width=800),
+        Column(_("Application"), lambda pool: ", ".join(pool.applications) or None, hide_below_width=1100),
     ]
 
 
@@ -96,7 +96,7 @@ def image_columns(state: CephState, used_bytes: Mapping[str, int] | None = None)
         *columns,
         Column(_("Snapshots"), lambda image: len(image.snapshots) or None, ColumnKind.COUNT),
         Column(_("Mapped on"), partial(_mappings_text, state), width=180),
-        Column(_("Clone of"), lambda image: image.parent or None, width=160, hide_below=900),
+        Column(_("Clone of"), lambda image: image.parent or None, width=160, hide_below_width=900),
     ]
 
 

@@ -56,7 +56,7 @@ def _check_problem(state: CephState, check: HealthCheck) -> Problem:
         nodes=nodes,
         caused_by_nodes=nodes,
         caused_by_problems=(f"ceph/check/{cause}",) if cause else (),
-        quiet=_("This check is muted in Ceph.") if check.muted else "",
+        silence_reason=_("This check is muted in Ceph.") if check.muted else "",
     )
 
 

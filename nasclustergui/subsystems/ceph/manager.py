@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import CephProfile, Profile
 from nasclustergui.core.recipe import Reader
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.ceph import hosts
@@ -45,7 +45,7 @@ class CephManager(Manager[CephState]):
 
     # ---- Reading
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job, *, fresh_images: bool = False) -> CephState:
         """Read the state. Unless `fresh_images` is set, its images and mappings are those last listed, if any."""
         try:

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import CephProfile, Profile
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import Field, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
 class CephProfileForm(ProfilePart):
@@ -27,7 +27,7 @@ class CephProfileForm(ProfilePart):
             "ceph.command": Field(_("ceph command"), self.ceph_command, command_hint),
             "ceph.rbd_command": Field(_("rbd command"), self.rbd_command, rbd_hint),
         }
-        self.setLayout(col(label("Ceph", "heading"), *self.fields.values(), None, gap=12))
+        self.setLayout(col(Label("Ceph", "heading"), *self.fields.values(), FLEXIBLE_SPACE, gap=12))
         self.nodes.textChanged.connect(self.edited)
         self.ceph_command.textChanged.connect(self.edited)
         self.rbd_command.textChanged.connect(self.edited)

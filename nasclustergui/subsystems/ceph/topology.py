@@ -93,7 +93,7 @@ def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[Ove
     tile = OverviewTile("disc", "OSDs", DASH, stale=error is not None)
     if state is None:
         return (tile._replace(footer=_("no data yet"), state=DisplayState.UNKNOWN),)
-    worst = next((problem for problem in health.problems(state) if not problem.quiet), None)
+    worst = next((problem for problem in health.problems(state) if not problem.silence_reason), None)
     tile = tile._replace(
         value=count(len(state.running_osd_ids)),
         unit=_("of {total} up").format(total=count(len(state.osds))),

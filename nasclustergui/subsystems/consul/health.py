@@ -136,7 +136,7 @@ def _server_problems(state: ConsulState) -> Iterator[Problem]:
             action=_show_servers(),
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            explained_by=server.profile_node,
+            hidden_if_unreachable=server.profile_node,
             nodes=(name,),
         )
     if len(state.servers) < state.expected_servers:
@@ -171,7 +171,7 @@ def _agent_problems(state: ConsulState) -> Iterator[Problem]:
             action=Action("consul.show", "nodes", _("Show nodes")),
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            explained_by=name,
+            hidden_if_unreachable=name,
             nodes=(name,),
         )
 
@@ -199,7 +199,7 @@ def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
             todo=(_output_advice(),),
             action=action,
             subject=name,
-            explained_by=node.profile_node,
+            hidden_if_unreachable=node.profile_node,
             nodes=(name,),
         )
 

@@ -19,7 +19,7 @@ from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.machines.addresses import OWN_ADDRESSES
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import cluster_client
 from nasclustergui.remote.consul.kv import ConsulStore
@@ -42,7 +42,7 @@ _ADDRESSES = Command(("sh", "-c", OWN_ADDRESSES), timeout=3.0, root=False, recor
 
 
 class ConsulManager(Manager[ConsulState]):
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, cluster: Cluster, client: ConsulClient | None = None) -> None:
         self.cluster = cluster
@@ -78,7 +78,7 @@ class ConsulManager(Manager[ConsulState]):
         self.stores.refresh_cluster_lock(job, has_leader=state.has_leader)
         return state
 
-    @recorded
+    @record_and_replay
     def _read(self, job: Job) -> ConsulState:
         state = self.read_datacenter("", job)
         state = self._comparison.apply(state, self.cluster.nodes.online_names(), job)

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import ConsulProfile, Profile
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import Field, box, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col
 
 
 class ConsulProfileForm(ProfilePart):
@@ -49,7 +49,14 @@ class ConsulProfileForm(ProfilePart):
         tls_box = box(col(*tls_fields.values(), gap=12))
         tls_box.hide()
         self.setLayout(
-            col(label("Consul", "heading"), *main_fields.values(), *self.switches.values(), tls_box, None, gap=12)
+            col(
+                Label("Consul", "heading"),
+                *main_fields.values(),
+                *self.switches.values(),
+                tls_box,
+                FLEXIBLE_SPACE,
+                gap=12,
+            )
         )
         self.switches["tls"].toggled.connect(tls_box.setVisible)
         self.nodes.textChanged.connect(self.edited)

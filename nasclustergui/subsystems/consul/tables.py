@@ -53,7 +53,7 @@ def service_columns() -> list[Column[Any]]:
         Column(_("Service"), _service_name, ColumnKind.NAME, width=220, icon="waypoints"),
         Column(_("Status"), lambda item: wording.check_badge(item.status), ColumnKind.STATE, width=130),
         Column(_("Node"), lambda item: item.node if isinstance(item, ConsulInstance) else "", width=110),
-        Column(_("Address"), _service_address, ColumnKind.MONO, width=170, hide_below=760),
+        Column(_("Address"), _service_address, ColumnKind.MONO, width=170, hide_below_width=760),
         Column(_("Health"), _service_health, width=190),
         Column(_("Tags"), lambda item: ", ".join(item.tags), width=STRETCH),
     ]
@@ -87,7 +87,7 @@ def session_columns() -> list[Column[ConsulSession]]:
         Column(_("Locks"), _locks_text, width=STRETCH, tip=_locks_text),
         Column("TTL", lambda session: session.ttl or None, width=70),
         Column(_("Behaviour"), lambda session: session.behavior, width=100),
-        Column("ID", lambda session: session.id, ColumnKind.MONO, width=310, hide_below=1000),
+        Column("ID", lambda session: session.id, ColumnKind.MONO, width=310, hide_below_width=1000),
     ]
 
 

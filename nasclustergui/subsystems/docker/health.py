@@ -159,7 +159,7 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             todo=(advice,),
             action=_refresh_action(),
             subject=node,
-            explained_by=node,
+            hidden_if_unreachable=node,
         )
     for container in engine.standalone_containers if engine.is_usable else ():
         if container.state in ("restarting", "dead") or container.fails_health_check:
@@ -292,7 +292,7 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
             action=show,
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            explained_by=member.node,
+            hidden_if_unreachable=member.node,
         )
     elif member.availability != "active":
         paused = _("Swarm node {node} is paused: it gets no new tasks")
@@ -341,7 +341,7 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
     is_rescheduling = running and not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
     title = title.format(service=name, running=running, n=service.desired_tasks)
     # the one unreachable node whose tasks are being rescheduled
-    explained_by = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
+    hidden_if_unreachable = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
     key = f"docker/service/{name}"
     urgency = Urgency.SERVICE_OUTAGE if severity is CRITICAL and not unreachable_nodes else Urgency.NORMAL
     text = join_sentences(explain_error(reason).text)
@@ -356,7 +356,7 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
         action=action,
         subject=name,
         urgency=urgency,
-        explained_by=explained_by,
+        hidden_if_unreachable=hidden_if_unreachable,
         caused_by_nodes=tuple(member.node or member.name for member in lost_members),
         caused_by_problems=tuple(f"docker/member/{member.id}" for member in lost_members),
     )

@@ -24,7 +24,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.machines.disks import read_gluster_mounts
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.docker.client import DEFAULT_TIMEOUT, DockerNode, DockerNotInstalled, PodmanInstead
 from nasclustergui.remote.node import run_checked, run_query
 from nasclustergui.session.driver_tables import DriverTables
@@ -114,7 +114,7 @@ class DockerManager(Manager[DockerState]):
 
     # ---- Reading
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> DockerState:
         """Read the current state.
 

@@ -66,7 +66,7 @@ def resource_columns() -> list[Column[ResourceRow]]:
         Column(pgettext("DRBD state", "Disk"), _disk, width=100),
         Column(_("Connection"), _connection, width=110),
         Column(_("Used by"), _usage, ColumnKind.ELIDED, width=130),
-        Column(_("Size"), _size, ColumnKind.SIZE, width=84, hide_below=1200),
+        Column(_("Size"), _size, ColumnKind.SIZE, width=84, hide_below_width=1200),
         Column(_("Out of sync"), _out_of_sync, ColumnKind.SIZE, width=96),
         Column(_("Progress"), _progress, width=STRETCH),
     ]

@@ -13,7 +13,7 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 from nasclustergui.subsystems.drbd.disks.read import inspect_resource
@@ -33,7 +33,7 @@ class DrbdManager(Manager[DrbdState]):
         self._watchers: dict[str, NodeWatcher] = {}
         self._lock = threading.Lock()
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> DrbdState:
         """Return the current state. If no node can be read, raise the error of the first one."""
         return self._read_nodes(NodeWatcher.read_watched if self._cluster.live else NodeWatcher.read_fresh, job)

@@ -40,7 +40,7 @@ _STATUS_FIELDS = ("version", "db_size", "db_in_use", "raft_term", "raft_index", 
 class EtcdManager:
     """Reads the etcd of one cluster and runs its plan steps. Exists only if the profile has endpoints."""
 
-    runs_locally = True  # steps without a node are sent to etcd from this workstation
+    runs_on_workstation = True  # steps without a node are sent to etcd from this workstation
 
     def __init__(
         self,

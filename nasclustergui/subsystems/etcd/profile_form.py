@@ -13,7 +13,7 @@ from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.remote.ssh.route import SshConfig
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import LinesField, PathField
-from nasclustergui.ui.widgets.parts import Field, button, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, button, col
 
 CLIENT_PORT = 2379
 DEFAULT_MEMBER_COUNT = 3  # by default, etcd runs on the first three nodes
@@ -60,7 +60,7 @@ class EtcdForm(ProfilePart):
             "etcd.key": self.key,
             "etcd.user": Field(_("etcd user"), self.user, _("Required only if etcd authentication is enabled.")),
         }
-        self.setLayout(col(label(_("etcd"), "heading"), *self.fields.values(), None, gap=12))
+        self.setLayout(col(Label(_("etcd"), "heading"), *self.fields.values(), FLEXIBLE_SPACE, gap=12))
         self.endpoints.lines.textChanged.connect(self.edited)
         for edit in (self.ca.edit, self.cert.edit, self.key.edit, self.user):
             edit.textChanged.connect(self.edited)

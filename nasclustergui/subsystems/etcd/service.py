@@ -24,7 +24,7 @@ from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.etcd.model import EtcdState
 
@@ -50,7 +50,7 @@ class EtcdService(Manager[EtcdState]):
     Creating the client may prompt for a password, so never call it in the GUI thread.
     """
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
@@ -100,7 +100,7 @@ class EtcdService(Manager[EtcdState]):
         if self._expiry_cache is not None:
             self._expiry_cache.expire()
 
-    @recorded
+    @record_and_replay
     def _read(self, job: Job) -> EtcdState:
         if self._needs_reconnect:
             self._disconnect()

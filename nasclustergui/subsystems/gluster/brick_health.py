@@ -37,12 +37,12 @@ def volume_problem(
     action: Action,
     *,
     urgency: Urgency = Urgency.NORMAL,
-    explained_by: str = "",
+    hidden_if_unreachable: str = "",
     **values: str,
 ) -> Problem:
     """Create a problem for a volume. `values` fills the placeholders of the title other than `{volume}`.
 
-    `todo` lists the recommended steps. `explained_by` names a node; while that is unreachable, the problem is hidden.
+    `todo` lists the recommended steps.
     """
     title = title.format(volume=volume.name, **values)
     key = f"gluster/{volume.name}/{key}"
@@ -55,7 +55,7 @@ def volume_problem(
         action=action,
         subject=volume.name,
         urgency=urgency,
-        explained_by=explained_by,
+        hidden_if_unreachable=hidden_if_unreachable,
     )
 
 
@@ -306,7 +306,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
     if len(unknown) == len(volume.bricks):
         title = _("Volume {volume}: status of all bricks is unknown")
     severity = worst.severity if worst else Severity.UNKNOWN
-    explained_by = next(iter(nodes)) if len(nodes) == 1 else ""
+    hidden_if_unreachable = next(iter(nodes)) if len(nodes) == 1 else ""
     advice = _unknown_status_advice(unknown)
     action = Action("gluster.read", subject="", label=_("Refresh"))
     if rejected := rejected_peers_with_unknown_bricks(volume, state):
@@ -321,7 +321,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
         text=text,
         todo=(advice,),
         action=action,
-        explained_by=explained_by,
+        hidden_if_unreachable=hidden_if_unreachable,
     )
     return [_with_causes(problem, nodes)]
 

@@ -33,7 +33,7 @@ def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
             ),
             action=Action("gluster.peers", name, _("Show peer")),
             subject=name,
-            explained_by=name,
+            hidden_if_unreachable=name,
         )
 
 
@@ -66,7 +66,7 @@ def blocked_port_problems(state: GlusterState) -> Iterator[Problem]:
             todo=(remedy.format(node=node),),
             action=Action("gluster.peers", node, _("Show peer")),
             subject=node,
-            explained_by=node,
+            hidden_if_unreachable=node,
         )
 
 
@@ -89,7 +89,7 @@ def heal_daemon_problems(state: GlusterState) -> Iterator[Problem]:
             ),
             action=Action("gluster.healing", volumes[0], _("Show self-heal")),
             subject=node,
-            explained_by=node,
+            hidden_if_unreachable=node,
         )
 
 

@@ -67,7 +67,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
     todo: tuple[str, ...] = ()
     severity = Severity.WARN
     label = _("Show peer")
-    explained_by = name  # the problem is not shown separately while this node is unreachable
+    hidden_if_unreachable = name  # the problem is not shown separately while this node is unreachable
     match peer.state:
         case PeerState.CONNECTED:
             return None
@@ -91,10 +91,10 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
             severity = Severity.BUSY
             title = _("Peer {node} is leaving the pool")
             text = _("This takes a few seconds.")
-            explained_by = ""
+            hidden_if_unreachable = ""
         case PeerState.HALF_ACCEPTED:
             title = _("Peer {node} and the pool have not accepted each other")
-            explained_by = ""
+            hidden_if_unreachable = ""
             text, todo = _explain_half_accepted(peer, state)
     action = Action("gluster.peers", name, label)
     problem = Problem(
@@ -105,7 +105,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         todo=todo,
         action=action,
         subject=name,
-        explained_by=explained_by,
+        hidden_if_unreachable=hidden_if_unreachable,
     )
     return _with_unknown_bricks(problem, peer, state) if peer.state is PeerState.REJECTED else problem
 

@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.unchanged import reuse_last_result
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.conditional_reading import ConditionalReading, FullReading
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
@@ -110,7 +110,7 @@ class GlusterManager(Manager[GlusterState]):
         self._traffic = TrafficMonitor(partial(read_profile, self.pool))
         self._liveness = LivenessWatch(self.pool)
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job, status_timeout: float = POLL_STATUS_TIMEOUT) -> GlusterState:
         """Read the pool state. Volumes and peers are current; the brick status dates from `status_at`.
 

@@ -48,7 +48,7 @@ def _server_problems(state: K3sState) -> Iterator[Problem]:
                 action=Action("k3s.tab", "nodes", _("Show nodes")),
                 subject=name,
                 urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-                explained_by=name,
+                hidden_if_unreachable=name,
                 nodes=(name,),
             )
 
@@ -72,7 +72,7 @@ def _node_problems(node: KubeNode) -> Iterator[Problem]:
         action=Action("k3s.show", node.ref.key, _("Show node")),
         subject=name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-        explained_by=node.profile_node,
+        hidden_if_unreachable=node.profile_node,
         nodes=(name,),
         caused_by_problems=(f"k3s/server/{name}",),
     )

@@ -18,7 +18,7 @@ from nasclustergui.core.parallel import gather, gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.remote.kubernetes.watch import CollectionWatch
 from nasclustergui.remote.node import run_checked
@@ -82,7 +82,7 @@ class K3sManager(Manager[K3sState]):
 
     # ---- Reading
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> K3sState:
         """Read the state, from the watches if the cluster stays open."""
         return self._read(self._watched_objects if self.cluster.live else _listed_objects, job)

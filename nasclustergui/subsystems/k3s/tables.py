@@ -171,7 +171,7 @@ def _workload_columns() -> list[Column[TableEntry]]:
     return [
         _name_column(),
         _namespace_column(),
-        _kind_column()._replace(hide_below=800),
+        _kind_column()._replace(hide_below_width=800),
         _status_column(),
         Column(_("Ready"), ready, ColumnKind.NUMBER, width=70),
         Column(_("Restarts"), lambda entry: entry.restarts, ColumnKind.COUNT, width=80),
@@ -251,6 +251,6 @@ def _event_columns() -> list[Column[TableEntry]]:
         Column(_("Time"), lambda entry: entry.item.last_seen_at, ColumnKind.TIME),
         Column(_("Reason"), reason, ColumnKind.STATE, width=170, tip=lambda entry: entry.item.message),
         Column(_("Object"), lambda entry: entry.item.subject.title, ColumnKind.ELIDED, width=240),
-        Column(_("Count"), lambda entry: entry.item.count, ColumnKind.COUNT, width=70, hide_below=900),
+        Column(_("Count"), lambda entry: entry.item.count, ColumnKind.COUNT, width=70, hide_below_width=900),
         Column(_("Message"), lambda entry: entry.item.message, width=STRETCH),
     ]

@@ -85,7 +85,9 @@ def target_columns() -> tuple[Column[ScrapeTarget], ...]:
         Column(_("Node"), lambda target: target.node or None, width=120),
         Column(_("Address"), lambda target: target.address, ColumnKind.MONO, width=240),
         Column(_("Scraped by"), lambda target: target.scraped_by, width=120),
-        Column(_("Last scrape"), lambda target: target.scraped_at or None, ColumnKind.TIME, width=110, hide_below=900),
+        Column(
+            _("Last scrape"), lambda target: target.scraped_at or None, ColumnKind.TIME, width=110, hide_below_width=900
+        ),
         Column(_("Error"), lambda target: target.error or None, width=STRETCH),
     )
 

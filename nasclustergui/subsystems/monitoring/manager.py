@@ -27,7 +27,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.store_kind import cluster_store
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.http import DEFAULT_TIMEOUT, HttpNode
 from nasclustergui.remote.node import run_query
 from nasclustergui.session import shared_settings
@@ -105,7 +105,7 @@ class MonitoringSnapshot(NamedTuple):
 class MonitoringManager(Manager[MonitoringState]):
     """Reads the monitoring state and runs PromQL queries. `history` provides past metric values."""
 
-    runs_locally = True
+    runs_on_workstation = True
     playback_fallback_state = MonitoringState()
 
     def __init__(self, cluster: Cluster) -> None:
@@ -150,7 +150,7 @@ class MonitoringManager(Manager[MonitoringState]):
 
     # ---- Reading the state
 
-    @recorded  # The result is stored in the session's recording
+    @record_and_replay  # The result is stored in the session's recording
     def read(self, job: Job) -> MonitoringState:
         """Read the current state. Unreachable nodes, and an unavailable store, keep their last known values."""
         names = [node.name for node in self._cluster.profile.nodes]

@@ -85,7 +85,7 @@ def policy_columns() -> tuple[Column[PolicyRow], ...]:
         Column(_("Status"), lambda row: row.badge, ColumnKind.STATE, width=200),
         Column(_("Tasks"), lambda row: str(row.task_count) if row.task_count else None, ColumnKind.NUMBER, width=70),
         Column(_("Limits"), lambda row: f"{row.policy.minimum}–{row.policy.maximum}", ColumnKind.NUMBER, width=80),
-        Column(_("Target range"), lambda row: target_range_text(row.policy), width=190, hide_below=900),
+        Column(_("Target range"), lambda row: target_range_text(row.policy), width=190, hide_below_width=900),
         Column(_("Details"), lambda row: row.text or None, ColumnKind.ELIDED, width=STRETCH),
     )
 

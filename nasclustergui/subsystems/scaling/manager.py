@@ -24,7 +24,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.store_kind import StoreKind, require_cluster_store
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.session.shared_settings import read as read_shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.scaling.commands import parse_engine_status, shipped_version, status_command
@@ -65,7 +65,7 @@ class ScalingManager(Manager[ScalingState]):
     def _store(self) -> StoreKind:
         return require_cluster_store(self._cluster.profile)
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> ScalingState:
         """Read the current state.
 

@@ -13,7 +13,7 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
-from nasclustergui.recording.states import recorded
+from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.drivers import DRIVERS
 from nasclustergui.subsystems.share.model import ShareState
@@ -29,7 +29,7 @@ class ShareManager(Manager[ShareState]):
         self._samba = SambaReader(cluster.nodes)
         self._nfs = NfsState()
 
-    @recorded
+    @record_and_replay
     def read(self, job: Job) -> ShareState:
         return self._read(job, POLL_TIMEOUT if self.cluster.live else READ_TIMEOUT)
 

@@ -20,7 +20,7 @@ from nasclustergui.core.units import duration, short_time
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, draw_legend
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import Label, button, col, label, row
+from nasclustergui.ui.widgets.parts import Label, button, col, fixed_space, row, stretched
 
 if TYPE_CHECKING:
     from nasclustergui.ui.charts.detail_plot import DetailPlot
@@ -75,7 +75,7 @@ class DetailChart(QWidget):
         self._following = True
         self._is_refreshing = False
         self._plot: DetailPlot | None = None
-        self._values_label: Label = label("", "body", "text2")
+        self._values_label: Label = Label("", "body", "text_secondary")
         self._range_buttons = [
             button(duration(span), "quiet", small=True, on_click=partial(self.show_newest, span))
             for span in _TIME_RANGES
@@ -83,8 +83,10 @@ class DetailChart(QWidget):
         self._plot_layout = QVBoxLayout()
         for range_button in self._range_buttons:
             range_button.setCheckable(True)
-        header = row(label(title, "heading"), 12, (_Legend(self.lines), 1), *self._range_buttons, gap=4)
-        self.setLayout(col(header, self._values_label, (self._plot_layout, 1), gap=6, margins=(16, 12, 16, 12)))
+        header = row(
+            Label(title, "heading"), fixed_space(12), stretched(_Legend(self.lines)), *self._range_buttons, gap=4
+        )
+        self.setLayout(col(header, self._values_label, stretched(self._plot_layout), gap=6, margins=(16, 12, 16, 12)))
         self.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
         self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Expanding)
         self._import_timer = repeating_timer(self, _IMPORT_POLL_MS, self._on_loaded)

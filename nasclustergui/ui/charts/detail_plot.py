@@ -75,10 +75,10 @@ class DetailPlot:
             style = Qt.PenStyle.SolidLine if index == 0 else Qt.PenStyle.DashLine
             curve.setPen(pg.mkPen(theme.series_color(index), width=_LINE_WIDTH, style=style))
         self._threshold_line.setPen(pg.mkPen(theme.role_color("warn"), width=1, style=Qt.PenStyle.DashLine))
-        self._cursor.setPen(pg.mkPen(theme.role_color("text3"), width=1))
+        self._cursor.setPen(pg.mkPen(theme.role_color("text_muted"), width=1))
         for axis in (self._left_axis, self._bottom_axis):
             axis.setPen(pg.mkPen(theme.role_color("line")))
-            axis.setTextPen(pg.mkPen(theme.role_color("text3")))
+            axis.setTextPen(pg.mkPen(theme.role_color("text_muted")))
             axis.setStyle(tickFont=theme.font("tick"), tickLength=0)
         self._left_axis.setGrid(_GRID_OPACITY)
         for gap in self._gaps:

@@ -20,7 +20,7 @@ from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.card import Background
 from nasclustergui.ui.widgets.fields import combo, set_invalid
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import col, row, stretched
 
 SPEEDS = (1, 10, 60, 600)
 
@@ -106,7 +106,7 @@ class PlaybackBar(Background):
         super().__init__(role="selected", line="line")  # The theme colours of the background and the bottom border
         self.slider = TimeSlider()
         self.field = PlaybackTimeField(self.slider)
-        self._day_label = Label("", "caption", "text2")
+        self._day_label = Label("", "caption", "text_secondary")
         self.previous_button = step_button(-1)
         self.next_button = step_button(1)
         self.play_button = _icon_button("play", _("Play"), "Ctrl+P")
@@ -123,7 +123,7 @@ class PlaybackBar(Background):
             self.field,
             transport,
             self.speed_combo,
-            (self.slider, 1),
+            stretched(self.slider),
             self.compare_button,
         )
         self.setLayout(row(*parts, self.close_button, gap=10, margins=(16, 5, 12, 5)))

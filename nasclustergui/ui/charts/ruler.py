@@ -117,7 +117,11 @@ class TimeRuler:
             painter.setPen(role_color("line"))
             painter.drawLine(QPointF(x, below), QPointF(x, below + px(3)))
             theme.draw_text(
-                painter, rect=QRectF(left, below + px(2), width + 2, px(16)), text=text, style="caption", role="text3"
+                painter,
+                rect=QRectF(left, below + px(2), width + 2, px(16)),
+                text=text,
+                style="caption",
+                role="text_muted",
             )
 
 

@@ -84,9 +84,9 @@ class StripCard:
             fill=theme.role_color("surface"),
             line=theme.role_color("line"),
         )
-        theme.draw_text(painter, rect=self.header, text=self._title, style="label", role="text2")
+        theme.draw_text(painter, rect=self.header, text=self._title, style="label", role="text_secondary")
         painter.setFont(theme.font("tick"))
-        painter.setPen(theme.role_color("text3"))
+        painter.setPen(theme.role_color("text_muted"))
         self._draw_ticks(painter)
         self._draw_times(painter)
         if len(self._names) > 1:
@@ -134,7 +134,7 @@ def draw_legend(painter: QPainter, rect: QRectF, names: Sequence[str], style: st
             rect=QRectF(x + _LEGEND_LINE_LENGTH + 4, rect.top(), width, rect.height()),
             text=name,
             style=style,
-            role="text2",
+            role="text_secondary",
         )
         x += _LEGEND_LINE_LENGTH + 4 + width + theme.px(14)
 
@@ -262,7 +262,7 @@ class StripChart(QWidget):
             painter.drawPixmap(0, 0, card.pixmap)
             stale = not self.lines or math.isnan(self.lines[0].series.last)
             painter.setFont(theme.font("caption") if stale else theme.font("strong", tabular=True))
-            painter.setPen(theme.role_color("text3" if stale else "text"))
+            painter.setPen(theme.role_color("text_muted" if stale else "text"))
             painter.drawText(card.header, ALIGN_RIGHT, self.value_text)
         painter.drawPixmap(card.plot_rect.topLeft(), canvas.pixmap)
         painter.end()

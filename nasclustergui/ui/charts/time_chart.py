@@ -297,7 +297,7 @@ class TimeChart(TimeRuler, QWidget):
             if rendered is not None:
                 text = _("No values yet")
                 center = Qt.AlignmentFlag.AlignCenter
-                theme.draw_text(painter, rect=self.rect(), text=text, style="caption", role="text3", align=center)
+                theme.draw_text(painter, rect=self.rect(), text=text, style="caption", role="text_muted", align=center)
             return
         values = self._current_values(rendered)
         if len(rendered.names) > MAX_LINE_SERIES:
@@ -402,7 +402,7 @@ class TimeChart(TimeRuler, QWidget):
             self._paint_name(painter, row=label, name=name, value=value, number=values[index])
 
     def _paint_name(self, painter: QPainter, row: QRectF, name: str, value: str, number: float) -> None:
-        role = "text3" if math.isnan(number) else "text"
+        role = "text_muted" if math.isnan(number) else "text"
         available = row.width() - theme.text_width(value, "caption") - 6
         fits = theme.text_width(name, "caption") <= available
         theme.draw_text(
@@ -410,7 +410,7 @@ class TimeChart(TimeRuler, QWidget):
             rect=QRectF(row.x(), row.y(), available, row.height()),
             text=name,
             style="caption",
-            role="text2",
+            role="text_secondary",
             elide=not fits,
         )
         theme.draw_text(painter, rect=row, text=value, style="caption", role=role, align=ALIGN_RIGHT)
@@ -462,7 +462,7 @@ class TimeChart(TimeRuler, QWidget):
                 rect=QRectF(left, y - height / 2, self.width(), height),
                 text=text,
                 style="tick",
-                role="text3",
+                role="text_muted",
                 align=ALIGN_LEFT,
             )
 

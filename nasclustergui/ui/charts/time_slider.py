@@ -121,7 +121,7 @@ class TimeSlider(TimeRuler, QSlider):
             x = self.x_of(begin)
             gap = QRectF(x, track.y() - 1, max(self.x_of(end) - x, 2), track.height() + 2)
             painter.fillRect(gap, role_color("canvas"))
-            theme.draw_hatch(painter, gap, role_color("text3"), 4)
+            theme.draw_hatch(painter, gap, role_color("text_muted"), 4)
         theme.draw_round_rect(
             painter, QRectF(track.x(), track.y(), handle_x - track.x(), track.height()), 2, role_color("accent")
         )

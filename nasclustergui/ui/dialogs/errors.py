@@ -16,7 +16,7 @@ from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Background, Separator
 from nasclustergui.ui.widgets.console import OutputView
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
 
 
 def describe_error(error: BaseException) -> tuple[str, str, str]:
@@ -72,15 +72,17 @@ class ErrorDialog(QDialog):
         icon = state_icon(DisplayState.CRITICAL, 20)
         text = col(Label(title, "heading", wrap=True), gap=6)
         if hint:
-            text.addWidget(Label(hint, "body", "text2", wrap=True))
-        header = row(icon, (text, 1), gap=12, margins=(24, 20, 24, 16))
+            text.addWidget(Label(hint, "body", "text_secondary", wrap=True))
+        header = row(icon, stretched(text), gap=12, margins=(24, 20, 24, 16))
         header.setAlignment(icon, Qt.AlignmentFlag.AlignTop)
         close = Button(_("Close"))
         close.clicked.connect(self.accept)
         close.setDefault(True)
-        footer = row(self.details.toggle, self.details.copy, None, close, margins=(24, 12, 24, 12))
-        middle = row((self.details, 1), margins=(24, 0, 24, 16))
-        self.setLayout(col(box(header), (middle, 1), Background("inset", col(Separator(), box(footer), gap=0)), gap=0))
+        footer = row(self.details.toggle, self.details.copy, FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12))
+        middle = row(stretched(self.details), margins=(24, 0, 24, 16))
+        self.setLayout(
+            col(box(header), stretched(middle), Background("inset", col(Separator(), box(footer), gap=0)), gap=0)
+        )
         self.setMinimumWidth(theme.px(520))
         close.setFocus()
 

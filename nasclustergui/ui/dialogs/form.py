@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from PySide6.QtCore import QEvent, QSize, Signal
-from PySide6.QtWidgets import QCheckBox, QComboBox, QLayout, QLineEdit, QPlainTextEdit, QSpinBox, QWidget
+from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QPlainTextEdit, QSpinBox, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -15,7 +16,8 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.buttons import Button, button
-from nasclustergui.ui.widgets.parts import Field, Label, col, label, row
+from nasclustergui.ui.widgets.layout import LayoutItem
+from nasclustergui.ui.widgets.parts import Field, Label, col, row, stretched
 
 S = TypeVar("S")  # The subsystem's state
 H = TypeVar("H")  # What background queries are called with, usually the subsystem's manager
@@ -90,14 +92,12 @@ class ValidatingDialog(ProposalDialog):
         self, title: str, description: str, profile: Profile | None, size: QSize, parent: QWidget | None
     ) -> None:
         super().__init__(title=title, description=description, profile=profile, size=size, parent=parent)
-        self._note: Label = label("", "body", "text2", wrap=True)
+        self._note: Label = Label("", "body", "text_secondary", wrap=True)
 
-    def build_layout(
-        self, *items: QWidget | QLayout | tuple[QWidget, int] | None, buttons: Iterable[Button] = ()
-    ) -> None:
+    def build_layout(self, *items: LayoutItem, buttons: Iterable[Button] = ()) -> None:
         """Stack the items vertically. `buttons` go into the footer, before the standard ones."""
         footer_buttons = (*buttons, self.cancel_button, self.review_button)
-        footer = row((self._note, 1), *footer_buttons, gap=8, margins=(24, 12, 24, 12))
+        footer = row(stretched(self._note), *footer_buttons, gap=8, margins=(24, 12, 24, 12))
         self.compose(col(*items, gap=12, margins=(24, 16, 24, 16)), footer)
         self.refresh()
 
@@ -130,12 +130,12 @@ class FormDialog(ValidatingDialog):
         self.fields: dict[str, Field] = {}
         self.plan: Plan | None = None
 
-    def field(self, name: str, title: str, editor: QWidget, hint: str = "") -> Field:
+    def add_field(self, name: str, title: str, editor: QWidget, hint: str = "") -> Field:
         field_widget = self.fields[name] = Field(title, editor, hint)
-        self.watch(editor)
+        self.revalidate_on_change(editor)
         return field_widget
 
-    def watch(self, *editors: QWidget) -> None:
+    def revalidate_on_change(self, *editors: QWidget) -> None:
         """Revalidate the form whenever one of these editors changes."""
         for editor in editors:
             for kind, signal in _CHANGE_SIGNALS.items():
@@ -163,3 +163,7 @@ class FormDialog(ValidatingDialog):
             is_empty = isinstance(field.editor, QLineEdit) and not field.editor.text()
             field.set_invalid(reason if name == invalid_field and not is_empty else "")
         return reason
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -19,6 +19,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_tag
 from nasclustergui.ui.widgets.layout import LayoutItem
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Background,
     Button,
     Label,
@@ -26,9 +27,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
     state_icon,
+    stretched,
 )
 
 
@@ -51,12 +52,15 @@ class DialogFrame(QDialog):
         self.setWindowTitle(f"{title} — {profile.name}" if profile else title)
         self.setModal(True)
         self._preferred_size = size
-        self.title_label: Label = label(title, "title", wrap=True)
-        self.subtitle_label: Label = label(subtitle, "caption", "text3", wrap=True)
+        self.title_label: Label = Label(title, "title", wrap=True)
+        self.subtitle_label: Label = Label(subtitle, "caption", "text_muted", wrap=True)
         items: list[LayoutItem] = [icon] if icon is not None else []
-        items.append((col(self.title_label, self.subtitle_label, gap=1), 1))
+        items.append(stretched(col(self.title_label, self.subtitle_label, gap=1)))
         if profile is not None:
-            items += [environment_tag(profile.environment, profile.colour), label(profile.name, "medium", "text2")]
+            items += [
+                environment_tag(profile.environment, profile.colour),
+                Label(profile.name, "medium", "text_secondary"),
+            ]
         self._header = row(*items, gap=12, margins=(24, 14, 24, 14))
         self._stripe = EnvironmentStripe(profile.environment, profile.colour) if profile is not None else None
 
@@ -64,7 +68,7 @@ class DialogFrame(QDialog):
         """Assemble the dialog from its body and footer. Call this once."""
         top: list[QWidget] = [self._stripe] if self._stripe is not None else []
         lower = Background("inset", col(Separator(), box(footer), gap=0))
-        surface = Background("surface", col(*top, box(self._header), Separator(), (body, 1), lower, gap=0))
+        surface = Background("surface", col(*top, box(self._header), Separator(), stretched(body), lower, gap=0))
         layout = col(surface, gap=0)
         self.setLayout(layout)
         if not self._preferred_size.height():
@@ -139,10 +143,10 @@ class ConfirmationDialog(SmallDialog):
             icon=state_icon(DisplayState.WARNING, 20),
             parent=parent,
         )
-        self.text = label(text, "body", "text2", wrap=True)
+        self.text = Label(text, "body", "text_secondary", wrap=True)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.confirm_button = confirm_button
-        self.compose(col(self.text, *details, gap=12), row(None, self.cancel_button, confirm_button))
+        self.compose(col(self.text, *details, gap=12), row(FLEXIBLE_SPACE, self.cancel_button, confirm_button))
         self.cancel_button.setDefault(True)
         self.cancel_button.setFocus()
         confirm_button.clicked.connect(self.accept)

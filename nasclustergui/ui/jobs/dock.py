@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
+from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QApplication, QMessageBox, QWidget
 
 from nasclustergui.core.errors import OutcomeUnknown
@@ -15,12 +16,25 @@ from nasclustergui.core.units import duration, exact_time, percent
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.jobs.runner import Jobs, is_finished
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.console import OutputView
-from nasclustergui.ui.widgets.parts import Background, Badge, Panel, Separator, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Background,
+    Badge,
+    Label,
+    Panel,
+    Separator,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 HEIGHT = 172
 AUTO_HIDE_MS = 1500  # Long enough to see that the job succeeded
@@ -45,12 +59,14 @@ class JobsDock(Background):
         self.cancel_button = button(_("Cancel…"), "danger-quiet", "x", small=True, on_click=self._on_cancel)
         self.error_button = button(_("Show error"), small=True, icon="info", on_click=self._on_show_error)
         self.output_button = button(_("Hide output"), "quiet", "terminal", small=True, on_click=self._on_toggle_output)
-        headers = [(_("Job"), -1), (_("Step"), 184), (_("Progress"), 236), (_("Started"), 124), (_("User"), 80)]
-        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
-        self.tree = Tree(headers, flat=True, hide_below={4: 860, 3: 780, 1: 620}, name=_("Jobs"), severity_first=False)
+        headers = [(_("Job"), STRETCH), (_("Step"), 184), (_("Progress"), 236), (_("Started"), 124), (_("User"), 80)]
+        # `hide_below_width` maps a column to the table width that it needs
+        self.tree = Tree(
+            headers, flat=True, hide_below_width={4: 860, 3: 780, 1: 620}, name=_("Jobs"), severity_first=False
+        )
         self.console = OutputView(_("Output"), wrap=True)
-        self._output_title = label("", "label", "text3")
-        self.setLayout(col(Separator(), self._build_header(), (self._build_body(), 1), gap=0))
+        self._output_title = Label("", "label", "text_muted")
+        self.setLayout(col(Separator(), self._build_header(), stretched(self._build_body()), gap=0))
         self.setFixedHeight(theme.px(HEIGHT))
         self.setAccessibleName(_("Jobs"))
         self.tree.row_changed.connect(lambda _key: self._show_output())
@@ -103,13 +119,17 @@ class JobsDock(Background):
         self.hide_button = button("", "quiet", "chevron-down", small=True, tip=_("Hide jobs"))
         badges = (self._running_badge, self._waiting_badge, self._failed_badge)
         actions = (self.output_button, self.error_button, self.cancel_button, self.hide_button)
-        return box(row(label(_("Jobs"), "heading"), *badges, None, *actions, gap=8, margins=(24, 4, 16, 4)))
+        return box(row(Label(_("Jobs"), "heading"), *badges, FLEXIBLE_SPACE, *actions, gap=8, margins=(24, 4, 16, 4)))
 
     def _build_body(self) -> QWidget:
-        title = row(self._output_title, None, margins=(12, 4, 12, 0))
-        self._output_panel = Panel(col(title, (self.console, 1), gap=0, margins=(2, 0, 2, 4)), fill="inset", radius=8)
+        title = row(self._output_title, FLEXIBLE_SPACE, margins=(12, 4, 12, 0))
+        self._output_panel = Panel(
+            col(title, stretched(self.console), gap=0, margins=(2, 0, 2, 4)), fill="inset", radius=8
+        )
         table = Panel(col(self.tree, margins=(1, 1, 1, 6)), radius=8)
-        return box(row((table, 10), (self._output_panel, 7), gap=12, margins=(24, 0, 24, 8)))
+        return box(
+            row(stretched(table, factor=10), stretched(self._output_panel, factor=7), gap=12, margins=(24, 0, 24, 8))
+        )
 
     def _on_job(self, job: Job) -> None:
         nothing_selected = self.tree.current_key() == ""
@@ -172,6 +192,7 @@ class JobsDock(Background):
             self.refresh()
             return
         message_box = QMessageBox(self)
+        message_box.setTextFormat(Qt.TextFormat.PlainText)
         message_box.setWindowTitle(_("Cancel {job}").format(job=job.title))
         message_box.setText(_("Cancel {job}?").format(job=job.title))
         message_box.setInformativeText(job.cancel_effect)
@@ -207,8 +228,8 @@ def _job_row(job: Job) -> Row:
         Cell(job.title, CellKind.NAME, job.icon, strong=job.state is JobState.RUNNING),
         Cell(_step_text(job)),
         _progress_cell(job),
-        Cell(exact_time(job.started or job.created), role="text3"),
-        Cell(job.by, role="text3"),
+        Cell(exact_time(job.started or job.created), role="text_muted"),
+        Cell(job.by, role="text_muted"),
     )
     return Row(str(job.number), cells, data=job)
 
@@ -245,7 +266,7 @@ def _running_cell(job: Job) -> Cell:
     if job.waits_for:  # Another administrator's change, or a lock held by a program
         return Cell(_("Waiting"), CellKind.STATE, state=DisplayState.WAITING, tip=job.waits_for)
     if job.progress is None:
-        return Cell(_("Running"), CellKind.STATE, state=DisplayState.BUSY, sub=duration(int(job.elapsed)))
+        return Cell(_("Running"), CellKind.STATE, state=DisplayState.BUSY, secondary_text=duration(int(job.elapsed)))
     text = percent(100 * job.progress)
     if job.seconds_left is not None:
         text += ", " + _("about {time} left").format(time=duration(round(job.seconds_left[1])))

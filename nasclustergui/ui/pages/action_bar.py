@@ -10,7 +10,7 @@ from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
 from nasclustergui.ui.widgets.card import Separator
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col, row
 
 
 class ActionBar(QWidget):
@@ -33,10 +33,10 @@ class ActionBar(QWidget):
         super().__init__()
         self.actions_button = ActionsButton(menu) if menu is not None else None
         self.buttons = OverflowButtonRow(buttons)
-        self._status = ElidedLabel("", "caption", "text2")
+        self._status = ElidedLabel("", "caption", "text_secondary")
         self._separator = Separator()
         # The stretch keeps the buttons on the right, however short the status is
-        self._row = row(*leading, self._status, None, self.buttons, gap=8, margins=(12, 8, 12, 8))
+        self._row = row(*leading, self._status, FLEXIBLE_SPACE, self.buttons, gap=8, margins=(12, 8, 12, 8))
         if self.actions_button is not None:
             self._row.addWidget(self.actions_button)
         self.setLayout(col(self._row, self._separator, gap=0))

@@ -17,7 +17,7 @@ from nasclustergui.ui.widgets.badge import Badge, Icon
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 SUMMARY_TAB = "summary"
@@ -31,8 +31,8 @@ class ObjectTitle(QWidget):
         super().__init__()
         self.name = ElidedLabel("", "heading")
         self.badge = Badge(DisplayState.UNKNOWN, label="")
-        self.subtitle = ElidedLabel("", "caption", "text3")
-        self.setLayout(row(self.name, self.badge, self.subtitle, None, gap=8))
+        self.subtitle = ElidedLabel("", "caption", "text_muted")
+        self.setLayout(row(self.name, self.badge, self.subtitle, FLEXIBLE_SPACE, gap=8))
         self.badge.hide()
 
     def set_title(self, name: str, state: str = "", status: str = "", subtitle: str = "") -> None:
@@ -50,9 +50,9 @@ class DetailsPane(Panel):
     def __init__(self, body: QWidget | QLayout, buttons: Sequence[QWidget] = ()) -> None:
         """`buttons` stand beside the title. Row actions belong in the `ActionBar` instead."""
         self.title = ObjectTitle()
-        self._body = box(col((body, 1), margins=(15, 0, 15, 4)))
-        heading = row((self.title, 1), *buttons, margins=(15, 0, 15, 0))
-        super().__init__(col(heading, (FormScrollArea(self._body), 1), gap=8, margins=(1, 12, 1, 8)))
+        self._body = box(col(stretched(body), margins=(15, 0, 15, 4)))
+        heading = row(stretched(self.title), *buttons, margins=(15, 0, 15, 0))
+        super().__init__(col(heading, stretched(FormScrollArea(self._body)), gap=8, margins=(1, 12, 1, 8)))
         self.set_title = self.title.set_title
 
     def sizeHint(self) -> QSize:
@@ -90,10 +90,12 @@ class DetailPage(QWidget):
         self.buttons = OverflowButtonRow(buttons)
         self.actions_button = ActionsButton(menu) if menu is not None else None
         self.tabs = TabView(_("Details"), [Tab(SUMMARY_TAB, _("Summary"), summary), *tabs])
-        heading = row(self.back_button, Icon("chevron-right", "text3", 14), (self.title, 1), self.buttons, gap=8)
+        heading = row(
+            self.back_button, Icon("chevron-right", "text_muted", 14), stretched(self.title), self.buttons, gap=8
+        )
         if self.actions_button is not None:
             heading.addWidget(self.actions_button)
-        self.setLayout(col(heading, (self.tabs, 1), gap=8))
+        self.setLayout(col(heading, stretched(self.tabs), gap=8))
         self.setFocusProxy(self.tabs.bar if tabs else self.back_button)
         for keys in (QKeySequence("Alt+Left"), QKeySequence(Qt.Key.Key_Back)):
             QShortcut(keys, self).activated.connect(self.back_requested)

@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.ui.pages.detail_page import DetailPage
 from nasclustergui.ui.pages.tabs import Tab, TabView
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import col, stretched
 from nasclustergui.ui.widgets.scrolling import PageStack
 
 
@@ -33,7 +33,7 @@ class PageLayout(QWidget):
         self.detail: DetailPage | None = None
         self._stack = PageStack()
         self._stack.addWidget(self.tabs)
-        self.setLayout(col(*banners, (self._stack, 1), gap=12, margins=(24, 4, 24, 12)))
+        self.setLayout(col(*banners, stretched(self._stack), gap=12, margins=(24, 4, 24, 12)))
 
     def open_detail(self, detail: DetailPage) -> None:
         if self._stack.indexOf(detail) < 0:

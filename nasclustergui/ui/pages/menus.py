@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QMenu, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
@@ -106,7 +107,7 @@ def _add_item(menu: QMenu, item: MenuItem) -> None:
     action = menu.addAction(entry.text)
     action.triggered.connect(lambda: entry.callback())
     if entry.icon:
-        action.setIcon(theme.icon(entry.icon, "critical" if entry.destructive else "text2"))
+        action.setIcon(theme.icon(entry.icon, "critical" if entry.destructive else "text_secondary"))
     action.setEnabled(not entry.disabled_reason)
     action.setToolTip(entry.disabled_reason)
     if entry.destructive:
@@ -124,3 +125,7 @@ def _entry_for(button: Button) -> MenuEntry:
         disabled_reason="" if button.isEnabled() else button.toolTip() or text,
         destructive=_is_destructive(button),
     )
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

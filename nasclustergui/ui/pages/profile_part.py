@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.widgets.parts import Field
 
@@ -40,3 +41,7 @@ class ProfilePart(QWidget):
 
     def fill(self, found: Any) -> None:
         """Fill in the result of `look_up`."""
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -6,7 +6,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeService, Profile, with_service_nodes
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import Field, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
 class ServiceNodesForm(ProfilePart):
@@ -17,7 +17,7 @@ class ServiceNodesForm(ProfilePart):
         self._service = service
         self.nodes = LinesEdit(3)
         self.fields = {f"{service}.nodes": Field(_("Nodes"), self.nodes, hint)}
-        self.setLayout(col(label(title, "heading"), *self.fields.values(), None, gap=12))
+        self.setLayout(col(Label(title, "heading"), *self.fields.values(), FLEXIBLE_SPACE, gap=12))
         self.nodes.textChanged.connect(self.edited)
 
     def set_profile(self, profile: Profile) -> None:

@@ -12,7 +12,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import LayoutItem, box, col
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, LayoutItem, box, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _MIN_CARD_WIDTH = 320
@@ -24,7 +24,9 @@ class SummaryCard(Panel):
 
     def __init__(self, title: str, *below: LayoutItem) -> None:
         self._grid = FactGrid()
-        super().__init__(col(Label(title, "strong"), self._grid, *below, None, gap=8, margins=(16, 12, 16, 12)))
+        super().__init__(
+            col(Label(title, "strong"), self._grid, *below, FLEXIBLE_SPACE, gap=8, margins=(16, 12, 16, 12))
+        )
         self.setAccessibleName(title)
 
     def show_facts(self, facts: Sequence[Fact], stale: bool = False) -> None:
@@ -43,7 +45,7 @@ class Summary(FormScrollArea):
         self._column_count = 0
         self._grid = QGridLayout()
         self._grid.setSpacing(_GAP)
-        rest: list[LayoutItem] = [(widget, 1) for widget in below] or [None]
+        rest: list[LayoutItem] = [stretched(widget) for widget in below] or [FLEXIBLE_SPACE]
         super().__init__(box(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
         self._arrange(column_count=1)
 

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QBoxLayout, QLayout, QTabBar, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.menus import ActionsButton, MenuEntry, MenuGroups
-from nasclustergui.ui.widgets.layout import row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, row, stretched
 
 _GAP = 8
 
@@ -37,9 +37,9 @@ class TabRow(QWidget):
         self.more_button = ActionsButton(self._menu_groups, _("More"))
         self.more_button.set_kind("quiet")
         self.more_button.hide()
-        tabs = row(bar, self.more_button, None, gap=_GAP)
+        tabs = row(bar, self.more_button, FLEXIBLE_SPACE, gap=_GAP)
         tabs.addStrut(height)
-        self._layout = row(tabs, (tools, 1), gap=_GAP, margins=(8, 6, 12, 6))
+        self._layout = row(tabs, stretched(tools), gap=_GAP, margins=(8, 6, 12, 6))
         self.setLayout(self._layout)
         bar.currentChanged.connect(self._arrange)
 

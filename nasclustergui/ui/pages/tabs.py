@@ -19,7 +19,7 @@ from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel, Separator
 from nasclustergui.ui.widgets.fields import SearchField
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PageStack
 
 _FILTER_STRETCH = 100  # The filter reaches its full width before any space is left empty
@@ -72,7 +72,7 @@ class TableTab(TabContent):
         self.action_bar = action_bar
         self.details_pane = details
         bars = [action_bar] if action_bar is not None else []
-        self.setLayout(col(*bars, (body or tree, 1), gap=0))
+        self.setLayout(col(*bars, stretched(body or tree), gap=0))
         self.setFocusProxy(tree)
 
 
@@ -115,10 +115,10 @@ class TabView(QWidget):
         self.table_button = Button("", "quiet", "table", small=True, tip=_("Columns and export"))
         self.table_button.clicked.connect(self._open_table_menu)
         self._stack = PageStack()
-        self._tools = row(None, (self.filter, _FILTER_STRETCH), self.table_button, gap=8)
+        self._tools = row(FLEXIBLE_SPACE, stretched(self.filter, factor=_FILTER_STRETCH), self.table_button, gap=8)
         self.tab_row = TabRow(self.bar, self._tools, self._tools_width, height=self.filter.height())
         self._top = box(col(self.tab_row, Separator(), gap=0))
-        self.splitter = DetailsSplitter(Panel(col(self._top, (self._stack, 1), gap=0, margins=(1, 1, 1, 8))))
+        self.splitter = DetailsSplitter(Panel(col(self._top, stretched(self._stack), gap=0, margins=(1, 1, 1, 8))))
         self.setLayout(col(self.splitter))
         self._is_single = len(tabs) == 1
         if self._is_single:

@@ -14,7 +14,7 @@ from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.fields import combo
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import col, stretched
 
 
 class View(NamedTuple):
@@ -37,13 +37,13 @@ class ViewSwitcher(QWidget):
         super().__init__()
         self._views = tuple(views)
         self.selector = combo(((view.title, None) for view in views), name)
-        caption = Label(_("Show"), "caption", "text2")
+        caption = Label(_("Show"), "caption", "text_secondary")
         caption.setBuddy(self.selector)
         self.action_bar = ActionBar(menu=menu, leading=[caption, self.selector])
         self._stack = QStackedWidget()
         for view in views:
             self._stack.addWidget(view.widget)
-        self.setLayout(col(self.action_bar, (self._stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self._stack), gap=0))
         self.selector.currentIndexChanged.connect(self._show_view)
         self._show_view(0)
 

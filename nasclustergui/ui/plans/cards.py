@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
-from nasclustergui.ui.widgets.parts import Icon, Label, Panel, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import Icon, Label, Panel, col, row, state_icon, stretched
 
 MAX_LISTED_RESULTS = 4
 _CONSEQUENCE_STATES = SEVERITY_STATES | {Severity.UNKNOWN: "unknown"}
@@ -23,7 +23,7 @@ def consequences_card(plan: Plan, extra: QWidget) -> Panel:
     has_diff = any(step.file_change is not None for step in plan.steps)
     consequences = plan.consequences or (_consequence_of_risk(plan.risk),)
     bullets = [_bullet(item, with_text=not (has_diff and item.quotes_diff)) for item in consequences]
-    return Panel(col(label(_("Consequences"), "heading"), *bullets, extra, gap=8, margins=(14, 10, 14, 12)))
+    return Panel(col(Label(_("Consequences"), "heading"), *bullets, extra, gap=8, margins=(14, 10, 14, 12)))
 
 
 def _consequence_of_risk(risk: Risk) -> Consequence:
@@ -36,9 +36,9 @@ def _consequence_of_risk(risk: Risk) -> Consequence:
 
 
 def _bullet(consequence: Consequence, with_text: bool) -> QLayout:
-    texts = [label(allow_line_breaks(consequence.title), "medium", wrap=True)]
+    texts = [Label(allow_line_breaks(consequence.title), "medium", wrap=True)]
     if consequence.text and with_text:
-        texts.append(label(allow_line_breaks(consequence.text), "caption", "text2", wrap=True))
+        texts.append(Label(allow_line_breaks(consequence.text), "caption", "text_secondary", wrap=True))
     return icon_row(state_icon(_CONSEQUENCE_STATES[consequence.severity]), *texts)
 
 
@@ -54,8 +54,8 @@ def notes(plan: Plan) -> Iterator[QLayout]:
 
 
 def _note(icon: str, title: str, lines: list[str]) -> QLayout:
-    texts = [label(allow_line_breaks(line), "caption", "text2", wrap=True) for line in lines]
-    return icon_row(Icon(icon, "text3"), label(title, "medium", wrap=True), *texts)
+    texts = [Label(allow_line_breaks(line), "caption", "text_secondary", wrap=True) for line in lines]
+    return icon_row(Icon(icon, "text_muted"), Label(title, "medium", wrap=True), *texts)
 
 
 def _verification_lines(plan: Plan) -> list[str]:
@@ -68,7 +68,7 @@ def _verification_lines(plan: Plan) -> list[str]:
 
 
 def icon_row(icon: QWidget, *texts: Label) -> QLayout:
-    layout = row(icon, (col(*texts, gap=1), 1), gap=8)
+    layout = row(icon, stretched(col(*texts, gap=1)), gap=8)
     layout.setAlignment(icon, Qt.AlignmentFlag.AlignTop)
     return layout
 

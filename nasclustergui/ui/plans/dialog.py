@@ -26,6 +26,7 @@ from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Banner,
     Icon,
@@ -36,9 +37,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
     state_icon,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
@@ -99,7 +100,7 @@ class PlanDialog(DialogFrame):
         self.changes_banner: Banner | None = None
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.run_button = button(plan.title, _BUTTON_KINDS[plan.risk], plan.icon, on_click=self._run)
-        self._status_label: Label = label("", "caption", "text2", wrap=True)
+        self._status_label: Label = Label("", "caption", "text_secondary", wrap=True)
         self.steps = steps
         self._is_short = is_short
         self.all_commands_button = button(
@@ -110,8 +111,8 @@ class PlanDialog(DialogFrame):
             _("Break lock…"), "danger-quiet", small=True, on_click=self.break_lock_requested.emit
         )
         self.lock_banner = Banner(DisplayState.WAITING, title="", text="", buttons=[self.break_lock_button])
-        self._lock_reason: Label = label("", "caption", "text3", wrap=True)
-        no_lock_label = label(_("Cluster lock unavailable"), wrap=True)
+        self._lock_reason: Label = Label("", "caption", "text_muted", wrap=True)
+        no_lock_label = Label(_("Cluster lock unavailable"), wrap=True)
         self._no_lock_notice = box(cards.icon_row(state_icon("unknown"), no_lock_label, self._lock_reason))
         self.lock_banner.hide()
         self._no_lock_notice.hide()
@@ -122,8 +123,10 @@ class PlanDialog(DialogFrame):
         middle = self._build_body()
         below = [self._confirm_card()] if self._required_confirmation else []
         buttons = (self.cancel_button, self.run_button)
-        footer = row(Icon("list-checks", "text3"), (self._status_label, 1), *buttons, gap=8, margins=(24, 12, 24, 12))
-        self.compose(col(*above, self.lock_banner, (middle, 1), *below, gap=14, margins=(24, 16, 24, 16)), footer)
+        footer = row(
+            Icon("list-checks", "text_muted"), stretched(self._status_label), *buttons, gap=8, margins=(24, 12, 24, 12)
+        )
+        self.compose(col(*above, self.lock_banner, stretched(middle), *below, gap=14, margins=(24, 16, 24, 16)), footer)
         self._update()
         self.steps.folding_changed.connect(self._on_folding_changed)
         self.steps.installEventFilter(self)
@@ -162,9 +165,9 @@ class PlanDialog(DialogFrame):
         copy = button("", "quiet", "copy", small=True, tip=_("Copy all commands"), on_click=self._copy_all)
         save = button(_("Save as script…"), "quiet", "download", small=True, on_click=self._save)
         is_single_step = len(self._full_plan.steps) == 1
-        title = label(_("Command") if is_single_step else _("Steps"), "heading")
-        header = row((title, 1), self.all_commands_button, copy, save, gap=2, margins=(14, 6, 6, 6))
-        card = Panel(col(header, Separator(), (self.steps, 1), gap=0, margins=(1, 1, 1, 6)))
+        title = Label(_("Command") if is_single_step else _("Steps"), "heading")
+        header = row(stretched(title), self.all_commands_button, copy, save, gap=2, margins=(14, 6, 6, 6))
+        card = Panel(col(header, Separator(), stretched(self.steps), gap=0, margins=(1, 1, 1, 6)))
         if is_single_step:
             self.steps.step_model.set_all_open(True)
             self.all_commands_button.hide()
@@ -176,11 +179,15 @@ class PlanDialog(DialogFrame):
         notes = col(*cards.notes(self._full_plan), gap=10, margins=(15, 0, 14, 0))
         diffs = list(file_change_cards(self._full_plan.steps))
         if self._is_short:
-            self._scroll_area = FormScrollArea(box(col(consequences, self._steps_card(), *diffs, notes, None, gap=12)))
+            self._scroll_area = FormScrollArea(
+                box(col(consequences, self._steps_card(), *diffs, notes, FLEXIBLE_SPACE, gap=12))
+            )
             self.steps.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
             return col(self._scroll_area)
-        self._scroll_area = FormScrollArea(box(col(consequences, *diffs, notes, None, gap=12)))
-        return row((self._scroll_area, 3 if diffs else 2), (self._steps_card(), 3), gap=14)
+        self._scroll_area = FormScrollArea(box(col(consequences, *diffs, notes, FLEXIBLE_SPACE, gap=12)))
+        return row(
+            stretched(self._scroll_area, factor=3 if diffs else 2), stretched(self._steps_card(), factor=3), gap=14
+        )
 
     def _toggle_all_commands(self) -> None:
         self.steps.step_model.set_all_open(not self.steps.step_model.shows_all_commands)
@@ -242,12 +249,12 @@ class PlanDialog(DialogFrame):
         self.confirm_field = field
         tag = Tag(self._required_confirmation, "surface", "text", mono=True)
         before, _name, after = _("Type {name} to confirm").partition("{name}")
-        line = row(label(before.strip(), "strong"), tag, label(after.strip(), "strong"), None, gap=6)
+        line = row(Label(before.strip(), "strong"), tag, Label(after.strip(), "strong"), FLEXIBLE_SPACE, gap=6)
         checks = _("Each step checks the cluster again before it runs. The plan is recorded in the audit log.")
-        note = label(checks, "caption", "text2", wrap=True)
+        note = Label(checks, "caption", "text_secondary", wrap=True)
         field.setAccessibleName(_("Type {name} to confirm").format(name=self._required_confirmation))
         state = "critical" if destructive else "warn"
-        layout = row(state_icon(state, 18), (col(line, note, gap=2), 1), field, gap=12, margins=(14, 8, 14, 8))
+        layout = row(state_icon(state, 18), stretched(col(line, note, gap=2)), field, gap=12, margins=(14, 8, 14, 8))
         return Panel(layout, fill=f"{state}_bg", line="line", radius=8)
 
     def _set_initial_focus(self) -> None:

@@ -9,10 +9,10 @@ from PySide6.QtGui import QSyntaxHighlighter, QTextCharFormat
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import FileChange, Step
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Icon, OutputView, Panel, col, label, row
+from nasclustergui.ui.widgets.parts import Icon, Label, OutputView, Panel, col, row, stretched
 
 MAX_VISIBLE_LINES = 16  # Longer diffs scroll
-_LINE_ROLES = {"+": ("ok", "ok_bg"), "-": ("critical", "critical_bg"), "@": ("text3", "inset")}
+_LINE_ROLES = {"+": ("ok", "ok_bg"), "-": ("critical", "critical_bg"), "@": ("text_muted", "inset")}
 
 
 class _DiffHighlighter(QSyntaxHighlighter):
@@ -48,7 +48,7 @@ def file_change_cards(steps: Sequence[Step]) -> Iterator[Panel]:
         if lines := change.diff():
             nodes_by_diff.setdefault((change.name, lines), []).extend(nodes)
     for (name, lines), nodes in nodes_by_diff.items():
-        title = label(_("Changes to {file}").format(file=name), "heading")
-        where = label(summarize_names(nodes), "caption", "text2", wrap=True)
-        header = row(Icon("file-diff"), title, (where, 1), gap=8)
+        title = Label(_("Changes to {file}").format(file=name), "heading")
+        where = Label(summarize_names(nodes), "caption", "text_secondary", wrap=True)
+        header = row(Icon("file-diff"), title, stretched(where), gap=8)
         yield Panel(col(header, FileDiffView(name, lines), gap=8, margins=(14, 10, 14, 12)))

@@ -9,7 +9,17 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.screen_size import max_window_size
-from nasclustergui.ui.widgets.parts import Label, Panel, box, clear_layout, col, row, state_icon
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Label,
+    Panel,
+    box,
+    clear_layout,
+    col,
+    row,
+    state_icon,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -28,7 +38,7 @@ class PlanForm(FormDialog):
 
     def build_form(self, *items: QWidget | QLayout) -> None:
         """Lay out the form's items above the consequences, and validate it for the first time."""
-        self._unscrolled_form = box(col(*items, self.consequences_panel, None, gap=12))
+        self._unscrolled_form = box(col(*items, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
         self._form_holder = col(self._unscrolled_form)
         self.build_layout(self._form_holder)
 
@@ -68,5 +78,5 @@ def message_row(severity: Severity, title: str, text: str, style: str = "strong"
     """Build a row with a severity icon, a title and an optional explanation."""
     texts = [Label(title, style, wrap=True)]
     if text:
-        texts.append(Label(text, "caption", "text2", wrap=True))
-    return box(row(col(state_icon(severity.name.lower()), None), (col(*texts, gap=2), 1), gap=10))
+        texts.append(Label(text, "caption", "text_secondary", wrap=True))
+    return box(row(col(state_icon(severity.name.lower()), FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))

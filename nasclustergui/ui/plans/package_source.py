@@ -34,12 +34,12 @@ class PackageSourceFields(QWidget):
             self.upload.toggled.connect(path.browse_button.setEnabled)
             self.paths[package] = path.edit
             form.fields[f"{package}-file"] = path
-            rows.append(side_by_side(path, form.field(f"{package}-sha256", "SHA-256", self.checksums[package])))
+            rows.append(side_by_side(path, form.add_field(f"{package}-sha256", "SHA-256", self.checksums[package])))
         file_fields = box(col(self.upload, *rows, gap=12))
         self.setLayout(col(self.add_repository, file_fields, gap=12))
         file_fields.setHidden(add_repository)
         self.add_repository.toggled.connect(file_fields.setHidden)
-        form.watch(self.add_repository, self.upload, *self.paths.values())
+        form.revalidate_on_change(self.add_repository, self.upload, *self.paths.values())
 
     def package_file(self, package: str) -> PackageFile:
         if self.add_repository.isChecked():

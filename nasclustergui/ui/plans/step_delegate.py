@@ -135,17 +135,19 @@ class StepDelegate(QStyledItemDelegate):
         middle = title.center().y()
         chevron = "chevron-down" if self._model.is_open(row) else "chevron-right"
         left = self._indent(row)
-        theme.draw_icon(painter, name=chevron, color=theme.role_color("text3"), x=left, y=middle - icon / 2, size=icon)
+        theme.draw_icon(
+            painter, name=chevron, color=theme.role_color("text_muted"), x=left, y=middle - icon / 2, size=icon
+        )
         number = str(row + 1) if isinstance(row, StepPosition) else f"{row.start + 1}–{row.stop}"
         number_rect = QRectF(left + icon, title.y(), theme.px(NUMBER_WIDTH), title.height())
         theme.draw_text(
-            painter, number_rect, number, "caption", "text3", align=Qt.AlignmentFlag.AlignCenter, elide=True
+            painter, number_rect, number, "caption", "text_muted", align=Qt.AlignmentFlag.AlignCenter, elide=True
         )
         is_bookkeeping = isinstance(row, StepGroup) or self._model.steps[row].bookkeeping
-        role = "text3" if is_bookkeeping else "text"
+        role = "text_muted" if is_bookkeeping else "text"
         theme.draw_text(painter, title, self._model.title(row), self._title_style(row), role, align=_WRAPPED)
         trailing = QRectF(title.right(), title.y(), right - title.right(), title.height())
-        theme.draw_text(painter, trailing, self._location(row), "caption", "text2", align=_ALIGN_RIGHT)
+        theme.draw_text(painter, trailing, self._location(row), "caption", "text_secondary", align=_ALIGN_RIGHT)
         if (risk := self._risk(row)) is not Risk.SAFE:
             draw_badge(painter, x=trailing.x() + 10, center_y=middle, state=RISK_STATE[risk], label=risk_label(risk))
 
@@ -162,10 +164,10 @@ class StepDelegate(QStyledItemDelegate):
         link = self._model.link_text(position)
         theme.draw_text(painter, geometry.link, link, "caption", "accent_text", align=_ALIGN_RIGHT)
         copy = geometry.copy_icon
-        color = theme.role_color("text3")
+        color = theme.role_color("text_muted")
         theme.draw_icon(painter, name="copy", color=color, x=copy.x(), y=copy.y(), size=int(copy.width()))
         undo = undo_label(self._model.steps[position])
-        theme.draw_text(painter, geometry.undo, undo, "caption", "text3", align=_WRAPPED)
+        theme.draw_text(painter, geometry.undo, undo, "caption", "text_muted", align=_WRAPPED)
 
     def _draw_prompts(self, painter: QPainter, text: QTextLayout, origin: QPointF) -> None:
         """Draw the prompts as a shell does: "$" before the command and ">" after each real line break.
@@ -180,7 +182,7 @@ class StepDelegate(QStyledItemDelegate):
         for number in range(first, last):
             if number == 0 or utf16.endswith(separator, 0, 2 * text.lineAt(number).textStart()):
                 rect = QRectF(origin.x(), origin.y() + number * height, theme.px(PROMPT_WIDTH), height)
-                theme.draw_text(painter, rect, ">" if number else "$", "mono", "text3")
+                theme.draw_text(painter, rect, ">" if number else "$", "mono", "text_muted")
 
 
 def _wrapped_height(text: str, style: str, width: float) -> float:

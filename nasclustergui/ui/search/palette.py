@@ -15,7 +15,7 @@ from nasclustergui.ui.accessibility import announce
 from nasclustergui.ui.search.result_list import ROW_HEIGHT, ResultList
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import px
-from nasclustergui.ui.widgets.parts import Label, Panel, Separator, col
+from nasclustergui.ui.widgets.parts import Label, Panel, Separator, col, stretched
 
 WIDTH = 680
 VISIBLE_ROWS = 9
@@ -55,11 +55,11 @@ class SearchPalette(QWidget):
         self.field = QLineEdit()
         self.field.setPlaceholderText(_("Search for a node, volume, service, key, option, page or action"))
         self.field.setAccessibleName(_("Search or run…"))
-        self.field.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
+        self.field.addAction(theme.icon("search", "text_muted"), QLineEdit.ActionPosition.LeadingPosition)
         self.results = ResultList()
-        self.status = Label("", "caption", "text2", wrap=True)
+        self.status = Label("", "caption", "text_secondary", wrap=True)
         status_area = col(self.status, margins=(10, 0, 10, 2))
-        layout = col(self.field, (self.results, 1), Separator(), status_area, margins=(10, 10, 10, 8))
+        layout = col(self.field, stretched(self.results), Separator(), status_area, margins=(10, 10, 10, 8))
         self._card = Panel(layout, line="control")
         self._card.setParent(self)
         self.field.installEventFilter(self)

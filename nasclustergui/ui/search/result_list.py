@@ -69,17 +69,17 @@ class _ResultDelegate(QStyledItemDelegate):
             theme.draw_round_rect(painter, QRectF(option.rect).adjusted(0, 1, 0, -1), RADIUS["control"], fill)
         rect = QRectF(option.rect).adjusted(10, 0, -10, 0)
         enabled_role = "critical" if item.destructive else "text"
-        role = "text3" if item.unavailable_reason else enabled_role
+        role = "text_muted" if item.unavailable_reason else enabled_role
         icon_size = theme.size("icon")
         icon_top = rect.center().y() - icon_size / 2
         theme.draw_icon(painter, name=item.icon, color=role_color(role), x=rect.x(), y=icon_top, size=icon_size)
         category = _category(item)
-        theme.draw_text(painter, rect, category, style="caption", role="text3", align=_ALIGN_RIGHT)
+        theme.draw_text(painter, rect, category, style="caption", role="text_muted", align=_ALIGN_RIGHT)
         rect.adjust(icon_size + 10, 0, -theme.text_width(category, "caption") - 16, 0)
         if item.unavailable_reason:
             lower_half = rect.adjusted(0, rect.height() / 2, 0, -px(2))
             reason = _one_line(item.unavailable_reason)
-            theme.draw_text(painter, lower_half, reason, style="caption", role="text3", elide=True)
+            theme.draw_text(painter, lower_half, reason, style="caption", role="text_muted", elide=True)
             rect.adjust(0, px(2), 0, -rect.height() / 2)
         self._draw_names(painter, rect, item, role)
         painter.restore()
@@ -94,7 +94,7 @@ class _ResultDelegate(QStyledItemDelegate):
         )
         theme.draw_text(painter, rect, title, style="medium", role=role)
         subject_rect = rect.adjusted(metrics.horizontalAdvance(title) + 8, 0, 0, 0)
-        theme.draw_text(painter, subject_rect, subject, role="text2", elide=True)
+        theme.draw_text(painter, subject_rect, subject, role="text_secondary", elide=True)
 
 
 class ResultList(QListView):

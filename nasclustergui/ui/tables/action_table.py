@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QApplication
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
@@ -19,7 +20,7 @@ from nasclustergui.ui.pages.menus import MenuGroups, build_row_menu
 from nasclustergui.ui.pages.section import Section, tool_button
 from nasclustergui.ui.tables.cell import CellKind, Row
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Button, ContentStack, Label, Tree, box, col
+from nasclustergui.ui.widgets.parts import Button, ContentStack, Label, Tree, box, col, stretched
 
 _MAX_BUTTONS = 4  # Including "Actions"
 
@@ -117,7 +118,7 @@ class ActionTable(Section):
             if action_button.parent() is None:
                 action_button.setParent(self)
                 action_button.hide()
-        self.stack = ContentStack(box(col(self._bar, (tree, 1), gap=0)), loading_text)
+        self.stack = ContentStack(box(col(self._bar, stretched(tree), gap=0)), loading_text)
         self.setLayout(col(self.stack, gap=0))
         self.setFocusProxy(tree)
         tree.row_changed.connect(lambda _key: self._update_buttons())
@@ -276,3 +277,7 @@ def _actions_with_button(actions: Sequence[RowAction]) -> list[RowAction]:
     if len(actions) <= _MAX_BUTTONS:
         return candidates
     return [action for action in candidates if not action.kind.startswith("danger")][: _MAX_BUTTONS - 1]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -8,8 +8,9 @@ from __future__ import annotations
 import re
 from enum import StrEnum
 from functools import lru_cache
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme.states import SEVERITY
 
@@ -19,10 +20,10 @@ _DIGITS = re.compile(r"(\d+)")
 class CellKind(StrEnum):
     """How a cell is drawn."""
 
-    TEXT = "text"  # Text, then `sub` in grey
+    TEXT = "text"  # Text, then `secondary_text` in grey
     ELIDED = "ends"  # Text that is shortened in the middle instead of at the end
-    NAME = "name"  # Icon, text, then `sub` in grey
-    STATE = "state"  # A badge for `state` with the text, then `sub`
+    NAME = "name"  # Icon, text, then `secondary_text` in grey
+    STATE = "state"  # A badge for `state` with the text, then `secondary_text`
     NUMBER = "num"  # Right-aligned, with tabular figures
     MONO = "mono"
     METER = "meter"  # Text and a bar filled to `value`, coloured by `state`
@@ -41,7 +42,7 @@ class Cell(NamedTuple):
         text: A text, or a number with its unit; may be empty.
         kind: How the cell is drawn; see `CellKind`.
         icon: The Lucide icon of a name cell.
-        sub: Secondary text, shown in grey after the text.
+        secondary_text: Shown in grey after the text.
         state: A `DisplayState`; for a meter also "accent".
         value: The fill level of a bar, from 0 to 1.
         role: The colour role of the text; empty for the default.
@@ -54,7 +55,7 @@ class Cell(NamedTuple):
     text: str = ""
     kind: CellKind = CellKind.TEXT
     icon: str = ""
-    sub: str = ""
+    secondary_text: str = ""
     state: str = ""
     value: float = 0.0
     role: str = ""
@@ -125,7 +126,7 @@ def sort_key(row: Row, column: int) -> SortKey | None:
 
 
 def cell_text(cell: Cell) -> str:
-    return f"{cell.text} {cell.sub}".strip() if cell.sub else cell.text
+    return f"{cell.text} {cell.secondary_text}".strip() if cell.secondary_text else cell.text
 
 
 def accessible_row_text(row: Row, titles: tuple[str, ...]) -> str:
@@ -136,3 +137,7 @@ def accessible_row_text(row: Row, titles: tuple[str, ...]) -> str:
             description = f"{title} {text}" if cell.kind in NUMERIC_KINDS and title else text
             parts.append(_("{value}, stale").format(value=description) if cell.stale else description)
     return ", ".join(parts)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -76,11 +76,11 @@ class ColumnManager(QObject):
         headers: Sequence[tuple[str, int]],
         sample: Callable[[], Iterable[SampledRow]],
         right_aligned: Iterable[int] = (),
-        hide_below: Mapping[int, int] | None = None,
+        hide_below_width: Mapping[int, int] | None = None,
     ) -> None:
         """Manage the columns in `headers`, given as (title, suggested width); a negative width stretches.
 
-        `sample` returns the rows to measure. `hide_below` maps each optional column to the view width that it is
+        `sample` returns the rows to measure. `hide_below_width` maps each optional column to the view width that it is
         meant for; the highest is hidden first.
         """
         super().__init__(view)
@@ -88,7 +88,7 @@ class ColumnManager(QObject):
         self._header = header
         self._sample = sample
         self._right_aligned = frozenset(right_aligned)
-        self._hide_below = dict(hide_below or {})
+        self._hide_below = dict(hide_below_width or {})
         self._suggested_widths = [width for _title, width in headers]
         self.titles = [title for title, _width in headers]
         name = view.accessibleName()
@@ -216,7 +216,7 @@ class ColumnManager(QObject):
             content = max(content, theme.px(self._suggested_widths[column]))
         if content > measured.important and not is_folded:
             skips_secondary = self._suggested_widths[column] < 0 and not self.protects_secondary_text
-            important = round(needed_width(cell._replace(sub=""))) + extra if skips_secondary else content
+            important = round(needed_width(cell._replace(secondary_text=""))) + extra if skips_secondary else content
             measured.important = max(measured.important, important)
         measured.content = max(measured.content, content)
         measured.essential = max(measured.essential, round(essential_width(cell)))

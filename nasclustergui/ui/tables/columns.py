@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from enum import StrEnum
-from typing import Any, Generic, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar, cast
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH, NBSP, count, duration, percent, short_time, size
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, cell_text
@@ -60,7 +61,7 @@ class Column(NamedTuple, Generic[T]):
         value: Returns the item's value in the form that `kind` needs, None for "—", or a ready-made Cell.
         kind: How the value is formatted; see `ColumnKind`.
         width: In pixels, or `STRETCH` to take the remaining space.
-        hide_below: The column is hidden when the table is narrower than this.
+        hide_below_width: The column is hidden when the table is narrower than this.
         icon: The icon of a name column, fixed or per item.
         tip: Returns the tooltip; "" for none.
         strong: Returns whether the text is bold.
@@ -71,7 +72,7 @@ class Column(NamedTuple, Generic[T]):
     value: Callable[[T], Any]
     kind: ColumnKind = ColumnKind.TEXT
     width: int = 92
-    hide_below: int = 0
+    hide_below_width: int = 0
     icon: str | Callable[[T], str] = ""
     tip: Callable[[T], str] | None = None
     strong: Callable[[T], bool] | None = None
@@ -87,19 +88,23 @@ class Column(NamedTuple, Generic[T]):
     def _cell(self, item: T, stale: bool) -> Cell:
         value = self.value(item)
         if value is None:
-            return Cell(DASH, CellKind.NUMBER if self.kind in _RIGHT_ALIGNED_KINDS else CellKind.TEXT, role="text3")
+            return Cell(
+                DASH, CellKind.NUMBER if self.kind in _RIGHT_ALIGNED_KINDS else CellKind.TEXT, role="text_muted"
+            )
         if isinstance(value, Cell):
             return value._replace(stale=stale or value.stale)
         if self.kind == ColumnKind.STATE:
-            return Cell(value[1], CellKind.STATE, state=value[0], sub="".join(value[2:]), stale=stale)
+            return Cell(value[1], CellKind.STATE, state=value[0], secondary_text="".join(value[2:]), stale=stale)
         if self.kind == ColumnKind.LEVEL:
             level, state = value
             return Cell(percent(100 * level), CellKind.METER, value=min(level, 1.0), state=state, stale=stale)
-        text, sub = (_printable_with_units(value[0]), value[1]) if isinstance(value, tuple) else (self.text(item), "")
+        text, secondary_text = (
+            (_printable_with_units(value[0]), value[1]) if isinstance(value, tuple) else (self.text(item), "")
+        )
         if self.kind == ColumnKind.NAME:  # A name never goes stale
             icon = self.icon if isinstance(self.icon, str) else self.icon(item)
-            return Cell(text, CellKind.NAME, icon, sub, tip="" if sub else text)
-        return Cell(text, _CELL_KINDS[self.kind], sub=sub, stale=stale)
+            return Cell(text, CellKind.NAME, icon, secondary_text, tip="" if secondary_text else text)
+        return Cell(text, _CELL_KINDS[self.kind], secondary_text=secondary_text, stale=stale)
 
     def text(self, item: T) -> str:
         """Format the item's value for the command line."""
@@ -142,7 +147,9 @@ def tree_arguments(columns: Sequence[Column[Any]]) -> dict[str, Any]:
     return {
         "headers": [(column.title, column.width) for column in columns],
         "right_aligned": [index for index, column in enumerate(columns) if column.kind in _RIGHT_ALIGNED_KINDS],
-        "hide_below": {index: column.hide_below for index, column in enumerate(columns) if column.hide_below},
+        "hide_below_width": {
+            index: column.hide_below_width for index, column in enumerate(columns) if column.hide_below_width
+        },
     }
 
 
@@ -171,3 +178,7 @@ def build_text_rows(columns: Sequence[Column[T]], items: Sequence[T]) -> list[tu
     """Return the header and one line per item, for `console.table.show_table`."""
     titles = tuple(column.title for column in columns)
     return [titles, *(tuple(column.text(item) for column in columns) for item in items)]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -62,44 +62,48 @@ class CellDelegate(QStyledItemDelegate):
         if not cell.text and not cell.icon:
             return
         painter.save()
-        text_color = role_color("text3") if cell.stale else role_color(cell.role or "text")
+        text_color = role_color("text_muted") if cell.stale else role_color(cell.role or "text")
         draw = self._painters.get(cell.kind, self._paint_text)
         draw(painter, QRectF(option.rect), cell, text_color, index.column() == 0)
         painter.restore()
 
     def _paint_text(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, _first: bool) -> None:
-        color = text_color if cell.role or cell.stale else role_color("text2")
+        color = text_color if cell.role or cell.stale else role_color("text_secondary")
         space = rect.adjusted(10, 0, -10, 0)
         used = _draw_line(
             painter, rect=space, text=cell.text, style="body", color=color, elide_middle=cell.kind == CellKind.ELIDED
         )
-        if cell.sub:
+        if cell.secondary_text:
             _draw_line(
                 painter,
                 rect=space.adjusted(used + 8, 0, 0, 0),
-                text=cell.sub,
+                text=cell.secondary_text,
                 style="caption",
-                color=role_color("text3"),
+                color=role_color("text_muted"),
             )
 
     def _paint_name(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, first: bool) -> None:
         x = rect.x() + (4 if first and not self._flat else 10)
         if cell.icon:
             icon_size = px(16)
-            color = theme.state_color(cell.state) if cell.state else role_color("text3" if cell.stale else "text2")
+            color = (
+                theme.state_color(cell.state)
+                if cell.state
+                else role_color("text_muted" if cell.stale else "text_secondary")
+            )
             draw_icon(painter, name=cell.icon, color=color, x=x, y=rect.center().y() - icon_size / 2, size=icon_size)
             x += icon_size + 8
         space = QRectF(x, rect.y(), rect.right() - x - 8, rect.height())
         used = _draw_line(
             painter, rect=space, text=cell.text, style="strong" if cell.strong else "body", color=text_color
         )
-        if cell.sub:
+        if cell.secondary_text:
             _draw_line(
                 painter,
                 rect=space.adjusted(used + 8, 0, 2, 0),
-                text=cell.sub,
+                text=cell.secondary_text,
                 style="caption",
-                color=role_color("text3"),
+                color=role_color("text_muted"),
             )
 
     def _paint_state(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, first: bool) -> None:
@@ -114,13 +118,13 @@ class CellDelegate(QStyledItemDelegate):
             label=cell.text,
             tint=cell.state not in _UNTINTED_STATES,
         )
-        if cell.sub:
+        if cell.secondary_text:
             _draw_line(
                 painter,
                 rect=rect.adjusted(width + 16, 0, -6, 0),
-                text=cell.sub,
+                text=cell.secondary_text,
                 style="caption",
-                color=role_color("text3"),
+                color=role_color("text_muted"),
             )
 
     def _paint_number(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, _first: bool) -> None:
@@ -140,14 +144,14 @@ class CellDelegate(QStyledItemDelegate):
             rect=rect.adjusted(10, 0, -10, 0),
             text=cell.text,
             style="mono",
-            color=role_color("text3" if cell.stale else "text2"),
+            color=role_color("text_muted" if cell.stale else "text_secondary"),
         )
 
     def _paint_meter(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, _first: bool) -> None:
         x = rect.x() + 10
         width = rect.width() - 20
         center_y = rect.center().y()
-        number = font_metrics("body", True).horizontalAdvance("100" + NBSP + "%")
+        number = font_metrics("body", tabular=True).horizontalAdvance("100" + NBSP + "%")
         painter.setFont(font("body", tabular=True))
         painter.setPen(text_color)
         painter.drawText(QRectF(x, rect.y(), number, rect.height()), _ALIGN_RIGHT, cell.text)
@@ -248,24 +252,26 @@ def needed_width(cell: Cell) -> float:
 def essential_width(cell: Cell) -> float:
     """Return the width of what cannot be shortened: a number, or a status without its secondary text."""
     if cell.kind == CellKind.NUMBER or (cell.kind == CellKind.STATE and cell.state):
-        return needed_width(cell._replace(sub="") if cell.sub else cell)
+        return needed_width(cell._replace(secondary_text="") if cell.secondary_text else cell)
     return 0.0
 
 
 @lru_cache(maxsize=4096)
 def _measure(cell: Cell, _scale: float) -> float:
-    sub = font_metrics("caption").horizontalAdvance(cell.sub) + 8 if cell.sub else 0.0
+    secondary_width = font_metrics("caption").horizontalAdvance(cell.secondary_text) + 8 if cell.secondary_text else 0.0
     if cell.kind == CellKind.STATE:
-        return badge_width(cell.text) + sub + 18
+        return badge_width(cell.text) + secondary_width + 18
     if cell.kind == CellKind.NAME:
         style = "strong" if cell.strong else "body"
-        return font_metrics(style).horizontalAdvance(cell.text) + sub + (px(16) + 8 if cell.icon else 0) + 18
+        return (
+            font_metrics(style).horizontalAdvance(cell.text) + secondary_width + (px(16) + 8 if cell.icon else 0) + 18
+        )
     if cell.kind == CellKind.PROGRESS:
-        return font_metrics("body", True).horizontalAdvance(cell.text) + px(_PROGRESS_WIDTH) + 30
+        return font_metrics("body", tabular=True).horizontalAdvance(cell.text) + px(_PROGRESS_WIDTH) + 30
     if cell.kind == CellKind.METER:
         return 0.0
     if cell.kind == CellKind.NUMBER:
-        return font_metrics("body", True).horizontalAdvance(cell.text) + 21
+        return font_metrics("body", tabular=True).horizontalAdvance(cell.text) + 21
     if cell.kind == CellKind.MONO:
         return font_metrics("mono").horizontalAdvance(cell.text) + 20
-    return font_metrics("body").horizontalAdvance(cell.text) + sub + 20
+    return font_metrics("body").horizontalAdvance(cell.text) + secondary_width + 20

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QEvent, QItemSelectionModel, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
 from PySide6.QtGui import (
@@ -19,6 +20,7 @@ from PySide6.QtGui import (
 )
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QMenu, QStyleOptionViewItem, QTreeView, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Row, cell_text
 from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
@@ -60,7 +62,7 @@ class Tree(QTreeView):
         headers: Sequence[tuple[str, int]],
         right_aligned: Iterable[int] = (),
         flat: bool = False,
-        hide_below: Mapping[int, int] | None = None,
+        hide_below_width: Mapping[int, int] | None = None,
         name: str = "",
         severity_first: bool = True,
         multi_select: bool = False,
@@ -69,13 +71,13 @@ class Tree(QTreeView):
         """Create the view.
 
         The columns share the width according to their content. If it does not fit, columns are hidden: first those in
-        `hide_below`, then from the right. Their values appear in the tooltip.
+        `hide_below_width`, then from the right. Their values appear in the tooltip.
 
         Args:
             headers: (title, suggested width) of each column. The main text column has a negative width.
             right_aligned: The right-aligned columns.
             flat: Whether the rows have no children.
-            hide_below: Maps each optional column to the view width that it is meant for; the highest is hidden first.
+            hide_below_width: Maps each optional column to the view width that it needs; the highest is hidden first.
             name: The accessible name. The user's choice of columns is remembered under it.
             severity_first: Whether the rows are sorted by severity by default.
             multi_select: Whether several rows can be selected.
@@ -107,7 +109,7 @@ class Tree(QTreeView):
             headers=headers,
             sample=self._sample_rows,
             right_aligned=self._right_aligned,
-            hide_below=hide_below,
+            hide_below_width=hide_below_width,
         )
         self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.shown_rows)
         self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self.columns.measure)
@@ -420,7 +422,7 @@ class Tree(QTreeView):
             draw_icon(
                 painter,
                 name,
-                color=role_color("text3"),
+                color=role_color("text_muted"),
                 x=rect.right() - side + 1,
                 y=rect.center().y() - side // 2,
                 size=side,
@@ -436,12 +438,16 @@ def draw_placeholder(viewport: QWidget, text: str) -> None:
     """Draw a line of text at the top of a table without rows."""
     rect = QRect(12, 0, viewport.width() - 24, min(viewport.height(), 3 * theme.size("row")))
     elided = theme.font_metrics("body").elidedText(text, Qt.TextElideMode.ElideMiddle, rect.width())
-    theme.draw_text(QPainter(viewport), rect, elided, role="text2", align=Qt.AlignmentFlag.AlignCenter)
+    theme.draw_text(QPainter(viewport), rect, elided, role="text_secondary", align=Qt.AlignmentFlag.AlignCenter)
 
 
-def state_column_width(texts: Iterable[str], sub: str = "") -> int:
-    """Return the width of a status column for the longest of these texts plus `sub`, at 100 % text size."""
+def state_column_width(texts: Iterable[str], secondary_text: str = "") -> int:
+    """Return the width of a status column for the longest of these texts plus `secondary_text`, at 100 % text size."""
     width = max(theme.text_width(text, "label") for text in texts)
-    width += theme.text_width(sub, "caption") + 8 if sub else 0
+    width += theme.text_width(secondary_text, "caption") + 8 if secondary_text else 0
     # The badge's padding and icon, and the cell's margins
     return round(width / theme.text_scale_factor()) + 14 + 17 + 20
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

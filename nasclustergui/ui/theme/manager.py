@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from PySide6.QtCore import QPointF, QRect, QRectF, Qt
 from PySide6.QtGui import QColor, QFont, QFontDatabase, QFontMetricsF, QIcon, QPainter, QPainterPath, QPalette, QPen
 from PySide6.QtWidgets import QApplication, QToolTip, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.resources import resource
 from nasclustergui.ui.theme import tokens
 from nasclustergui.ui.theme.icons import draw_icon as draw_icon
@@ -42,7 +43,7 @@ _FUSION_PALETTE_ROLES = {
         _PaletteRole.HighlightedText,
         _PaletteRole.ToolTipText,
     ),
-    "text3": (_PaletteRole.PlaceholderText,),
+    "text_muted": (_PaletteRole.PlaceholderText,),
     "accent": (_PaletteRole.Accent,),
     "accent_text": (_PaletteRole.Link, _PaletteRole.LinkVisited),
     "critical": (_PaletteRole.BrightText,),
@@ -84,7 +85,7 @@ def role_color(role: str) -> QColor:
     """Return the colour of a role. The QColor is shared, so copy it before changing it."""
     result = _colors.get(role)
     if result is None:
-        result = _colors[role] = QColor(tokens.THEMES[_active.name][role])
+        result = _colors[role] = QColor(tokens.THEMES[_active.name][tokens.DEPRECATED_ROLES.get(role, role)])
     return result
 
 
@@ -218,7 +219,7 @@ def animations_enabled() -> bool:
     return not _active.reduce_motion
 
 
-def icon(icon_name: str, role: str = "text2") -> QIcon:
+def icon(icon_name: str, role: str = "text_secondary") -> QIcon:
     """Return a QIcon for actions, menus and combo boxes that follows theme changes by itself."""
     return themed_icon(icon_name, role, role_color)
 
@@ -278,7 +279,7 @@ def _restyle_widgets() -> None:
 
 
 def set_colors(widget: QWidget, **roles: str) -> None:
-    """Set a widget's palette colours from theme roles: `set_colors(label, WindowText="text2")`."""
+    """Set a widget's palette colours from theme roles: `set_colors(label, WindowText="text_secondary")`."""
     palette = widget.palette()
     for role, token in roles.items():
         palette.setColor(QPalette.ColorRole[role], role_color(token))
@@ -293,3 +294,7 @@ def _palette() -> QPalette:
     for role in (_PaletteRole.Text, _PaletteRole.WindowText, _PaletteRole.ButtonText):
         palette.setColor(QPalette.ColorGroup.Disabled, role, role_color("disabled"))
     return palette
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

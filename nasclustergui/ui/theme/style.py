@@ -104,8 +104,8 @@ _ICONS = {
     _StandardPixmap.SP_MessageBoxCritical: ("octagon-x", "critical"),
     _StandardPixmap.SP_MessageBoxWarning: ("triangle-alert", "warn"),
     _StandardPixmap.SP_MessageBoxInformation: ("info", "accent_text"),
-    _StandardPixmap.SP_MessageBoxQuestion: ("circle-question-mark", "text2"),
-    _StandardPixmap.SP_LineEditClearButton: ("x", "text3"),
+    _StandardPixmap.SP_MessageBoxQuestion: ("circle-question-mark", "text_secondary"),
+    _StandardPixmap.SP_LineEditClearButton: ("x", "text_muted"),
 }
 
 

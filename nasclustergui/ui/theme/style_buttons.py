@@ -20,7 +20,7 @@ BUTTON_COLORS = {
     "danger": ("critical_fill", "", "on_fill"),
     "caution": ("warn_bg", "warn", "warn"),
     "danger-quiet": ("surface", "button", "critical"),
-    "quiet": ("", "", "text2"),
+    "quiet": ("", "", "text_secondary"),
     "link": ("", "", "accent_text"),
 }
 

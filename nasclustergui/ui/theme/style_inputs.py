@@ -61,7 +61,7 @@ def draw_field(option: QStyleOption, painter: QPainter, widget: QWidget | None) 
 def draw_combo_box(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
     draw_field(option, painter, widget)
     side = theme.px(14)
-    color = role_color("text2" if option.state & _State.State_Enabled else "disabled")
+    color = role_color("text_secondary" if option.state & _State.State_Enabled else "disabled")
     theme.draw_icon(
         painter,
         name="chevron-down",
@@ -105,7 +105,7 @@ def draw_spin_box(option: QStyleOptionSpinBox, painter: QPainter, widget: QWidge
         theme.draw_icon(
             painter,
             name,
-            color=role_color("text2" if usable else "disabled"),
+            color=role_color("text_secondary" if usable else "disabled"),
             x=x,
             y=option.rect.top() + y - side / 2,
             size=side,
@@ -155,7 +155,7 @@ def arrow_drawer(name: str) -> Callable[[QStyleOption, QPainter, QWidget | None]
 
     def draw(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
         side = theme.px(14)
-        color = role_color("text2" if option.state & _State.State_Enabled else "disabled")
+        color = role_color("text_secondary" if option.state & _State.State_Enabled else "disabled")
         theme.draw_icon(
             painter,
             name,

@@ -51,7 +51,12 @@ def draw_menu_item(option: QStyleOptionMenuItem, painter: QPainter, widget: QWid
     theme.draw_text(painter, rect.adjusted(icon_size + 8, 0, 0, 0), text, role=role, align=_MNEMONIC)
     if shortcut:
         theme.draw_text(
-            painter, rect, text=shortcut, style="caption", role="text3" if enabled else "disabled", align=_ALIGN_RIGHT
+            painter,
+            rect,
+            text=shortcut,
+            style="caption",
+            role="text_muted" if enabled else "disabled",
+            align=_ALIGN_RIGHT,
         )
     if option.menuItemType == QStyleOptionMenuItem.MenuItemType.SubMenu:
         small = theme.px(14)
@@ -88,7 +93,7 @@ def _is_danger(option: QStyleOptionMenuItem, widget: QWidget | None) -> bool:
 def _draw_separator(option: QStyleOptionMenuItem, painter: QPainter) -> None:
     if option.text:
         theme.draw_text(
-            painter, rect=option.rect.adjusted(10, 4, -10, 0), text=option.text, style="label", role="text3"
+            painter, rect=option.rect.adjusted(10, 4, -10, 0), text=option.text, style="label", role="text_muted"
         )
         return
     painter.fillRect(

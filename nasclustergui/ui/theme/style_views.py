@@ -44,7 +44,7 @@ def draw_header_label(option: QStyleOptionHeader, painter: QPainter, widget: QWi
     rect = option.rect.adjusted(10 + indent, 0, -10, 0)
     align = option.textAlignment & _HORIZONTAL
     painter.setFont(theme.font("label"))
-    painter.setPen(role_color("text3"))
+    painter.setPen(role_color("text_muted"))
     side = theme.px(12)
     arrow = {
         QStyleOptionHeader.SortIndicator.SortDown: "chevron-up",
@@ -57,7 +57,7 @@ def draw_header_label(option: QStyleOptionHeader, painter: QPainter, widget: QWi
         right = bool(align & Qt.AlignmentFlag.AlignRight)
         x = rect.right() - side + 2 if right else rect.left() + used + 3
         theme.draw_icon(
-            painter, name=arrow, color=role_color("text2"), x=x, y=rect.center().y() - side / 2 + 1, size=side
+            painter, name=arrow, color=role_color("text_secondary"), x=x, y=rect.center().y() - side / 2 + 1, size=side
         )
         if right:
             rect = rect.adjusted(0, 0, -side, 0)
@@ -96,7 +96,7 @@ def draw_tab_shape(option: QStyleOption, painter: QPainter, widget: QWidget | No
 
 def draw_tab_label(option: QStyleOptionTab, painter: QPainter, widget: QWidget | None) -> None:
     """Draw a tab's text, bold if it is current. Tabs are sized for bold text, so that they do not shift."""
-    style, role = ("strong", "text") if option.state & _State.State_Selected else ("medium", "text2")
+    style, role = ("strong", "text") if option.state & _State.State_Selected else ("medium", "text_secondary")
     align = Qt.AlignmentFlag.AlignCenter.value | Qt.TextFlag.TextHideMnemonic.value
     theme.draw_text(
         painter,
@@ -173,7 +173,7 @@ def draw_branch(option: QStyleOption, painter: QPainter, widget: QWidget | None)
         theme.draw_icon(
             painter,
             name,
-            color=role_color("text3"),
+            color=role_color("text_muted"),
             x=option.rect.right() - side + 1,
             y=option.rect.center().y() - side // 2,
             size=side,

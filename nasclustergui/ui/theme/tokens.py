@@ -21,8 +21,8 @@ _COLORS = {
     "button": ("#C3CAD4", "#424D5E", "#2F3742", "#C3CAD5"),
     # Text
     "text": ("#111827", "#F3F4F6", "#000000", "#FFFFFF"),  # Values, names
-    "text2": ("#434C5A", "#C3CAD5", "#1B222C", "#EEF1F5"),  # Labels, secondary text
-    "text3": ("#5A6373", "#9BA5B3", "#2F3742", "#D3D9E2"),  # Captions, units, placeholders (still 4.5:1)
+    "text_secondary": ("#434C5A", "#C3CAD5", "#1B222C", "#EEF1F5"),  # Labels, secondary text
+    "text_muted": ("#5A6373", "#9BA5B3", "#2F3742", "#D3D9E2"),  # Captions, units, placeholders (still 4.5:1)
     "disabled": ("#9AA2AE", "#667080", "#5A6373", "#8F99A8"),  # Disabled text (no minimum contrast)
     # Interaction: blue means clickable
     "accent": ("#007AFF", "#0A84FF", "#0050B3", "#6DB3FF"),  # Focus ring, current marker, first series (3:1)
@@ -46,6 +46,7 @@ _COLORS = {
     "band_test": ("#0B6E68", "#0E7A73", "#064A46", "#0E7A73"),
     "band_lab": ("#4B5563", "#5A6575", "#2F3742", "#5A6575"),
 }
+DEPRECATED_ROLES = {"text2": "text_secondary", "text3": "text_muted"}
 THEMES = {name: {role: colors[n] for role, colors in _COLORS.items()} for n, name in enumerate(_THEME_NAMES)}
 
 # Chart series are distinguished by colour, dash pattern and label.
@@ -114,8 +115,8 @@ SURFACES = ("canvas", "sidebar", "surface", "inset", "raised", "hover", "selecte
 
 def color_pairs() -> list[tuple[str, str, float]]:
     """Return (foreground, background, minimum contrast) for every combination that the application draws."""
-    result = [(text, surface, 4.5) for text in ("text", "text2") for surface in SURFACES]
-    result += [("text3", surface, 4.5) for surface in SURFACES]
+    result = [(text, surface, 4.5) for text in ("text", "text_secondary") for surface in SURFACES]
+    result += [("text_muted", surface, 4.5) for surface in SURFACES]
     result += [("accent_text", surface, 4.5) for surface in SURFACES]
     result += [
         (state, surface, 4.5)
@@ -124,7 +125,7 @@ def color_pairs() -> list[tuple[str, str, float]]:
     ]
     result += [
         (text, f"{state}_bg", 4.5)
-        for text in ("text", "text2")
+        for text in ("text", "text_secondary")
         for state in ("ok", "warn", "critical", "busy", "unknown")
     ]
     result += [

@@ -82,10 +82,12 @@ class GridPainter:
         """Draw the title, keeping it in view while its rack is partly scrolled out."""
         rect = self.column_rect(rack.columns, 0, self._metrics.rack_height)
         rect.setLeft(max(rect.left(), self._metrics.label_width))
-        self._draw_icon(_chevron(rack.is_expanded), "text3", QPointF(rect.left() + theme.px(14), rect.center().y()))
+        self._draw_icon(
+            _chevron(rack.is_expanded), "text_muted", QPointF(rect.left() + theme.px(14), rect.center().y())
+        )
         rect.adjust(theme.px(CHEVRON_WIDTH), 0, -2, 0)
         if rect.width() >= min(theme.px(40), theme.text_width(rack.title, "label")):
-            theme.draw_text(self._painter, rect, rack.title, style="label", role="text2", elide=True)
+            theme.draw_text(self._painter, rect, rack.title, style="label", role="text_secondary", elide=True)
 
     def draw_node(self, index: int, column: GridColumn) -> None:
         metrics = self._metrics
@@ -108,7 +110,7 @@ class GridPainter:
         self._painter.translate(name_rect.bottomLeft())
         self._painter.rotate(-90)
         upright = QRectF(2, 0, name_rect.height() - 2, name_rect.width())
-        role = "text2" if column.is_summary else "text"
+        role = "text_secondary" if column.is_summary else "text"
         theme.draw_text(self._painter, upright, _elided(column_title(column), "label", upright.width()), "label", role)
         self._painter.restore()
 
@@ -127,7 +129,7 @@ class GridPainter:
         icon_x = line.center().x() - (theme.text_width(name, "strong") + icon_space) / 2 + theme.px(7)
         self._draw_icon(*theme.STATES[node.state], QPointF(icon_x, line.center().y()))
         theme.draw_text(self._painter, line.adjusted(icon_space, 0, 0, 0), name, style="strong", align=_CENTER)
-        for text, role in ((node.address, "text3"), (node.status_text, _color_role(node.state))):
+        for text, role in ((node.address, "text_muted"), (node.status_text, _color_role(node.state))):
             if text:
                 line.translate(0, theme.px(17 if node.address else 26))
                 style = "caption" if theme.text_width(text, "caption") <= line.width() else "tick"
@@ -137,21 +139,21 @@ class GridPainter:
         """Draw a layer's heading, or a row's icon and name with its kind and status below."""
         content = row.content
         if row.kind is RowKind.LAYER:
-            self._draw_icon(_chevron(row.is_expanded), "text3", QPointF(theme.px(14), rect.center().y() + 1))
-            theme.draw_text(self._painter, rect.adjusted(theme.px(28), 2, 0, 0), content.name, "label", "text3")
+            self._draw_icon(_chevron(row.is_expanded), "text_muted", QPointF(theme.px(14), rect.center().y() + 1))
+            theme.draw_text(self._painter, rect.adjusted(theme.px(28), 2, 0, 0), content.name, "label", "text_muted")
             return
         left = theme.px(40 if row.is_nested else 28)
         line = QRectF(left, rect.center().y() - theme.px(17), rect.width() - left - 6, theme.px(18))
-        icon, role = (content.icon, "text2") if content.state in QUIET_STATES else theme.STATES[content.state]
+        icon, role = (content.icon, "text_secondary") if content.state in QUIET_STATES else theme.STATES[content.state]
         if row.kind is RowKind.SUMMARY:
             icon = _chevron(row.is_expanded)
         self._draw_icon(icon, role, QPointF(left - theme.px(14), line.center().y()), size=16)
-        self._draw_text_pair(line, (content.name, "strong", "text"), (content.part, "caption", "text3"))
+        self._draw_text_pair(line, (content.name, "strong", "text"), (content.part, "caption", "text_muted"))
         line.translate(0, theme.px(16))
         status = (content.status_text, "label", _color_role(content.state))
         both_width = theme.text_width(content.kind, "caption") + theme.text_width(content.status_text, "label")
         kind = "" if content.status_text and both_width + theme.px(6) > line.width() else content.kind
-        self._draw_text_pair(line, (kind, "caption", "text3"), status)
+        self._draw_text_pair(line, (kind, "caption", "text_muted"), status)
 
     def _draw_text_pair(self, rect: QRectF, first: tuple[str, str, str], second: tuple[str, str, str]) -> None:
         """Draw two texts, each with its style and role, side by side. The first is elided to make room."""
@@ -210,7 +212,7 @@ class GridPainter:
             width = theme.text_width(label, "tick")
             left = max(center.x() - width / 2, self._left)  # the first column's label must not be cut off
             rect = QRectF(left, center.y() + size / 2, width, theme.px(14))
-            theme.draw_text(self._painter, rect, label, "tick", "text3" if is_quiet else role, align=_CENTER)
+            theme.draw_text(self._painter, rect, label, "tick", "text_muted" if is_quiet else role, align=_CENTER)
 
 
 def _elided(text: str, style: str, width: float) -> str:

@@ -250,7 +250,7 @@ class TopologyView(QTableView):
         painter.setClipRect(body)
         if not self.grid.rows:
             text = _("Volumes, load balancers and other services appear here.")
-            theme.draw_text(painter, body, text, role="text3", align=Qt.AlignmentFlag.AlignCenter, elide=True)
+            theme.draw_text(painter, body, text, role="text_muted", align=Qt.AlignmentFlag.AlignCenter, elide=True)
         if first < FIRST_ROW:
             return
         painter.fillRect(body.x(), body.y(), body.width(), 1, theme.role_color("line"))

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from PySide6.QtCore import QRectF, Qt
 from PySide6.QtGui import QColor, QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, role_color
 
@@ -71,7 +74,7 @@ class Badge(QWidget):
 class Icon(QWidget):
     """A non-interactive icon. Give it an accessible name unless adjacent text says the same."""
 
-    def __init__(self, name: str, role: str = "text2", size: int = 16, parent: QWidget | None = None) -> None:
+    def __init__(self, name: str, role: str = "text_secondary", size: int = 16, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self._name = name
         self._role = role
@@ -104,7 +107,9 @@ def state_icon(state: str, size: int = 16) -> Icon:
 class Tag(QWidget):
     """A neutral chip for a role, environment or key. `fill` is a colour role or QColor; "" draws only an outline."""
 
-    def __init__(self, text: str, fill: str | QColor = "", text_role: str = "text2", mono: bool = False) -> None:
+    def __init__(
+        self, text: str, fill: str | QColor = "", text_role: str = "text_secondary", mono: bool = False
+    ) -> None:
         super().__init__()
         self._text = text
         self._fill = fill
@@ -145,3 +150,7 @@ class Tag(QWidget):
             role=self._text_role,
             align=Qt.AlignmentFlag.AlignCenter,
         )
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

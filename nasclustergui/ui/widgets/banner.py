@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import join_sentences
 from nasclustergui.ui.accessibility import announce
@@ -15,7 +17,7 @@ from nasclustergui.ui.widgets.badge import state_icon
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import col, row, stretched
 
 
 class Banner(Panel):
@@ -25,10 +27,10 @@ class Banner(Panel):
         super().__init__(fill=_fill_role(state), radius=8)
         self._icon = state_icon(state)
         self._title = Label(title, "strong", wrap=True)
-        self._text = Label(text, "body", "text2", wrap=True)
+        self._text = Label(text, "body", "text_secondary", wrap=True)
         self._text.setVisible(bool(text))
         texts = col(self._title, self._text, gap=2)
-        self._row = row(self._icon, (texts, 1), *buttons, gap=10, margins=(14, 10, 12, 10))
+        self._row = row(self._icon, stretched(texts), *buttons, gap=10, margins=(14, 10, 12, 10))
         self._buttons = list(buttons)
         self.setLayout(self._row)
         for item in (self._icon, *buttons):
@@ -101,3 +103,7 @@ class ProblemBanner(Banner):
 
 def _fill_role(state: str) -> str:
     return "inset" if state == "info" else theme.tint_role(state)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

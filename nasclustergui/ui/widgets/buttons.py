@@ -198,7 +198,9 @@ class OverflowButtonRow(QWidget):
         text = item.text() or item.accessibleName()
         action = self._menu.addAction(text)
         if item.icon_name:
-            action.setIcon(theme.icon(item.icon_name, "critical" if item.kind.startswith("danger") else "text2"))
+            action.setIcon(
+                theme.icon(item.icon_name, "critical" if item.kind.startswith("danger") else "text_secondary")
+            )
         action.setEnabled(item.isEnabled())
         action.setToolTip(item.toolTip())
         action.setProperty("kind", item.kind)

@@ -12,7 +12,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import col, row, stretched
 
 
 class CommandLinkButton(QAbstractButton):
@@ -28,8 +28,8 @@ class CommandLinkButton(QAbstractButton):
         policy.setHeightForWidth(True)
         self.setSizePolicy(policy)
         self._title = Label(title, "strong")
-        texts = col(self._title, Label(text, "caption", "text2", wrap=True), gap=2)
-        parts = row(Icon(icon, "accent_text", 20), (texts, 1), Icon("chevron-right", "text3", 16), gap=14)
+        texts = col(self._title, Label(text, "caption", "text_secondary", wrap=True), gap=2)
+        parts = row(Icon(icon, "accent_text", 20), stretched(texts), Icon("chevron-right", "text_muted", 16), gap=14)
         parts.setContentsMargins(14, 10, 12, 10)
         self.setLayout(parts)
         if on_click is not None:

@@ -12,7 +12,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.labels import SELECTABLE, ElidedLabel
-from nasclustergui.ui.widgets.layout import row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, row, stretched
 
 MAX_LINES = 10_000  # Older lines are discarded
 
@@ -37,7 +37,7 @@ class OutputView(QPlainTextEdit):
 
     def restyle(self) -> None:
         self.setFont(theme.font(self._style))
-        theme.set_colors(self, Base=self._fill, Text="text2")
+        theme.set_colors(self, Base=self._fill, Text="text_secondary")
 
     def write(self, lines: Iterable[str]) -> None:
         text = "\n".join(lines)
@@ -56,9 +56,11 @@ class CopyLine(Panel):
         super().__init__(fill="inset", radius=6)
         self._text = ElidedLabel(text, "mono", "text", middle=True)
         self._button = Button("", "quiet", "copy", small=True, tip=_("Copy"))
-        items: list[QWidget] = [ElidedLabel(prompt, "mono", "text3")] if prompt else []
+        items: list[QWidget] = [ElidedLabel(prompt, "mono", "text_muted")] if prompt else []
         # The text gets all the space it needs before the spacer gets any
-        self.setLayout(row(*items, (self._text, 999), None, self._button, gap=6, margins=(10, 1, 1, 1)))
+        self.setLayout(
+            row(*items, stretched(self._text, factor=999), FLEXIBLE_SPACE, self._button, gap=6, margins=(10, 1, 1, 1))
+        )
         self._button.clicked.connect(self.copy)
         self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Fixed)
         self.setAccessibleName(text)

@@ -15,7 +15,7 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, show_er
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.banner import Banner
 from nasclustergui.ui.widgets.buttons import button
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import col, stretched
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder, LoadingPlaceholder
 
 
@@ -42,7 +42,7 @@ class ContentStack(QWidget):
         self._pages = QStackedWidget()
         for page in (content, self._loading):
             self._pages.addWidget(page)
-        self._column = col((self._pages, 1), gap=0)
+        self._column = col(stretched(self._pages), gap=0)
         self.setLayout(self._column)
         self._pages.setCurrentWidget(self._loading)
 
@@ -85,7 +85,7 @@ class ContentStack(QWidget):
         if self._empty is None:
             self._empty = EmptyPlaceholder(icon, title, text, buttons)
             self._pages.addWidget(self._empty)
-        self._empty.set_message(icon, "text3", title, text)
+        self._empty.set_message(icon, "text_muted", title, text)
         self._show(self._empty)
 
     def show_failed(self, error: BaseException, read_at: float | None = None) -> None:

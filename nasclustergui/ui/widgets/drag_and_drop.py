@@ -53,14 +53,14 @@ def drag_pixmap(name: str, amount: str, dpr: float) -> QPixmap:
     theme.draw_icon(
         painter,
         name="grip-vertical",
-        color=theme.role_color("text3"),
+        color=theme.role_color("text_muted"),
         x=body.x() + 8,
         y=body.center().y() - 8,
         size=16,
     )
     theme.draw_text(painter, body.adjusted(theme.px(28), 0, 0, 0), name, "strong")
     theme.draw_text(
-        painter, rect=body.adjusted(0, 0, -12, 0), text=amount, style="caption", role="text3", align=_ALIGN_RIGHT
+        painter, rect=body.adjusted(0, 0, -12, 0), text=amount, style="caption", role="text_muted", align=_ALIGN_RIGHT
     )
     painter.end()
     return pixmap

@@ -20,7 +20,7 @@ class DragStrip(QListWidget):
         super().__init__()
         self._mime_type = mime_type
         for name in names:
-            self.addItem(QListWidgetItem(theme.icon("grip-vertical", "text3"), name))
+            self.addItem(QListWidgetItem(theme.icon("grip-vertical", "text_muted"), name))
         self.setFlow(QListWidget.Flow.LeftToRight)
         self.setWrapping(True)
         self.setResizeMode(QListWidget.ResizeMode.Adjust)

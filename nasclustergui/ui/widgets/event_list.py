@@ -96,7 +96,7 @@ class _EventDelegate(QStyledItemDelegate):
         if option.state & _HOVERED_OR_FOCUSED:
             painter.fillRect(option.rect, theme.role_color("hover"))
         painter.setFont(theme.font("caption", tabular=True))
-        painter.setPen(theme.role_color("text3"))
+        painter.setPen(theme.role_color("text_muted"))
         for line, text in enumerate((time.strftime("%H:%M", time.localtime(event.at)), _date_text(event.at))):
             time_rect = QRectF(left + _LEFT_MARGIN, top + line * height, _text_left() - _LEFT_MARGIN, height)
             painter.drawText(time_rect, _ALIGN_VCENTER, text)
@@ -107,7 +107,7 @@ class _EventDelegate(QStyledItemDelegate):
         for text in _title_lines(event.title, self._text_width()):
             theme.draw_text(painter, line_rect, text, elide=True)
             line_rect.translate(0, height)
-        theme.draw_text(painter, line_rect, event.text, style="caption", role="text3", elide=True)
+        theme.draw_text(painter, line_rect, event.text, style="caption", role="text_muted", elide=True)
         painter.restore()
 
 

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QGridLayout, QScrollArea
 from nasclustergui.core.units import DASH
 from nasclustergui.ui.theme.manager import STATES
 from nasclustergui.ui.widgets.layout import LayoutItem
-from nasclustergui.ui.widgets.parts import Icon, Panel, box, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Icon, Label, Panel, box, col
 
 MAX_UNWRAPPED_LENGTH = 34  # Characters; longer values may wrap
 _ALIGN_TOP_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignTop
@@ -28,9 +28,9 @@ class Fact(NamedTuple):
 
 class _FactRow:
     def __init__(self, grid: QGridLayout, row_index: int) -> None:
-        self.name = label("", "caption", "text3")
-        self.value = label("", "body", wrap=True, select=True)
-        self.icon = Icon("info", "text3", 14)
+        self.name = Label("", "caption", "text_muted")
+        self.value = Label("", "body", wrap=True, select=True)
+        self.icon = Icon("info", "text_muted", 14)
         grid.addWidget(self.name, row_index, 0, _ALIGN_TOP_LEFT)
         grid.addWidget(self.icon, row_index, 1, _ALIGN_TOP_LEFT)
         grid.addWidget(self.value, row_index, 2)
@@ -42,12 +42,12 @@ class _FactRow:
         self.icon.setVisible(is_highlighted)
         if fact is None:
             return
-        icon, role = STATES[fact.state] if is_highlighted else ("info", "text3")
+        icon, role = STATES[fact.state] if is_highlighted else ("info", "text_muted")
         self.icon.set_icon(icon, role)
         self.name.set_text(fact.name)
         self.value.setWordWrap(len(fact.value) > MAX_UNWRAPPED_LENGTH)  # A label that may wrap reserves space for it
         self.value.set_text(fact.value or DASH)
-        plain_role = "text3" if stale or not fact.value else "text"
+        plain_role = "text_muted" if stale or not fact.value else "text"
         self.value.set_role(role if is_highlighted else plain_role)
         self.value.setToolTip(fact.tip)
         self.value.setAccessibleName(f"{fact.name}: {fact.value or DASH}")
@@ -87,9 +87,9 @@ class FactCard(Panel):
         grid = FactGrid()
         self.show_facts = grid.show_facts
         self.shown = grid.shown
-        header = (label(title, "label", "text3"), 2) if title else ()
+        header = (Label(title, "label", "text_muted"), 2) if title else ()
         area = QScrollArea(widgetResizable=True)
-        area.setWidget(box(col(*header, grid, *below, None, gap=6, margins=(15, 6, 15, 6))))
+        area.setWidget(box(col(*header, grid, *below, FLEXIBLE_SPACE, gap=6, margins=(15, 6, 15, 6))))
         area.setFrameShape(QScrollArea.Shape.NoFrame)
         area.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
         area.setFocusPolicy(Qt.FocusPolicy.NoFocus)

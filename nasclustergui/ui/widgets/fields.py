@@ -12,8 +12,8 @@ from PySide6.QtWidgets import QComboBox, QHBoxLayout, QLineEdit, QPlainTextEdit,
 from nasclustergui.ui.accessibility import announce
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import Icon
-from nasclustergui.ui.widgets.labels import Label, label
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.labels import Label
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
 
 
 def set_invalid(field: QWidget, invalid: bool) -> None:
@@ -38,12 +38,12 @@ class Field(QWidget):
         super().__init__(parent)
         self.editor = editor
         self._hint = hint
-        self.label = label(name, "label", "text2")
+        self.label = Label(name, "label", "text_secondary")
         self.label.setBuddy(editor)
         editor.setAccessibleName(name.replace("&", ""))
         self._icon = Icon("octagon-x", "critical", 14)
-        self._note = Label(hint, "caption", "text3", wrap=True)
-        note = row(self._icon, (self._note, 1), gap=6)
+        self._note = Label(hint, "caption", "text_muted", wrap=True)
+        note = row(self._icon, stretched(self._note), gap=6)
         note.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
         self._note_row = box(note)
         self.column = col(self.label, editor, self._note_row, gap=4)
@@ -54,7 +54,7 @@ class Field(QWidget):
         """Show why the value is invalid; "" clears the error and shows the hint again."""
         set_invalid(self.editor, bool(reason))
         self._icon.setVisible(bool(reason))
-        self._note.set_role("critical" if reason else "text3")
+        self._note.set_role("critical" if reason else "text_muted")
         changed = self._note.text() != (reason or self._hint)
         self._note.set_text(reason or self._hint)
         self._note_row.setVisible(bool(reason or self._hint))
@@ -88,7 +88,7 @@ class Field(QWidget):
 
 def side_by_side(*fields: QWidget, gap: int = 14) -> QHBoxLayout:
     """Place fields side by side with equal widths, aligned at the top."""
-    return row(*((col(field, None), 1) for field in fields), gap=gap)
+    return row(*(stretched(col(field, FLEXIBLE_SPACE)) for field in fields), gap=gap)
 
 
 class TextArea(QPlainTextEdit):
@@ -127,7 +127,7 @@ class SearchField(QLineEdit):
         self.setPlaceholderText(hint)
         self.setAccessibleName(hint)
         self.setClearButtonEnabled(True)
-        self.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
+        self.addAction(theme.icon("search", "text_muted"), QLineEdit.ActionPosition.LeadingPosition)
         self.restyle()
 
     def set_hint(self, hint: str) -> None:

@@ -142,7 +142,7 @@ class Label(QLabel):
         return wide
 
 
-label = Label  # Lower-case alias to match `row` and `col` in layout code
+label = Label  # Deprecated
 
 
 class ElidedLabel(QWidget):

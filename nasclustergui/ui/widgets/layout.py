@@ -1,17 +1,30 @@
-"""Build rows and columns in a single expression: `row(icon, (name, 1), None, button("Edit…"))`."""
+"""Build rows and columns in a single expression: `row(icon, stretched(name), FLEXIBLE_SPACE, button("Edit…"))`."""
 
 from __future__ import annotations
+
+from typing import Final
 
 from PySide6.QtWidgets import QBoxLayout, QHBoxLayout, QLayout, QVBoxLayout, QWidget
 
 Margins = tuple[int, int, int, int]
 LayoutItem = QWidget | QLayout | int | tuple[QWidget | QLayout, int] | None
 
+FLEXIBLE_SPACE: Final = None  # Empty space that grows with the layout
+
+
+def fixed_space(pixels: int) -> LayoutItem:
+    return pixels
+
+
+def stretched(content: QWidget | QLayout, factor: int = 1) -> LayoutItem:
+    """Let a widget or layout take the spare space, in proportion to `factor`."""
+    return content, factor
+
 
 def row(*items: LayoutItem, gap: int = 8, margins: Margins = (0, 0, 0, 0)) -> QHBoxLayout:
     """Build a horizontal layout.
 
-    Each item is a widget, a layout, an (item, stretch) pair, an int for fixed spacing, or None for a stretch.
+    Each item is a widget, a layout, `stretched(…)`, `fixed_space(…)` or `FLEXIBLE_SPACE`.
     """
     layout = QHBoxLayout()
     _add_items(layout, items, gap, margins)
@@ -37,7 +50,7 @@ def _add_items(layout: QBoxLayout, items: tuple[LayoutItem, ...], gap: int, marg
     layout.setContentsMargins(*margins)
     for item in items:
         content, stretch = item if isinstance(item, tuple) else (item, 0)
-        if content is None:
+        if content is FLEXIBLE_SPACE:
             layout.addStretch(1)
         elif isinstance(content, int):
             layout.addSpacing(content)

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QFileDialog, QFrame, QLineEdit, QMenu, QSizePolicy
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Button, Field, TextArea, button, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Field, TextArea, button, row, stretched
 
 
 class LinesEdit(TextArea):
@@ -51,7 +51,7 @@ class LinesField(Field):
     def __init__(self, name: str, rows: int, side_button: Button, hint: str = "") -> None:
         self.lines = LinesEdit(rows)
         super().__init__(name, self.lines, hint)
-        self.column.insertLayout(0, row(self.label, None, side_button))
+        self.column.insertLayout(0, row(self.label, FLEXIBLE_SPACE, side_button))
 
 
 class FilesField(LinesField):
@@ -99,7 +99,7 @@ class PathField(Field):
         super().__init__(name, self.edit, hint)
         self._title = title
         self.browse_button = button("", icon="folder-open", tip=title, on_click=self._on_browse)
-        self.column.insertLayout(1, row((self.edit, 1), self.browse_button, gap=4))
+        self.column.insertLayout(1, row(stretched(self.edit), self.browse_button, gap=4))
 
     def _on_browse(self) -> None:
         if self._new_file:

@@ -7,12 +7,13 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from itertools import count as numbers
 from pathlib import Path
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QFileDialog
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError, NotRecorded, Unreachable
 from nasclustergui.core.i18n import _, ngettext
@@ -25,6 +26,7 @@ from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.console import MAX_LINES
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     ContentStack,
     ElidedLabel,
     OutputView,
@@ -34,6 +36,7 @@ from nasclustergui.ui.widgets.parts import (
     button,
     col,
     row,
+    stretched,
 )
 
 TICK_MS = 100
@@ -85,7 +88,7 @@ class LogFollowPanel(Panel):
         self._lines: deque[str] = deque(maxlen=MAX_LINES)
         self._next_number = self._source_width = 0
         self.title = ElidedLabel("", "strong")
-        self._count_label = ElidedLabel("", "caption", "text3")
+        self._count_label = ElidedLabel("", "caption", "text_muted")
         self.console = OutputView(_("Logs"))
         self.filter = SearchField(_("Filter lines"), 200)
         self.pause = tool_button(_("Pause"), "pause", callback=lambda: None)  # Its `toggled` signal does the work
@@ -97,8 +100,8 @@ class LogFollowPanel(Panel):
         save = tool_button(_("Save…"), "download", self.save)
         close = button("", "quiet", "x", small=True, tip=_("Close logs"), on_click=self.shut_down)
         buttons = (self.filter, self.pause, self.copy, save, close)
-        tools = row(self.title, self._count_label, None, *buttons, gap=8, margins=(14, 8, 8, 8))
-        super().__init__(col(tools, Separator(), (self.stack, 1), gap=0, margins=(1, 1, 1, 8)))
+        tools = row(self.title, self._count_label, FLEXIBLE_SPACE, *buttons, gap=8, margins=(14, 8, 8, 8))
+        super().__init__(col(tools, Separator(), stretched(self.stack), gap=0, margins=(1, 1, 1, 8)))
         if embedded:
             self.set_colors(line="")
             self.filter.hide()
@@ -188,3 +191,7 @@ class LogFollowPanel(Panel):
         if name:
             write = lambda _handle, _job: self._write(Path(name), text)  # noqa: E731
             self._reader.read(self, write, done=_ignore_result, failed=lambda error: show_error(self, error))
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -14,5 +14,5 @@ from nasclustergui.ui.widgets.console import CopyLine, OutputView
 from nasclustergui.ui.widgets.content_stack import ContentStack
 from nasclustergui.ui.widgets.fields import Field, SearchField, TextArea, combo, set_invalid, side_by_side
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label, label
-from nasclustergui.ui.widgets.layout import box, clear_layout, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, clear_layout, col, fixed_space, row, stretched
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder, LoadingPlaceholder

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QLineEdit
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.ui.widgets.parts import Field, box, row
+from nasclustergui.ui.widgets.parts import Field, box, row, stretched
 
 
 def password_edit() -> QLineEdit:
@@ -28,7 +28,7 @@ class NewPasswordFields:
         self.repeat_edit = password_edit()
         self.field = Field(label, self.first_edit, hint)
         self.repeat_field = Field(_("Repeat password"), self.repeat_edit)
-        both = row((self.field, 1), (self.repeat_field, 1), gap=12)
+        both = row(stretched(self.field), stretched(self.repeat_field), gap=12)
         for field in (self.field, self.repeat_field):
             both.setAlignment(field, Qt.AlignmentFlag.AlignTop)  # only one of them may have a hint below it
         self.widget = box(both)

@@ -16,7 +16,7 @@ from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row
 
 SKELETON_DELAY_MS = 300
 WAITING_TEXT_DELAY_MS = 3000
@@ -31,13 +31,20 @@ class MessagePlaceholder(QWidget):
         super().__init__()
         self._icon = Icon(icon, role, 28)
         self.title = Label(title, "heading", wrap=True)
-        self._text = Label(text, "body", "text2", wrap=True)
+        self._text = Label(text, "body", "text_secondary", wrap=True)
         for text_label in (self.title, self._text):
             text_label.setAlignment(_ALIGN_HCENTER)
             text_label.set_line_length(_LINE_LENGTH)
         self.below = col(gap=8)
-        parts = (row(None, self._icon, None), self.title, self._text, 6, row(None, *buttons, None), self.below)
-        self.setLayout(col(None, *parts, None, gap=6, margins=(24, 16, 24, 16)))
+        parts = (
+            row(FLEXIBLE_SPACE, self._icon, FLEXIBLE_SPACE),
+            self.title,
+            self._text,
+            6,
+            row(FLEXIBLE_SPACE, *buttons, FLEXIBLE_SPACE),
+            self.below,
+        )
+        self.setLayout(col(FLEXIBLE_SPACE, *parts, FLEXIBLE_SPACE, gap=6, margins=(24, 16, 24, 16)))
 
     def set_message(self, icon: str, role: str, title: str, text: str) -> None:
         """Change the message. An empty `icon` leaves it out, for areas that are not tall enough."""
@@ -51,7 +58,7 @@ class EmptyPlaceholder(MessagePlaceholder):
     """The empty state: explains what is missing and offers a button to add it."""
 
     def __init__(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
-        super().__init__(icon=icon, role="text3", title=title, text=text, buttons=buttons)
+        super().__init__(icon=icon, role="text_muted", title=title, text=text, buttons=buttons)
 
 
 class ErrorPlaceholder(MessagePlaceholder):
@@ -108,13 +115,15 @@ class LoadingPlaceholder(QWidget):
     def __init__(self, text: str, stop: Callable[[], object] | None = None) -> None:
         """With a `stop` callback, a Stop button is shown."""
         super().__init__()
-        self._waiting_label = Label("", "caption", "text3", wrap=True)
+        self._waiting_label = Label("", "caption", "text_muted", wrap=True)
         self._waiting_text = ""
-        self._text = Label(text, "body", "text2")
-        header = row(Icon("refresh-cw", "text3"), self._text, None)
+        self._text = Label(text, "body", "text_secondary")
+        header = row(Icon("refresh-cw", "text_muted"), self._text, FLEXIBLE_SPACE)
         if stop is not None:
             header.addWidget(button(_("Stop"), "quiet", small=True, on_click=stop))
-        self._body = box(col(header, SkeletonRows(), self._waiting_label, None, gap=8, margins=(16, 12, 16, 12)))
+        self._body = box(
+            col(header, SkeletonRows(), self._waiting_label, FLEXIBLE_SPACE, gap=8, margins=(16, 12, 16, 12))
+        )
         self.setLayout(col(self._body, gap=0))
         self._skeleton_timer = single_shot_timer(self, SKELETON_DELAY_MS, self._body.show)
         self._waiting_timer = single_shot_timer(

@@ -26,7 +26,7 @@ from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import button
 from nasclustergui.ui.widgets.environment import environment_color, environment_label, text_role_for
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
 
 if TYPE_CHECKING:
     from nasclustergui.core.profile import Environment
@@ -127,7 +127,7 @@ class PageDelegate(QStyledItemDelegate):
         self._draw_background(painter, rect, current, bool(option.state & _HOVERED))
         icon_size = theme.size("icon_nav")
         x = rect.center().x() - icon_size / 2 if self.narrow else rect.x() + 20
-        color = role_color("accent_text" if current else "text2")
+        color = role_color("accent_text" if current else "text_secondary")
         theme.draw_icon(painter, name=page.icon, color=color, x=x, y=rect.center().y() - icon_size / 2, size=icon_size)
         badge = self._model.badges.get(page.id)
         if self.narrow:
@@ -147,7 +147,9 @@ class PageDelegate(QStyledItemDelegate):
         if self.narrow:
             painter.fillRect(QRectF(rect.x() + 12, rect.center().y(), rect.width() - 24, 1), role_color("button"))
         else:
-            theme.draw_text(painter, rect.adjusted(20, px(7), -12, 0), title, style="label", role="text3", elide=True)
+            theme.draw_text(
+                painter, rect.adjusted(20, px(7), -12, 0), title, style="label", role="text_muted", elide=True
+            )
 
     def _draw_background(self, painter: QPainter, rect: QRectF, current: bool, is_hovered: bool) -> None:
         inner = rect.adjusted(8, 1, -8, -1)
@@ -261,13 +263,13 @@ class ClusterHeader(QAbstractButton):
         theme.draw_icon(
             painter,
             name="chevron-down",
-            color=role_color("text2"),
+            color=role_color("text_secondary"),
             x=right,
             y=tag.center().y() - icon_size / 2,
             size=icon_size,
         )
         below = QRectF(16, tag.bottom() + 2, self.width() - 32, px(18))
-        theme.draw_text(painter, rect=below, text=self._summary, style="caption", role="text3", elide=True)
+        theme.draw_text(painter, rect=below, text=self._summary, style="caption", role="text_muted", elide=True)
 
 
 class SearchButton(QAbstractButton):
@@ -298,14 +300,14 @@ class SearchButton(QAbstractButton):
         icon_size = theme.size("icon")
         x = rect.center().x() - icon_size / 2 if self.narrow else 12.0
         y = rect.center().y() - icon_size / 2
-        theme.draw_icon(painter, name="search", color=role_color("text3"), x=x, y=y, size=icon_size)
+        theme.draw_icon(painter, name="search", color=role_color("text_muted"), x=x, y=y, size=icon_size)
         if self.narrow:
             return
         shortcut_left = rect.right() - 10 - theme.text_width(self._shortcut_text, "caption")
-        theme.draw_text(painter, rect.adjusted(shortcut_left, 0, 0, 0), self._shortcut_text, "caption", "text3")
+        theme.draw_text(painter, rect.adjusted(shortcut_left, 0, 0, 0), self._shortcut_text, "caption", "text_muted")
         left = x + icon_size + 8
         prompt_rect = QRectF(left, 0, shortcut_left - left - 4, rect.height())
-        theme.draw_text(painter, prompt_rect, self.accessibleName(), role="text3", elide=True)
+        theme.draw_text(painter, prompt_rect, self.accessibleName(), role="text_muted", elide=True)
 
 
 class Sidebar(QWidget):
@@ -328,19 +330,24 @@ class Sidebar(QWidget):
         self.view.setItemDelegate(self._delegate)
         self.view.selectionModel().currentChanged.connect(self._on_current_changed)
         self.add_service_button = button(_("Add service…"), "quiet", "plus", small=True, tip=_("Add service…"))
-        self._add_service_row = box(row(self.add_service_button, None, margins=(12, 2, 8, 2)))
+        self._add_service_row = box(row(self.add_service_button, FLEXIBLE_SPACE, margins=(12, 2, 8, 2)))
         self._add_service_row.hide()
         self.settings_button = button("", "quiet", "settings", small=True, tip=_("Settings (Ctrl+,)"))
-        self._connection = ElidedLabel("", "caption", "text3")
-        self._connection_icon = Icon("link", "text3", 14)
+        self._connection = ElidedLabel("", "caption", "text_muted")
+        self._connection_icon = Icon("link", "text_muted", 14)
         self._footer_layout = row(
-            self._connection_icon, self._connection, None, self.settings_button, gap=6, margins=_FOOTER_MARGINS[False]
+            self._connection_icon,
+            self._connection,
+            FLEXIBLE_SPACE,
+            self.settings_button,
+            gap=6,
+            margins=_FOOTER_MARGINS[False],
         )
         self._footer = box(self._footer_layout)
         self._layout = col(
             self.header,
             row(self.search_button, margins=(8, 0, 8, 6)),
-            (self.view, 1),
+            stretched(self.view),
             self._add_service_row,
             self._footer,
             gap=0,
@@ -405,7 +412,7 @@ class Sidebar(QWidget):
         if state and state != "ok":
             self._connection_icon.set_state(state)
         else:
-            self._connection_icon.set_icon("link", "text3")
+            self._connection_icon.set_icon("link", "text_muted")
 
     def set_badge(self, page_id: str, count: int, state: str) -> None:
         """Show an icon and count next to a page; a count of 0 removes them."""

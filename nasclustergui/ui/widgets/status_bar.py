@@ -16,7 +16,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import state_icon
 from nasclustergui.ui.widgets.card import Background
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label
-from nasclustergui.ui.widgets.layout import clear_layout, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, clear_layout, fixed_space, row
 
 
 class _ClickableLabel(ElidedLabel):
@@ -49,19 +49,29 @@ class StatusBar(Background):
     def __init__(self) -> None:
         super().__init__("inset")
         self._icon = state_icon(DisplayState.UNKNOWN, 14)
-        self._state_label = Label(_("Not connected"), "caption", "text2")
-        self._detail = ElidedLabel("", "caption", "text3")
+        self._state_label = Label(_("Not connected"), "caption", "text_secondary")
+        self._detail = ElidedLabel("", "caption", "text_muted")
         self._lock_icon = state_icon(DisplayState.WAITING, 14)
-        self._lock_label = _ClickableLabel("", "text2")
+        self._lock_label = _ClickableLabel("", "text_secondary")
         self._job_icon = state_icon(DisplayState.BUSY, 14)
-        self._jobs_label = _ClickableLabel("", "text2")
+        self._jobs_label = _ClickableLabel("", "text_secondary")
         self._hints = row(gap=12)
         # The stretchable items shrink first, because error and job texts can be of any length.
         freshness_items = (self._icon, self._state_label, (self._detail, 100))
         lock_items = (self._lock_icon, self._lock_label)
         jobs = (self._job_icon, (self._jobs_label, 100))
         self.setLayout(
-            row(*freshness_items, 10, *lock_items, 10, *jobs, None, self._hints, gap=6, margins=(24, 0, 24, 0))
+            row(
+                *freshness_items,
+                fixed_space(10),
+                *lock_items,
+                fixed_space(10),
+                *jobs,
+                FLEXIBLE_SPACE,
+                self._hints,
+                gap=6,
+                margins=(24, 0, 24, 0),
+            )
         )
         self._jobs_label.clicked.connect(self.jobs_clicked)
         self._lock_label.clicked.connect(self.lock_clicked)
@@ -113,6 +123,6 @@ class StatusBar(Background):
         """Show (shortcut, description) pairs, such as ("Ctrl+K", "Find or run")."""
         clear_layout(self._hints)
         for keys, description in hints:
-            hint = _ClickableLabel(f"{native_shortcut_text(keys)}  {description}", "text3")
+            hint = _ClickableLabel(f"{native_shortcut_text(keys)}  {description}", "text_muted")
             hint.clicked.connect(partial(self.hint_clicked.emit, keys))
             self._hints.addWidget(hint)

@@ -13,7 +13,18 @@ from nasclustergui.core.i18n import _, language, ngettext
 from nasclustergui.core.manual import HOME_TOPIC, ManualLocation, find_topic, manual_pages, resolve_link, search_manual
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Background, ElidedLabel, SearchField, Separator, button, col, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Background,
+    ElidedLabel,
+    SearchField,
+    Separator,
+    button,
+    col,
+    fixed_space,
+    row,
+    stretched,
+)
 from nasclustergui.window.help.page_view import ManualPageView
 
 SIZE = QSize(1180, 820)
@@ -50,8 +61,8 @@ class ManualViewer(QWidget):
         self.search_field = SearchField(_("Search the manual"), NAVIGATION_WIDTH - 24)
         self.back_button = button("", "quiet", "arrow-left", tip=_("Back"), on_click=lambda: self.go(-1))
         self.forward_button = button("", "quiet", "arrow-right", tip=_("Forward"), on_click=lambda: self.go(1))
-        self._path_label = ElidedLabel("", "body", "text2")
-        self._hit_count = ElidedLabel("", "caption", "text3")
+        self._path_label = ElidedLabel("", "body", "text_secondary")
+        self._hit_count = ElidedLabel("", "caption", "text_muted")
         self._navigation = QStackedWidget()
         self._page_items: dict[str, QTreeWidgetItem] = {}
         for chapter, chapter_pages in groupby(pages, key=lambda page: page.chapter):
@@ -83,15 +94,17 @@ class ManualViewer(QWidget):
             self.back_button,
             self.forward_button,
             home,
-            8,
-            (self._path_label, 99),
-            None,
+            fixed_space(8),
+            stretched(self._path_label, factor=99),
+            FLEXIBLE_SPACE,
             gap=2,
             margins=(12, 10, 12, 10),
         )
         splitter = QSplitter(childrenCollapsible=False)
-        splitter.addWidget(Background("canvas", col(search, (col(self._navigation, margins=(8, 0, 0, 0)), 1), gap=0)))
-        splitter.addWidget(Background("surface", col(tools, Separator(), (self.view, 1), gap=0)))
+        splitter.addWidget(
+            Background("canvas", col(search, stretched(col(self._navigation, margins=(8, 0, 0, 0))), gap=0))
+        )
+        splitter.addWidget(Background("surface", col(tools, Separator(), stretched(self.view), gap=0)))
         splitter.setHandleWidth(1)
         splitter.setStretchFactor(1, 1)
         splitter.setSizes([theme.px(NAVIGATION_WIDTH), theme.px(SIZE.width() - NAVIGATION_WIDTH)])

@@ -10,6 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE
 from nasclustergui.window.setup_wizard.findings import FindingsView
 from nasclustergui.window.setup_wizard.step import WizardStep
 
@@ -21,7 +22,7 @@ class ChecksStep(WizardStep):
         super().__init__(_("Checks"))
         self.findings = FindingsView()
         self.report = CheckReport()
-        self.compose("", self.findings, None)
+        self.compose("", self.findings, FLEXIBLE_SPACE)
 
     def show_report(self, report: CheckReport) -> None:
         self.report = report

@@ -14,7 +14,16 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import size
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
-from nasclustergui.ui.widgets.parts import Panel, button, clear_layout, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Label,
+    Panel,
+    button,
+    clear_layout,
+    col,
+    row,
+    stretched,
+)
 from nasclustergui.window.setup_wizard.step import WizardStep
 
 
@@ -34,13 +43,13 @@ class DisksStep(WizardStep):
         super().__init__(_("Disks"))
         self.choices: list[DiskChoice] = []
         self._cards = col(gap=10)
-        self.total = label("", "strong", wrap=True)
+        self.total = Label("", "strong", wrap=True)
         self.select_all_button = button(_("Select all blank disks"), small=True, on_click=self._select_all)
         self.thin_check = QCheckBox(_("Use thin LVM, for snapshots"))
-        self._thin_note = label("", "caption", "text3", wrap=True)
+        self._thin_note = Label("", "caption", "text_muted", wrap=True)
         introduction = _("The selected disks are formatted with XFS. A disk that holds anything cannot be selected.")
-        heading = row((self.total, 1), self.select_all_button)
-        self.compose(introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), None)
+        heading = row(stretched(self.total), self.select_all_button)
+        self.compose(introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), FLEXIBLE_SPACE)
 
     def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         clear_layout(self._cards)
@@ -53,10 +62,10 @@ class DisksStep(WizardStep):
                 note = survey.with_hint
                 survey = DiskSurvey(machine.name)
             supports_thin &= survey.supports_thin
-            notes = [] if survey.devices else [label(note, "caption", "text2", wrap=True)]
+            notes = [] if survey.devices else [Label(note, "caption", "text_secondary", wrap=True)]
             rows = self._add_machine(machine, survey)
             self._cards.addWidget(
-                Panel(col(label(machine.name, "strong"), *notes, *rows, gap=4, margins=(14, 10, 14, 10)))
+                Panel(col(Label(machine.name, "strong"), *notes, *rows, gap=4, margins=(14, 10, 14, 10)))
             )
         self.thin_check.setChecked(description.storage.thin_lvm)
         self.thin_check.setEnabled(supports_thin or description.storage.thin_lvm)
@@ -88,8 +97,8 @@ class DisksStep(WizardStep):
         choice.check.setChecked(is_selected)
         choice.check.setEnabled(is_selected or not choice.problem)
         choice.check.toggled.connect(self.edited)
-        role = "critical" if is_selected and choice.problem else "text2"
-        return row((choice.check, 1), (label(details, "caption", role, wrap=True), 2), gap=14)
+        role = "critical" if is_selected and choice.problem else "text_secondary"
+        return row(stretched(choice.check), stretched(Label(details, "caption", role, wrap=True), factor=2), gap=14)
 
     def _select_all(self) -> None:
         for choice in self.choices:

@@ -19,7 +19,7 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.plans.cards import allow_line_breaks
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, CopyLine, box, button, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, CopyLine, Label, box, button, col
 from nasclustergui.window.setup_wizard.step import WizardStep
 
 
@@ -40,11 +40,13 @@ class DoneStep(WizardStep):
         self.mount_line = CopyLine("", prompt="#")
         text = _("Run this on a client that has the glusterfs-client package:")
         self._mount = box(
-            col(label(_("Use the volume"), "heading"), label(text, "body", "text2", wrap=True), self.mount_line)
+            col(
+                Label(_("Use the volume"), "heading"), Label(text, "body", "text_secondary", wrap=True), self.mount_line
+            )
         )
         text = _("Save the description. To add a machine, load it here again or run “nasclustergui setup” with it.")
-        growth = col(label(_("Grow the cluster"), "heading"), label(text, "body", "text2", wrap=True))
-        self.compose("", self.banner, self.backup_banner, self._mount, growth, None)
+        growth = col(Label(_("Grow the cluster"), "heading"), Label(text, "body", "text_secondary", wrap=True))
+        self.compose("", self.banner, self.backup_banner, self._mount, growth, FLEXIBLE_SPACE)
 
     def show_cluster(self, description: ClusterDescription, proposal: SetupProposal) -> None:
         self._profile = proposal.profile

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.plans.cards import allow_line_breaks, icon_row
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Panel, button, clear_layout, col, label, state_icon
+from nasclustergui.ui.widgets.parts import Banner, Label, Panel, button, clear_layout, col, state_icon
 
 
 def group_findings(findings: Iterable[SetupFinding]) -> list[list[SetupFinding]]:
@@ -57,8 +57,8 @@ def _entry(group: Sequence[SetupFinding]) -> QLayout:
     icon = state_icon(first.severity.name.lower())
     if first.severity is Severity.OK:
         texts = [first.text] if all(finding.text == first.text for finding in group) else []
-        passed = label(" · ".join((check_title(first.check), nodes, *texts)), "body", "text2", wrap=True)
+        passed = Label(" · ".join((check_title(first.check), nodes, *texts)), "body", "text_secondary", wrap=True)
         passed.set_line_length(200)
         return icon_row(icon, passed)
-    title = label(f"{nodes}: {allow_line_breaks(first.text)}", "strong", wrap=True, select=True)
-    return icon_row(icon, title, label(first.remedy, "body", "text2", wrap=True, select=True))
+    title = Label(f"{nodes}: {allow_line_breaks(first.text)}", "strong", wrap=True, select=True)
+    return icon_row(icon, title, Label(first.remedy, "body", "text_secondary", wrap=True, select=True))

@@ -13,7 +13,7 @@ from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Environment, NodeRole
-from nasclustergui.ui.widgets.parts import Field, combo, side_by_side
+from nasclustergui.ui.widgets.parts import Field, combo, side_by_side, stretched
 from nasclustergui.window.profile_form import SshLoginForm
 from nasclustergui.window.profile_form_node_model import COLUMNS, EMPTY_NODE
 from nasclustergui.window.profile_form_nodes import NodesForm
@@ -42,7 +42,9 @@ class MachinesStep(WizardStep):
             "List at least 3 freshly installed machines. Each name becomes the machine's host name. "
             "If they do not know your SSH key yet, you are asked for the password once and it is used for all of them."
         )
-        self.compose(introduction, side_by_side(*self._fields.values()), (self.nodes, 1), self.more_check, self.ssh)
+        self.compose(
+            introduction, side_by_side(*self._fields.values()), stretched(self.nodes), self.more_check, self.ssh
+        )
         self.more_check.toggled.connect(self.ssh.setVisible)
         self.user.textEdited.connect(self.ssh.user.setText)
         self.ssh.user.textEdited.connect(self.user.setText)

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import Banner, Panel, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, Panel, col
 from nasclustergui.window.setup_wizard.findings import FindingsView
 from nasclustergui.window.setup_wizard.step import WizardStep
 
@@ -29,7 +29,7 @@ class PlanStep(WizardStep):
             "You are asked for its passphrase during the setup, and again when you add a node or renew certificates."
         )
         passphrase = Banner(DisplayState.INFO, _("Have a passphrase ready"), text)
-        self.compose("", self.findings, Panel(col(self.summary, margins=(14, 12, 14, 12))), passphrase, None)
+        self.compose("", self.findings, Panel(col(self.summary, margins=(14, 12, 14, 12))), passphrase, FLEXIBLE_SPACE)
 
     def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         self.summary.show_facts([Fact(name, value) for name, value in _summary(description) if value])

@@ -11,8 +11,9 @@ from nasclustergui.core.plan import location_label
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import duration
 from nasclustergui.ui.dialogs.errors import describe_error
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Cell, CellKind, OutputView, Panel, Row, Tree, col
+from nasclustergui.ui.widgets.parts import Banner, Cell, CellKind, OutputView, Panel, Row, Tree, col, stretched
 from nasclustergui.window.setup_wizard.step import WizardStep
 
 _FAILED_STATES = (StepState.FAILED, StepState.NOT_IN_EFFECT)
@@ -25,11 +26,16 @@ class ProgressStep(WizardStep):
         super().__init__(_("Installation"))
         self.outcomes: list[StepOutcome] = []
         self.banner = Banner(DisplayState.BUSY, "")
-        headers = [(_("Node"), 150), (_("State"), 130), (_("Progress"), 170), (_("Step"), -1)]
+        headers = [(_("Node"), 150), (_("State"), 130), (_("Progress"), 170), (_("Step"), STRETCH)]
         self.tree = Tree(headers, flat=True, name=_("Setup progress"), severity_first=False)
         self.output = OutputView(_("Output"))
         self._last_line: tuple[float, str, str] | None = None
-        self.compose("", self.banner, (Panel(col(self.tree, margins=(1, 1, 1, 6))), 3), (self.output, 2))
+        self.compose(
+            "",
+            self.banner,
+            stretched(Panel(col(self.tree, margins=(1, 1, 1, 6))), factor=3),
+            stretched(self.output, factor=2),
+        )
 
     def show_progress(self, job: Job) -> None:
         done = sum(outcome.state is StepState.DONE for outcome in self.outcomes)

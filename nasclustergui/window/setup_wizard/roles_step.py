@@ -18,7 +18,17 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Field, Panel, box, clear_layout, col, combo, label
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Banner,
+    Field,
+    Label,
+    Panel,
+    box,
+    clear_layout,
+    col,
+    combo,
+)
 from nasclustergui.window.setup_wizard.step import WizardStep
 
 
@@ -63,19 +73,23 @@ class RolesStep(WizardStep):
             "Edge nodes only run containers. 3 managers and 2 workers are recommended."
         )
         self.compose(
-            introduction, Panel(self._grid), self.tolerance, Field(_("Storage network"), self.network, hint), None
+            introduction,
+            Panel(self._grid),
+            self.tolerance,
+            Field(_("Storage network"), self.network, hint),
+            FLEXIBLE_SPACE,
         )
 
     def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         surveys = inspection.report.machines
         clear_layout(self._grid)
         for column, title in enumerate((_("Machine"), _("Role"), _("Rack"), _("Address"))):
-            self._grid.addWidget(label(title, "label", "text2"), 0, column)
+            self._grid.addWidget(Label(title, "label", "text_secondary"), 0, column)
             self._grid.setColumnStretch(column, 1)
         self.editors = {machine.name: RoleEditors(machine, surveys[machine.name]) for machine in description.machines}
         for row, (name, editors) in enumerate(self.editors.items(), 1):
-            hardware = label(describe_hardware(surveys[name]), "caption", "text3", wrap=True)
-            heading = box(col(label(name, "strong"), hardware, gap=0))
+            hardware = Label(describe_hardware(surveys[name]), "caption", "text_muted", wrap=True)
+            heading = box(col(Label(name, "strong"), hardware, gap=0))
             for column, widget in enumerate((heading, editors.role, editors.rack, editors.address)):
                 self._grid.addWidget(widget, row, column)
             editors.role.currentIndexChanged.connect(self.edited)

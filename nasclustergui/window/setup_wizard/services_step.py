@@ -14,7 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Field, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col, row, stretched
 from nasclustergui.window.setup_wizard.step import WizardStep, mark_invalid_fields
 
 DEFAULT_VOLUME = "data"
@@ -62,7 +62,7 @@ class ServicesStep(WizardStep):
             self._option(self.prometheus_check, _("Keeps the history of the metrics and raises alerts.")),
             self._option(self.logs_check, _("Keeps the logs of all nodes in one place, also of a node that is down.")),
             time_servers,
-            None,
+            FLEXIBLE_SPACE,
         )
         for editor in (self.volume, self.smb_addresses, self.virtual_ip, self.time_servers):
             editor.textChanged.connect(self.edited)
@@ -70,12 +70,12 @@ class ServicesStep(WizardStep):
     def _option(self, check: QCheckBox, explanation: str, field: Field | None = None) -> QLayout:
         check.setAccessibleDescription(explanation)
         check.toggled.connect(self.edited)
-        note = col(label(explanation, "caption", "text2", wrap=True), margins=(theme.px(24), 0, 0, 0))
+        note = col(Label(explanation, "caption", "text_secondary", wrap=True), margins=(theme.px(24), 0, 0, 0))
         option = col(check, note, gap=0)
         if field is not None:
             field.hide()
             check.toggled.connect(field.setVisible)
-            note.addLayout(row((field, 1), None))
+            note.addLayout(row(stretched(field), FLEXIBLE_SPACE))
         return option
 
     def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:

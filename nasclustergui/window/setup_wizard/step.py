@@ -11,7 +11,7 @@ from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.ui.widgets.layout import LayoutItem
-from nasclustergui.ui.widgets.parts import Background, Field, Icon, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Background, Field, Icon, Label, col, row, stretched
 
 
 class WizardStep(QWidget):
@@ -24,7 +24,7 @@ class WizardStep(QWidget):
         self.title = title
 
     def compose(self, introduction: str, *items: LayoutItem) -> None:
-        top = [label(introduction, "body", "text2", wrap=True)] if introduction else []
+        top = [Label(introduction, "body", "text_secondary", wrap=True)] if introduction else []
         self.setLayout(col(*top, *items, gap=14, margins=(24, 16, 24, 16)))
 
     def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
@@ -47,14 +47,14 @@ def mark_invalid_fields(fields: Mapping[str, Field], errors: Sequence[InvalidInp
 
 class StepIndicator(Background):
     def __init__(self, titles: Sequence[str]) -> None:
-        self._entries = [(Icon("circle"), label(title, "medium")) for title in titles]
-        rows = (row(icon, (title, 1), gap=10) for icon, title in self._entries)
-        super().__init__("inset", col(*rows, None, gap=16, margins=(24, 20, 28, 20)))
+        self._entries = [(Icon("circle"), Label(title, "medium")) for title in titles]
+        rows = (row(icon, stretched(title), gap=10) for icon, title in self._entries)
+        super().__init__("inset", col(*rows, FLEXIBLE_SPACE, gap=16, margins=(24, 20, 28, 20)))
 
     def set_current(self, current: int) -> None:
         for index, (icon, title) in enumerate(self._entries):
             if index == current:
                 icon.set_icon("circle-dot", "accent_text")
             else:
-                icon.set_icon("check" if index < current else "circle", "text3")
-            title.set_role("accent_text" if index == current else "text2")
+                icon.set_icon("check" if index < current else "circle", "text_muted")
+            title.set_role("accent_text" if index == current else "text_secondary")

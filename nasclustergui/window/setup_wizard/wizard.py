@@ -24,7 +24,7 @@ from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import Separator, button, label, row
+from nasclustergui.ui.widgets.parts import Label, Separator, button, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea, PageStack
 from nasclustergui.window.connection_test import store_keys
 from nasclustergui.window.credential_prompts import CredentialPrompter
@@ -104,7 +104,7 @@ class SetupWizard(DialogFrame):
 
     def _create_frame(self) -> None:
         self._indicator = StepIndicator([step.title for step in self.steps])
-        self.status = label("", "caption", "text2", wrap=True)
+        self.status = Label("", "caption", "text_secondary", wrap=True)
         self.load_button = button(_("Load description…"), "quiet", "folder-open", on_click=self.files.choose_and_load)
         self.save_button = button(_("Save description…"), "quiet", "save", on_click=self._save)
         self.close_button = button(_("Close"), on_click=self.reject)
@@ -112,8 +112,8 @@ class SetupWizard(DialogFrame):
         self.next_button = button(_("Next"), "primary", on_click=self._go_forward)
         self.next_button.setDefault(True)
         navigation = (self.close_button, self.back_button, self.next_button)
-        footer = row(self.load_button, self.save_button, (self.status, 1), *navigation, margins=(16, 12, 24, 12))
-        self.compose(row(self._indicator, Separator(vertical=True), (self._stack, 1), gap=0), footer)
+        footer = row(self.load_button, self.save_button, stretched(self.status), *navigation, margins=(16, 12, 24, 12))
+        self.compose(row(self._indicator, Separator(vertical=True), stretched(self._stack), gap=0), footer)
 
     # ---- Navigation
 

@@ -74,7 +74,7 @@ class DemoScenario:
 
     def _containers(self, service: str) -> list[tuple[int, str]]:
         """Return the node number and the ID of each running container of the service."""
-        state = self.app.controller.state.of(DOCKER)
+        state = self.app.controller.state.state_of(DOCKER)
         assert state is not None
         numbers = {node_name(n): n for n in self.lab.spec.numbers}
         tasks = state.services_by_name[service].running
@@ -99,7 +99,7 @@ class DemoScenario:
         self._run_plan(plan_scaling_policy(self.app.session))
         for node, container in self._containers(THUMBNAILS):
             docker(self.lab, "exec", "--detach", container, "timeout", "70", "sha256sum", "/dev/zero", n=node)
-        self.app.wait(lambda: self.app.controller.state.of(SCALING).decisions, "a scaling decision", 120)
+        self.app.wait(lambda: self.app.controller.state.state_of(SCALING).decisions, "a scaling decision", 120)
         self.idle(60)
 
     def lost_brick(self) -> None:

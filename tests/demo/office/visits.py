@@ -35,7 +35,7 @@ def visit_pages(app: App) -> None:
 
 def sections(app: App) -> list[str]:
     """Return the action IDs that open each section."""
-    state = app.controller.state.of(GLUSTER)
+    state = app.controller.state.state_of(GLUSTER)
     volumes = state.volumes if state is not None else ()
     actions = [f"gluster.{spec.id}:{volume.name}" for volume in volumes for spec in volume_sections()]
     actions += [f"gluster.open:{volume.name}" for volume in volumes]
@@ -58,7 +58,7 @@ def visit_dialogs(app: App) -> None:
 def dialogs(app: App) -> Iterator[str]:
     """Yield the action IDs that open the dialogs."""
     state = app.controller.state
-    gluster = state.of(GLUSTER)
+    gluster = state.state_of(GLUSTER)
     yield from ("gluster.create", "balancer.versions", f"docker.edit:{THUMBNAILS}")
     for volume in gluster.volumes[:1] if gluster is not None else ():
         yield f"gluster.mount:{volume.name}"

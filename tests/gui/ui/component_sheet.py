@@ -10,7 +10,21 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import tokens
 from nasclustergui.ui.theme.icons import ICON_DIR
 from nasclustergui.ui.theme.manager import font, role_color
-from nasclustergui.ui.widgets.parts import Background, Badge, Icon, Panel, Tag, button, col, draw_meter, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Background,
+    Badge,
+    Icon,
+    Label,
+    Panel,
+    Tag,
+    button,
+    col,
+    draw_meter,
+    fixed_space,
+    row,
+    stretched,
+)
 
 VC = Qt.AlignmentFlag.AlignVCenter
 ICONS = sorted(path.stem for path in ICON_DIR.glob("*.svg"))
@@ -27,8 +41,8 @@ class Swatches(QWidget):
         "raised",
         "selected",
         "text",
-        "text2",
-        "text3",
+        "text_secondary",
+        "text_muted",
         "accent",
         "accent_text",
         "accent_fill",
@@ -56,7 +70,7 @@ class Swatches(QWidget):
             p.setPen(role_color("text"))
             p.drawText(QRectF(x + 44, y, w - 46, step * 0.46), VC, role)
             p.setFont(font("caption"))
-            p.setPen(role_color("text3"))
+            p.setPen(role_color("text_muted"))
             ratio = tokens.contrast_ratio(role_color(role).name(), role_color("surface").name())
             text = role_color(role).name().upper() + (f"  {ratio:.1f}:1" if ratio > 1.4 else "")
             p.drawText(QRectF(x + 44, y + step * 0.38, w - 46, step * 0.46), VC, text)
@@ -74,7 +88,12 @@ class Icons(QWidget):
         step = self.width() / 25
         for k, name in enumerate(ICONS):
             theme.draw_icon(
-                painter=p, name=name, color=role_color("text2"), x=(k % 25) * step, y=(k // 25) * 34 + 6, size=20
+                painter=p,
+                name=name,
+                color=role_color("text_secondary"),
+                x=(k % 25) * step,
+                y=(k // 25) * 34 + 6,
+                size=20,
             )
 
 
@@ -99,13 +118,13 @@ class Meters(QWidget):
             y = k * theme.px(22)
             draw_meter(p, QRectF(0, y + theme.px(8), 150, theme.size("meter")), value, role, stale)
             p.setFont(font("caption", tabular=True))
-            p.setPen(role_color("text3" if stale else "text"))
+            p.setPen(role_color("text_muted" if stale else "text"))
             p.drawText(QRectF(166, y, 300, theme.px(22)), VC, text)
 
 
 def group(title: str, *items: object, gap: int = 10) -> Panel:
     """Build a card with a small heading."""
-    return Panel(col(label(title, "label", "text3"), *items, None, gap=gap, margins=(16, 12, 16, 14)))  # type: ignore[arg-type]
+    return Panel(col(Label(title, "label", "text_muted"), *items, FLEXIBLE_SPACE, gap=gap, margins=(16, 12, 16, 14)))  # type: ignore[arg-type]
 
 
 WORDS = {
@@ -144,23 +163,25 @@ def buttons_group(lang: str) -> Panel:
     focus.setObjectName("focus")
     off = button(t[4], "primary")
     off.setEnabled(False)
-    first = row(button(t[0], "primary", "list-checks"), button(t[1], icon="pencil"), button(t[2], "quiet"), None)
-    last = row(button(t[3], "link"), off, None) if lang == "de" else None
+    first = row(
+        button(t[0], "primary", "list-checks"), button(t[1], icon="pencil"), button(t[2], "quiet"), FLEXIBLE_SPACE
+    )
+    last = row(button(t[3], "link"), off, FLEXIBLE_SPACE) if lang == "de" else None
     if last is None:
         first.insertWidget(3, button(t[3], "link"))
         first.insertWidget(4, off)
     delete = "Delete volume scratch" if lang == "en" else "Volume scratch löschen"
-    second = row(button(t[5], "caution", "circle-stop"), button(t[6], "danger-quiet", "trash-2"), None)
-    third = row(button(delete, "danger", "trash-2"), 2, focus, 2, None)
+    second = row(button(t[5], "caution", "circle-stop"), button(t[6], "danger-quiet", "trash-2"), FLEXIBLE_SPACE)
+    third = row(button(delete, "danger", "trash-2"), fixed_space(2), focus, fixed_space(2), FLEXIBLE_SPACE)
     if lang == "en":
         second = row(
             button(t[5], "caution", "circle-stop"),
             button(t[6], "danger-quiet", "trash-2"),
             button(delete, "danger", "trash-2"),
-            2,
+            fixed_space(2),
             focus,
-            2,
-            None,
+            fixed_space(2),
+            FLEXIBLE_SPACE,
         )
         return group("Buttons by risk", first, second)
     return group("Knöpfe nach Risiko", first, last, second, third)
@@ -172,8 +193,8 @@ def states_group(lang: str) -> Panel:
     badges.append(Badge("stale", "Seen 03:02" if lang == "en" else "Zuletzt 03:02"))
     plain = [Badge(s, w, tint=False) for s, w in zip(STATES[:4], WORDS[lang][:4], strict=True)]
     step = 5 if lang == "en" else 4
-    rows = [row(*badges[i : i + step], None) for i in range(0, len(badges), step)]
-    return group("State: icon, word, colour" if lang == "en" else "Status", *rows, row(*plain, None))
+    rows = [row(*badges[i : i + step], FLEXIBLE_SPACE) for i in range(0, len(badges), step)]
+    return group("State: icon, word, colour" if lang == "en" else "Status", *rows, row(*plain, FLEXIBLE_SPACE))
 
 
 def inputs_group(lang: str) -> Panel:
@@ -203,14 +224,16 @@ def inputs_group(lang: str) -> Panel:
     tabs.setDrawBase(False)
     tabs.setExpanding(False)
     error = row(
-        Icon("octagon-x", "critical", 14), label("Only a–z, 0–9, - and _; no spaces", "caption", "critical"), None
+        Icon("octagon-x", "critical", 14),
+        Label("Only a–z, 0–9, - and _; no spaces", "caption", "critical"),
+        FLEXIBLE_SPACE,
     )
     return group(
         "Inputs" if lang == "en" else "Eingaben",
-        row(good, bad, combo, None, gap=10),
+        row(good, bad, combo, FLEXIBLE_SPACE, gap=10),
         error,
-        row(check, same, QRadioButton("New path"), None, gap=18),
-        row(part, spin, (bar, 1), tabs, gap=18),
+        row(check, same, QRadioButton("New path"), FLEXIBLE_SPACE, gap=18),
+        row(part, spin, stretched(bar), tabs, gap=18),
     )
 
 
@@ -219,27 +242,30 @@ def sheet(lang: str = "en") -> QWidget:
     kinds = group(
         "Type",
         row(
-            label("14", "display"),
-            label("Page title 20/600", "title"),
-            label("Card title 15/600", "heading"),
-            None,
+            Label("14", "display"),
+            Label("Page title 20/600", "title"),
+            Label("Card title 15/600", "heading"),
+            FLEXIBLE_SPACE,
             gap=20,
         ),
         row(
-            label("Body 13/400"),
-            label("Strong 13/600", "strong"),
-            label("Caption 12/400", "caption", "text3"),
-            label("gluster volume info", "mono"),
-            None,
+            Label("Body 13/400"),
+            Label("Strong 13/600", "strong"),
+            Label("Caption 12/400", "caption", "text_muted"),
+            Label("gluster volume info", "mono"),
+            FLEXIBLE_SPACE,
             gap=18,
         ),
     )
     tags = group(
-        "Tags", row(*(Tag(e.upper(), f"band_{e}", "on_fill") for e in ("prod", "test", "lab")), Tag("Manager"), None)
+        "Tags",
+        row(*(Tag(e.upper(), f"band_{e}", "on_fill") for e in ("prod", "test", "lab")), Tag("Manager"), FLEXIBLE_SPACE),
     )
     head = group("Colours, ratio on surface", Swatches())
     icons = group("Icons (Lucide)", Icons())
-    upper = row((buttons_group(lang), 1), (states_group(lang), 1), gap=12)
-    middle = row((inputs_group(lang), 3), (group("Meters", Meters()), 2), gap=12)
-    lower = row((kinds, 3), (tags, 2), gap=12)
-    return Background("canvas", col(head, upper, middle, lower, icons, None, gap=12, margins=(24, 20, 24, 20)))
+    upper = row(stretched(buttons_group(lang)), stretched(states_group(lang)), gap=12)
+    middle = row(stretched(inputs_group(lang), factor=3), stretched(group("Meters", Meters()), factor=2), gap=12)
+    lower = row(stretched(kinds, factor=3), stretched(tags, factor=2), gap=12)
+    return Background(
+        "canvas", col(head, upper, middle, lower, icons, FLEXIBLE_SPACE, gap=12, margins=(24, 20, 24, 20))
+    )

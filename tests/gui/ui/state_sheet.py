@@ -15,6 +15,8 @@ from nasclustergui.ui.widgets.parts import (
     Panel,
     button,
     col,
+    fixed_space,
+    stretched,
 )
 from nasclustergui.ui.widgets.toast import ToastManager
 
@@ -59,7 +61,9 @@ def states() -> QWidget:
     )
     name = Field("Name", QLineEdit("My Volume"), "Lower case letters, digits, - and _")
     name.set_invalid("Only a–z, 0–9, - and _; no blank")
-    page = Background("canvas", col((grid, 1), lost, two, name, 100, gap=14, margins=(24, 20, 24, 20)))
+    page = Background(
+        "canvas", col(stretched(grid), lost, two, name, fixed_space(100), gap=14, margins=(24, 20, 24, 20))
+    )
     toasts = ToastManager(page, bottom_margin=0)
     toasts.show("ok", "Volume projects was created in 3.1 s", ("Show", lambda: None))
     toasts.show("critical", "Draining node6 failed: 1 task cannot be placed", ("Details", lambda: None))

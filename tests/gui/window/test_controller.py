@@ -134,7 +134,7 @@ def test_failed_reading_keeps_last_state_and_raises_problem(
     session.pool = ServiceDown("glusterd does not run on node1", hint="Start it.")
     controller.pollers["gluster"].poll_now()
     qtbot.waitUntil(lambda: "gluster" in controller.state.errors)
-    assert controller.state.of(GLUSTER) is not None
+    assert controller.state.state_of(GLUSTER) is not None
     problem = next(p for p in controller.problems if p.key == "gluster/read")
     assert "glusterd does not run on node1" in problem.text
     assert "The values shown are from" in problem.text
@@ -189,7 +189,7 @@ def test_node_seen_again_by_peers_is_reconnected_at_once(
     session.pool = replace(healthy, peers=away)
     controller.pollers["gluster"].poll_now()
     qtbot.waitUntil(
-        lambda: controller.state.of(GLUSTER) == session.pool and controller.state.nodes == session.machines_now
+        lambda: controller.state.state_of(GLUSTER) == session.pool and controller.state.nodes == session.machines_now
     )
     assert session.hurried == []
     session.pool = healthy

@@ -16,7 +16,7 @@ from tests.support import cluster_scenes
 
 FULL = Problem("a/1", Severity.WARN, "Disk full", "5 GB are free.")
 DOWN = Problem("a/2", Severity.CRITICAL, "node2 is not responding")
-SILENCED = Problem("a/3", Severity.INFO, "CPU", quiet="Silenced")
+SILENCED = Problem("a/3", Severity.INFO, "CPU", silence_reason="Silenced")
 
 
 def alerts(*problems: Problem) -> tuple[AlertGroup, ...]:

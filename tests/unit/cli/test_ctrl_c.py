@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import Interrupted, defer_interrupts_during_imports, run_job
+from nasclustergui.console.job_runner import Interrupted, defer_interrupts_during_imports, run_without_progress
 from nasclustergui.core.job import Job
 
 unix = pytest.mark.skipif(os.name == "nt", reason="Windows sends no signals")
@@ -30,7 +30,7 @@ def test_ctrl_c_does_not_wait_for_unresponsive_node() -> None:
         answer.wait()
 
     with pytest.raises(Interrupted) as stopped:
-        run_job(Job("read", quiet=True), deaf)
+        run_without_progress("read", deaf)
     answer.set()
     assert stopped.value.code is Exit.INTERRUPTED
 
@@ -42,7 +42,7 @@ def test_result_of_read_is_discarded_after_ctrl_c() -> None:
         return "read all the same"
 
     with pytest.raises(Interrupted):
-        run_job(Job("read", quiet=True), read)
+        run_without_progress("read", read)
 
 
 @unix

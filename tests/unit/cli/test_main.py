@@ -18,7 +18,7 @@ from nasclustergui.cli import main, session
 from nasclustergui.cli.arguments import build_parser, language_option
 from nasclustergui.console import terminal
 from nasclustergui.console.exit_codes import Exit, exit_code
-from nasclustergui.console.job_runner import Interrupted, run_job
+from nasclustergui.console.job_runner import Interrupted, run_job, run_without_progress
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import (
     AuditFailed,
@@ -347,7 +347,7 @@ def test_each_step_is_printed_once(capsys: pytest.CaptureFixture[str]) -> None:
 
     run_job(Job("x"), task)
     assert capsys.readouterr().err == "Step 1 of 1: Stop volume data\n"
-    run_job(Job("x", quiet=True), task)
+    run_without_progress("x", task)
     assert capsys.readouterr().err == ""
 
 

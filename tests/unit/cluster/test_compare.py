@@ -13,7 +13,7 @@ def test_a_problem_is_never_labelled_healthy(silence: str, label: str, monkeypat
     monkeypatch.setattr(compare, "events_between", lambda _old, _new: ())
     monkeypatch.setattr(compare, "_collect_settings", lambda _state: {})
     without_problem = Mock(problems=())
-    with_problem = Mock(problems=(Problem("drained", Severity.INFO, "node2 is drained", quiet=silence),))
+    with_problem = Mock(problems=(Problem("drained", Severity.INFO, "node2 is drained", silence_reason=silence),))
     (appeared,) = compare.compare_snapshots(without_problem, with_problem)
     (resolved,) = compare.compare_snapshots(with_problem, without_problem)
     assert appeared.after == resolved.before == label

@@ -87,12 +87,38 @@ def test_unknown_names_still_fail() -> None:
 def test_the_application_uses_no_deprecated_name() -> None:
     script = (
         "import importlib, pkgutil, sys, nasclustergui\n"
+        "nasclustergui.adds_aliases_on_import = False\n"
         "for module in pkgutil.walk_packages(nasclustergui.__path__, 'nasclustergui.'):\n"
         "    if module.name != 'nasclustergui.deprecated':\n"
         "        importlib.import_module(module.name)\n"
         "sys.exit('nasclustergui.deprecated' in sys.modules)"
     )
     assert subprocess.run([sys.executable, "-c", script], cwd=PACKAGE.parent, check=False).returncode == 0
+
+
+def test_script_that_imports_only_current_names_gets_earlier_members_and_keywords() -> None:
+    script = (
+        "from nasclustergui.core.events import Problem, Severity\n"
+        "from nasclustergui.session.session import Session\n"
+        "from nasclustergui.ui.tables.cell import Cell\n"
+        "assert Problem('key', Severity.INFO, 'Title', quiet='Muted').quiet == 'Muted'\n"
+        "assert Cell('node1', sub='leader').secondary_text == 'leader'\n"
+        "assert callable(Session.of)\n"
+    )
+    subprocess.run([sys.executable, "-c", script], cwd=PACKAGE.parent, check=True)
+
+
+def test_every_module_with_aliases_installs_them_last() -> None:
+    for path in (*_table()["members"], *_table()["keywords"]):
+        module = import_module(f"nasclustergui.{path.partition(':')[0]}")
+        assert inspect.getsource(module).endswith("deprecated_names(__name__)\n"), path
+
+
+def test_earlier_colour_roles_work() -> None:
+    from nasclustergui.ui.theme.manager import role_color
+
+    assert role_color("text2") == role_color("text_secondary")
+    assert role_color("text3") == role_color("text_muted")
 
 
 def test_page_overrides_under_earlier_names_are_called() -> None:

@@ -75,14 +75,14 @@ def test_every_subsystem_has_changes(session: Session) -> None:
     last = playback.clock.last
     assert last - first > 600
     states = [state_at(session, first + (last - first) * part / 40) for part in range(2, 41)]
-    assert all(state.of(kind) is not None for state in states for kind in (GLUSTER, ETCD, BALANCER, DOCKER))
-    bricks = [brick.online for state in states for volume in state.of(GLUSTER).volumes for brick in volume.bricks]
+    assert all(state.state_of(kind) is not None for state in states for kind in (GLUSTER, ETCD, BALANCER, DOCKER))
+    bricks = [brick.online for state in states for volume in state.state_of(GLUSTER).volumes for brick in volume.bricks]
     assert 0 < bricks.count(False) < len(bricks) / 4
-    assert any(volume.heal_pending for state in states for volume in state.of(GLUSTER).volumes)
-    assert any(volume.tasks for state in states for volume in state.of(GLUSTER).volumes)
-    assert {len(volume.bricks) for state in states for volume in state.of(GLUSTER).volumes} == {3, 4, 6}
+    assert any(volume.heal_pending for state in states for volume in state.state_of(GLUSTER).volumes)
+    assert any(volume.tasks for state in states for volume in state.state_of(GLUSTER).volumes)
+    assert {len(volume.bricks) for state in states for volume in state.state_of(GLUSTER).volumes} == {3, 4, 6}
     assert {sum(node.online for node in state.nodes.nodes) for state in states} == {3, 4}
-    assert len({router.state for s in states for one in s.of(BALANCER).virtual_ips for router in one.routers}) > 1
+    assert len({router.state for s in states for one in s.state_of(BALANCER).virtual_ips for router in one.routers}) > 1
     assert all(node.sample is not None for node in states[-1].nodes.nodes)
 
 
@@ -91,11 +91,11 @@ def test_merged_subsystems_have_the_names_and_times_of_the_office(session: Sessi
     first = session.playback.clock.first
     for at in (first, session.playback.clock.last):
         state = state_at(session, at)
-        assert [osd.node for osd in state.of(CEPH).osds] == ["nas1", "nas2", "nas3"]
-        assert [node.name for node in state.of(DRBD).nodes] == ["nas1", "nas2"]
-        assert [node.profile_node for node in state.of(K3S).nodes] == ["nas1", "nas2", "nas3"]
-        assert all(first - 3600 < pod.created_at <= first for pod in state.of(K3S).pods)
-        assert all(abs(state.of(subsystem).read_at - at) < 1 for subsystem in (CEPH, DRBD, K3S))
+        assert [osd.node for osd in state.state_of(CEPH).osds] == ["nas1", "nas2", "nas3"]
+        assert [node.name for node in state.state_of(DRBD).nodes] == ["nas1", "nas2"]
+        assert [node.profile_node for node in state.state_of(K3S).nodes] == ["nas1", "nas2", "nas3"]
+        assert all(first - 3600 < pod.created_at <= first for pod in state.state_of(K3S).pods)
+        assert all(abs(state.state_of(subsystem).read_at - at) < 1 for subsystem in (CEPH, DRBD, K3S))
 
 
 def test_image_usage_and_backing_disks_are_recorded(session: Session) -> None:
@@ -110,7 +110,7 @@ def test_docker_scenario(session: Session) -> None:
     assert playback is not None
     times = playback.files[0].change_times("docker", "state")
     times = [at for at in times if at > playback.clock.first]
-    swarms = [state_at(session, at).of(DOCKER) for at in times[:: max(1, len(times) // 60)]]
+    swarms = [state_at(session, at).state_of(DOCKER) for at in times[:: max(1, len(times) // 60)]]
     wiki = [swarm.services_by_name["intranet_wiki"] for swarm in swarms]
     assert {service.spec.replicas for service in wiki} == {2, 3}
     assert {service.spec.image for service in wiki} == {"wiki:4.2", "wiki:4.3-final", "wiki:4.3"}
@@ -149,7 +149,7 @@ def test_on_demand_sections_are_recorded(session: Session) -> None:
 def test_opens_at_a_brick_failure(session: Session) -> None:
     assert session.playback is not None
     at = session.playback.files[0].metadata["opens_at"]
-    bricks = [brick for volume in state_at(session, at).of(GLUSTER).volumes for brick in volume.bricks]
+    bricks = [brick for volume in state_at(session, at).state_of(GLUSTER).volumes for brick in volume.bricks]
     assert [brick.online for brick in bricks].count(False) == 1
 
 
@@ -165,7 +165,7 @@ def test_can_be_multiplied_into_large_cluster(tmp_path: Path) -> None:
     with closing(playback_session(playback)) as session, closing(playback):
         state = state_at(session, playback.clock.last)
         assert len(state.nodes.nodes) == 20
-        volumes = state.of(GLUSTER).volumes
+        volumes = state.state_of(GLUSTER).volumes
         assert len(volumes) == 15
         assert {brick.node for volume in volumes for brick in volume.bricks} == {
             node.name for node in state.nodes.nodes
@@ -178,9 +178,9 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     playback = session.playback
     assert playback is not None
     state = state_at(session, playback.files[0].metadata["opens_at"])
-    assert state.of(MONITORING).targets
-    assert state.of(MONITORING).rules
-    assert state.of(SCALING).decisions
+    assert state.state_of(MONITORING).targets
+    assert state.state_of(MONITORING).rules
+    assert state.state_of(SCALING).decisions
     query = session.require_manager(MONITORING).recorded_queries()[0]
     assert session.require_manager(MONITORING).run_query(query, 900, Job("query")).series
     with patch.object(type(MONITORING), "drifts") as compare_monitoring:

@@ -54,9 +54,9 @@ def test_playback_shows_all_recorded_states(session: Session, playback: Playback
     seen = set()
     for state in states(session, playback):
         assert set(state.errors) <= {"gluster", "balancer"}, "read for the first time a moment later"
-        etcd = state.of(ETCD)
-        gluster = state.of(GLUSTER)
-        balancer = state.of(BALANCER)
+        etcd = state.state_of(ETCD)
+        gluster = state.state_of(GLUSTER)
+        balancer = state.state_of(BALANCER)
         seen.add(f"{etcd.quorum.online_voters} members")
         if gluster is not None:
             seen |= {f"brick {brick.online}" for volume in gluster.volumes for brick in volume.bricks}

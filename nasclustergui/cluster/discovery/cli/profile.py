@@ -20,13 +20,12 @@ from nasclustergui.cluster.discovery.survey import (
 )
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.host_keys import confirm_host_key
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import ask_secret, error_data, print_json, print_line, print_note
 from nasclustergui.core import profile_validation
 from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NameTaken
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile, with_node
 from nasclustergui.local import profile_edit, profiles
 from nasclustergui.local.profile_toml import format_profile
@@ -99,7 +98,7 @@ def _crawl_with_host_keys(profile: Profile, fingerprints: Sequence[str]) -> tupl
     while True:
         nodes = SshNodes(profile, credentials)
         try:
-            machines = run_job(Job("discover", quiet=True), partial(crawl, profile, nodes, credentials))
+            machines = run_without_progress("discover", partial(crawl, profile, nodes, credentials))
         finally:
             nodes.close()
         unknown = [(node, error) for node, error in unknown_host_keys(machines) if error.host not in already_prompted]

@@ -12,7 +12,7 @@ from functools import partial
 from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, gap_title, open_gaps, scan_data
 from nasclustergui.cluster.discovery.plans import plan_dismiss, plan_restore
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json, print_line, print_note
@@ -29,7 +29,7 @@ def discovery(session: Session, options: Namespace) -> Exit:
     """Return FAILED while an unchecked service is not dismissed, and UNREACHABLE if a node could not be scanned."""
     if options.reason and not options.dismiss:
         raise InvalidInput(_("--reason requires --dismiss."), field="reason")
-    state = run_job(Job("discovery", quiet=True), partial(_read_state, session))
+    state = run_without_progress("discovery", partial(_read_state, session))
     if not state.discovery.available:
         raise NasError(_("This recording contains no information about the services on the nodes."))
     if options.dismiss:

@@ -17,7 +17,7 @@ from nasclustergui.cluster.membership.join.model import JoinFinding, JoinReport,
 from nasclustergui.cluster.membership.join.plans import missing_parts, plan_remove_heartbeat, plan_undo_join
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.host_keys import confirm_host_key
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_table
 from nasclustergui.console.terminal import (
@@ -57,7 +57,7 @@ def run_preflight(session: Session, options: Namespace) -> Exit:
     known = next((node for node in session.profile.nodes if options.host in (node.name, node.host)), None)
     if known is not None:
         inspect = partial(preflight.inspect_node, session, known.name)
-        report = _with_host_keys(session, known, options, lambda: run_job(Job("preflight", quiet=True), inspect))
+        report = _with_host_keys(session, known, options, lambda: run_without_progress("preflight", inspect))
     else:
         report = _inspect_candidate(session, _node_from_options(options, options.name or PLACEHOLDER_NAME), options)
         hostname = report.facts.machine.hostname.partition(".")[0] if report.facts.machine else ""
@@ -118,7 +118,7 @@ def install_heartbeat(session: Session, options: Namespace) -> Exit:
 
 
 def _prepare_and_run(prepare: Callable[[Job], Plan], session: Session, options: Namespace) -> Exit:
-    return run_plan_command(session, run_job(Job("plan", quiet=True), prepare), options)
+    return run_plan_command(session, run_without_progress("plan", prepare), options)
 
 
 def remove_heartbeat(session: Session, options: Namespace) -> Exit:
@@ -134,7 +134,7 @@ def heartbeat_status(session: Session, options: Namespace) -> Exit:
         return read_heartbeats(session.nodes, names, job), session.managers()[store].read(job).node_records
 
     store = require_cluster_store(session.profile)
-    by_node, records = run_job(Job("heartbeats", quiet=True), read)
+    by_node, records = run_without_progress("heartbeats", read)
     reason = records.error
     registrations = None if reason else {item.name: item for item in records.registrations}
     if options.json:
@@ -162,7 +162,7 @@ def _node_from_options(options: Namespace, name: str) -> NodeProfile:
 def _inspect_candidate(session: Session, node: NodeProfile, options: Namespace) -> JoinReport:
     credentials = StoredCredentials(SecretStore(), ask_secret)
     inspect = partial(preflight.inspect_candidate, session, node, credentials)
-    return _with_host_keys(session, node, options, lambda: run_job(Job("preflight", quiet=True), inspect))
+    return _with_host_keys(session, node, options, lambda: run_without_progress("preflight", inspect))
 
 
 def _with_host_keys(
@@ -201,7 +201,7 @@ def _host_key_advice(unknown: HostKeyUnknown, given_fingerprints: Collection[str
 
 def _inspect_node(session: Session, options: Namespace) -> JoinReport:
     return preflight.require_inspected(
-        run_job(Job("inspect", quiet=True), partial(preflight.inspect_node, session, options.name))
+        run_without_progress("inspect", partial(preflight.inspect_node, session, options.name))
     )
 
 

@@ -18,7 +18,7 @@ from nasclustergui.cluster.membership.leave.read import (
     read_removal_facts,
 )
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import print_note
 from nasclustergui.core.errors import InvalidInput
@@ -41,13 +41,13 @@ from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 
 def drain(session: Session, options: Namespace) -> Exit:
-    facts = run_job(Job(_("Read cluster state"), quiet=True), partial(read_drain_facts, session, options.name))
+    facts = run_without_progress(_("Read cluster state"), partial(read_drain_facts, session, options.name))
     return run_plan_command(session, plan_drain(facts, options.reason, current_user(), session.profile.name), options)
 
 
 def undrain(session: Session, options: Namespace) -> Exit:
     read = partial(read_drain_facts, session, options.name, event=LifecycleEvent.UNDRAIN)
-    facts = run_job(Job(_("Read cluster state"), quiet=True), read)
+    facts = run_without_progress(_("Read cluster state"), read)
     return run_plan_command(session, plan_undrain(facts, session.profile.name), options)
 
 
@@ -58,7 +58,7 @@ def remove(session: Session, options: Namespace) -> Exit:
         facts = read_removal_facts(session, options.name, job)
         return facts, read_destinations(session, facts, options.to, job)
 
-    facts, destinations = run_job(Job(_("Read cluster state"), quiet=True), read_facts)
+    facts, destinations = run_without_progress(_("Read cluster state"), read_facts)
     selected = assign_destinations(facts, destinations) if destinations else suggest_destinations(facts)
     findings = draft_removal(facts, selected, session.profile).findings
     if not options.json:
@@ -77,7 +77,7 @@ def promote(session: Session, options: Namespace) -> Exit:
         )
         return facts, read_role(session.require_manager(ETCD).store(), options.name, job)
 
-    facts, registered_role = run_job(Job(_("Read cluster state"), quiet=True), read_facts)
+    facts, registered_role = run_without_progress(_("Read cluster state"), read_facts)
     if not options.json:
         for finding in facts.findings:
             if finding.severity is Severity.CRITICAL:
@@ -91,7 +91,7 @@ def demote(session: Session, options: Namespace) -> Exit:
     def read_facts(job: Job) -> DemotionCandidate:
         return read_demotion_candidate(session.require_manager(ETCD).store(), options.name, job)
 
-    facts = run_job(Job(_("Read cluster state"), quiet=True), read_facts)
+    facts = run_without_progress(_("Read cluster state"), read_facts)
     return run_plan_command(session, plan_demote(facts, session.profile), options)
 
 

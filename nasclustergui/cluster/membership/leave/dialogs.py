@@ -31,15 +31,17 @@ from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.plans.form import message_row
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     ContentStack,
     ElidedLabel,
     Field,
+    Label,
     Panel,
     box,
     button,
     clear_layout,
     col,
-    label,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
@@ -64,7 +66,7 @@ class NodeCheckDialog(ValidatingDialog):
         self._read_facts = read_facts
         self._profile = profile
         self._lines = col(gap=9, margins=(6, 8, 6, 8))
-        area = FormScrollArea(box(col(self._lines, None)))
+        area = FormScrollArea(box(col(self._lines, FLEXIBLE_SPACE)))
         area.setAccessibleName(_("Check results"))
         self.findings = ContentStack(area, _("Checking the services and the nodes…"))
         self.findings.retry.connect(self.run_check)
@@ -73,7 +75,7 @@ class NodeCheckDialog(ValidatingDialog):
     def lay_out_and_check(self, *above: QWidget) -> None:
         """Lay out the widgets `above` the findings, and start reading."""
         panel = Panel(col(self.findings, margins=(8, 6, 8, 6)))
-        self.build_layout(*above, (panel, 1), buttons=(self.recheck_button,))
+        self.build_layout(*above, stretched(panel), buttons=(self.recheck_button,))
         QTimer.singleShot(0, self, self.run_check)
 
     def run_check(self) -> None:
@@ -164,8 +166,8 @@ class RemoveNodeDialog(NodeCheckDialog):
         self.draft = RemovalPart()
         self.bricks = BrickDestinationForm()
         self.bricks.changed.connect(self._on_selected)
-        self.phases_label = label("", "body", "text2", wrap=True)
-        self._phases_title = label(_("Phases"), "heading")
+        self.phases_label = Label("", "body", "text_secondary", wrap=True)
+        self._phases_title = Label(_("Phases"), "heading")
         self._show_phases(())
         self.lay_out_and_check(self._phases_title, self.phases_label, self.bricks)
 
@@ -245,10 +247,10 @@ class BrickDestinationForm(QWidget):
         grid.setVerticalSpacing(6)
         grid.setColumnStretch(2, 1)
         for column, head in enumerate((_("Brick"), _("Volume"), _("Destination"))):
-            grid.addWidget(label(head, "label", "text3"), 0, column)
+            grid.addWidget(Label(head, "label", "text_muted"), 0, column)
         for n, hosted in enumerate(facts.bricks, 1):
             grid.addWidget(ElidedLabel(hosted.brick.name, "mono"), n, 0)
-            grid.addWidget(label(hosted.volume.name, "body", "text2"), n, 1)
+            grid.addWidget(Label(hosted.volume.name, "body", "text_secondary"), n, 1)
             grid.addWidget(self._combo_box(hosted, facts, selected.get(hosted.brick.name)), n, 2)
         lines: QWidget = box(grid)
         if len(facts.bricks) > MAX_VISIBLE_BRICKS:

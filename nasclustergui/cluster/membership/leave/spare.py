@@ -19,8 +19,8 @@ MAX_UTILIZATION = 0.8  # share of CPU and memory that may be used; the rest is h
 
 def spare_node_suggestion(state: ClusterState) -> Iterator[Problem]:
     """Suggest one node for removal if the others could have handled last week's load, even with one more node down."""
-    scaling = state.fresh(SCALING)
-    swarm = state.fresh(DOCKER)
+    scaling = state.fresh_state_of(SCALING)
+    swarm = state.fresh_state_of(DOCKER)
     if scaling is None or swarm is None or not swarm.quorum or state.unread or state.errors:
         return
     peak_usage_by_node = {

@@ -10,7 +10,7 @@ from typing import Any
 from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.cluster.nodes.machine import status_text
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.clock import wall_time
@@ -43,7 +43,7 @@ def show(session: Session, options: Namespace) -> Exit:
         machines.read_updates(name, job)
         return machines.latest(name) or MachineDetails()
 
-    reading = run_job(Job("show", quiet=True), read)
+    reading = run_without_progress("show", read)
     if options.json:
         print_json(_reading_data(name, reading))
     else:
@@ -127,7 +127,7 @@ def _read_all_nodes(
         answers = gather({name: partial(read_node, name) for name in session.nodes}, job)
         return {name: str(answer) for name, answer in answers.items() if isinstance(answer, NasError)}
 
-    errors = run_job(Job("machines", quiet=True), read)
+    errors = run_without_progress("machines", read)
     latest = {name: machines.latest(name) for name in session.nodes if name not in errors}
     return {name: reading for name, reading in latest.items() if reading is not None}, errors
 

@@ -14,6 +14,7 @@ from nasclustergui.machines.details.smart import Smart, SmartUnavailable
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
 
 HIGH_USAGE_PERCENT = 85.0  # a meter shows a warning from this level
@@ -26,7 +27,7 @@ class DisksView(TableWithNote):
 
     def __init__(self) -> None:
         space_columns = [
-            (_("Disk or file system"), -1),
+            (_("Disk or file system"), STRETCH),
             (_("Status"), 204),
             (_("Size"), 88),
             (_("Used"), 120),
@@ -34,10 +35,10 @@ class DisksView(TableWithNote):
         ]
         counts = [(_("Reallocated"), 96), (_("Pending"), 76), (_("Unreadable"), 94)]
         smart = [*counts, (_("Wear"), 60), (_("Power-on"), 88), (_("Temp"), 60)]
-        hide_below = {9: 1040, 4: 980, 8: 900}  # column number → the table width that it is meant for
+        hide_below_width = {9: 1040, 4: 980, 8: 900}  # column number → the table width that it is meant for
         name = _("Disks and file systems")
         super().__init__(
-            [*space_columns, *smart], right_aligned=(2, 5, 6, 7, 8, 9, 10), hide_below=hide_below, name=name
+            [*space_columns, *smart], right_aligned=(2, 5, 6, 7, 8, 9, 10), hide_below_width=hide_below_width, name=name
         )
         self.tree.columns.protects_secondary_text = True
         self.survey: DiskSurvey | None = None
@@ -47,12 +48,12 @@ class DisksView(TableWithNote):
     def _update_note(self) -> None:
         """Show the general note, or else the selected disk's full status text, which does not fit in its cell."""
         row = self.tree.current_row()
-        if self._general_note[0] or row is None or not row.key.startswith("disk/") or not row.cells[1].sub:
+        if self._general_note[0] or row is None or not row.key.startswith("disk/") or not row.cells[1].secondary_text:
             self.note.show_message(*self._general_note)
             return
         disk, status = row.cells[:2]
         self.note.show_message(
-            f"{disk.text}: {status.sub}", status.state if status.state in ("warn", "critical") else "info"
+            f"{disk.text}: {status.secondary_text}", status.state if status.state in ("warn", "critical") else "info"
         )
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
@@ -70,7 +71,7 @@ def _with_contents(row: Row, survey: DiskSurvey) -> Row:
     if device is None:
         return row
     cells = list(row.cells)
-    cells[_USED_COLUMN] = Cell(state_label(device.state), role="text2", tip=describe_contents(device))
+    cells[_USED_COLUMN] = Cell(state_label(device.state), role="text_secondary", tip=describe_contents(device))
     return row._replace(cells=tuple(cells))
 
 
@@ -111,10 +112,10 @@ def _disk_row(
     volumes = ", ".join(dict.fromkeys(part.belongs_to for part in components_on_disk(state, node, facts, device.path)))
     model = device.model or (smart.model if smart else "")
     bricks = volumes and _("bricks of {volumes}").format(volumes=volumes)
-    sub = " · ".join(filter(None, (model, _disk_type(device), bricks)))
+    secondary_text = " · ".join(filter(None, (model, _disk_type(device), bricks)))
     serial = _("Serial number {serial}").format(serial=device.serial or (smart.serial if smart else "") or DASH)
-    tip = "\n".join(filter(None, (device.path, sub, serial)))
-    name_cell = Cell(name, CellKind.NAME, "hard-drive", sub, strong=True, tip=tip)
+    tip = "\n".join(filter(None, (device.path, secondary_text, serial)))
+    name_cell = Cell(name, CellKind.NAME, "hard-drive", secondary_text, strong=True, tip=tip)
     cells = (
         name_cell,
         _health_cell(smart),
@@ -145,15 +146,15 @@ def _disk_type(device: BlockDevice) -> str:
 
 def _health_cell(smart: Smart | None) -> Cell:
     if smart is None:
-        return Cell(DASH, role="text3")
+        return Cell(DASH, role="text_muted")
     state, status_label = health_label(smart)
     symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
     # already stated in the note above the table
-    sub = "" if smart.unavailable_reason is SmartUnavailable.NOT_INSTALLED else symptoms
+    secondary_text = "" if smart.unavailable_reason is SmartUnavailable.NOT_INSTALLED else symptoms
     return Cell(
         status_label,
         CellKind.STATE,
-        sub=sub,
+        secondary_text=secondary_text,
         state=state,
         tip="\n".join(filter(None, (symptoms, smart.smartctl_message))),
     )
@@ -174,8 +175,10 @@ def _smart_cells(smart: Smart | None) -> tuple[Cell, ...]:
 
 def _controller_disk_row(smart: Smart) -> Row:
     """Return the row of a disk behind a RAID controller, which the kernel does not list."""
-    sub = " · ".join(filter(None, (smart.model, _("behind the RAID controller"))))
-    name = Cell(smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", sub, strong=True, tip=smart.device)
+    secondary_text = " · ".join(filter(None, (smart.model, _("behind the RAID controller"))))
+    name = Cell(
+        smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", secondary_text, strong=True, tip=smart.device
+    )
     return Row(
         f"disk/{smart.device}",
         (name, _health_cell(smart), number_cell(DASH), EMPTY_CELL, EMPTY_CELL, *_smart_cells(smart)),
@@ -187,17 +190,19 @@ def _array_row(array: RaidArray) -> Row:
         text = ngettext("{n} disk is missing", "{n} disks are missing", array.missing_members).format(
             n=array.missing_members
         )
-        status = Cell(_("Degraded"), CellKind.STATE, sub=array.progress or text, state=DisplayState.WARNING, tip=text)
+        status = Cell(
+            _("Degraded"), CellKind.STATE, secondary_text=array.progress or text, state=DisplayState.WARNING, tip=text
+        )
     elif array.missing_members == 0 or array.state == "ONLINE":
         status_label, state = (_("Syncing"), "busy") if array.progress else (_("Healthy"), "ok")
-        status = Cell(status_label, CellKind.STATE, sub=array.progress, state=state)
+        status = Cell(status_label, CellKind.STATE, secondary_text=array.progress, state=state)
     elif array.level == "zfs":
         status = Cell(array.state.capitalize(), CellKind.STATE, state=DisplayState.CRITICAL)
     else:
-        status = Cell(_("Unknown"), CellKind.STATE, sub=array.state, state=DisplayState.UNKNOWN)
-    sub = " · ".join(filter(None, (array.level, ", ".join(array.members))))
+        status = Cell(_("Unknown"), CellKind.STATE, secondary_text=array.state, state=DisplayState.UNKNOWN)
+    secondary_text = " · ".join(filter(None, (array.level, ", ".join(array.members))))
     cells = (
-        Cell(array.name, CellKind.NAME, "layers", sub, strong=True),
+        Cell(array.name, CellKind.NAME, "layers", secondary_text, strong=True),
         status,
         EMPTY_CELL,
         EMPTY_CELL,
@@ -208,7 +213,7 @@ def _array_row(array: RaidArray) -> Row:
 
 
 def _filesystem_row(item: MountedFileSystem) -> Row:
-    writable = Cell(DASH if item.read_only is None else _("Writable"), role="text2")
+    writable = Cell(DASH if item.read_only is None else _("Writable"), role="text_secondary")
     cells = (
         Cell(item.mount, CellKind.NAME, "database", f"{item.type} · {item.source}"),
         Cell(_("Read-only"), CellKind.STATE, state=DisplayState.WARNING) if item.read_only else writable,
@@ -229,7 +234,7 @@ def _usage_text(item: MountedFileSystem) -> str:
 
 def _usage_cell(value: float | None, tip: str = "") -> Cell:
     if value is None:
-        return Cell(DASH, role="text3")
+        return Cell(DASH, role="text_muted")
     text = percent(value) if value >= 1 or not value else "<" + NBSP + percent(1)
     return Cell(
         text, CellKind.METER, state="warn" if value >= HIGH_USAGE_PERCENT else "accent", value=value / 100, tip=tip

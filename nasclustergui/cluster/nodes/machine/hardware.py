@@ -11,7 +11,7 @@ from nasclustergui.machines.details.model import Hardware, MachineDetails, Machi
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.widgets.facts import Fact, FactCard
-from nasclustergui.ui.widgets.parts import row
+from nasclustergui.ui.widgets.parts import row, stretched
 
 TEMPERATURE_MARGIN = 5.0  # °C below a sensor's critical value at which it is highlighted
 
@@ -24,7 +24,11 @@ class HardwareView(QWidget):
         self.temperature_card = FactCard(_("Temperatures"))
         self.setLayout(
             row(
-                (self.machine, 1), (self.processor_card, 1), (self.temperature_card, 1), gap=12, margins=(12, 12, 12, 4)
+                stretched(self.machine),
+                stretched(self.processor_card),
+                stretched(self.temperature_card),
+                gap=12,
+                margins=(12, 12, 12, 4),
             )
         )
 

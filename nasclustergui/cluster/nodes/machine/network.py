@@ -13,15 +13,18 @@ from nasclustergui.machines.details.network import mtu_differences
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 
 
 class NetworkView(TableWithNote):
     """The table of interfaces. Its note reports MTU mismatches."""
 
     def __init__(self) -> None:
-        link = [(_("Interface"), -1), (_("Status"), 180), (_("Speed"), 100), (_("MTU"), 70), (_("Addresses"), 220)]
+        link = [(_("Interface"), STRETCH), (_("Status"), 180), (_("Speed"), 100), (_("MTU"), 70), (_("Addresses"), 220)]
         columns = [*link, (_("MAC address"), 160), (_("Errors"), 70), (_("Dropped"), 76)]
-        super().__init__(columns, right_aligned=(3, 6, 7), hide_below={5: 1000, 2: 860}, name=_("Network interfaces"))
+        super().__init__(
+            columns, right_aligned=(3, 6, 7), hide_below_width={5: 1000, 2: 860}, name=_("Network interfaces")
+        )
 
     def show_reading(self, state: ClusterState, node: NodeState, _reading: MachineDetails, facts: MachineFacts) -> None:
         mismatches = mtu_mismatches(state)
@@ -75,9 +78,9 @@ def _interface_row(
     interface: NetworkInterface, children: tuple[Row, ...], bonds: Mapping[str, Bond], has_mtu_mismatch: bool
 ) -> Row:
     bond = bonds.get(interface.name)
-    sub = (bond.mode if bond else "") or interface.kind or interface.driver
+    secondary_text = (bond.mode if bond else "") or interface.kind or interface.driver
     cells = (
-        Cell(interface.name, CellKind.NAME, "network", sub, strong=True),
+        Cell(interface.name, CellKind.NAME, "network", secondary_text, strong=True),
         _status_cell(interface, bond, bonds),
         Cell(speed_text(interface)),
         Cell(
@@ -95,19 +98,19 @@ def _interface_row(
 
 def _status_cell(interface: NetworkInterface, bond: Bond | None, bonds: Mapping[str, Bond]) -> Cell:
     state = "ok" if interface.up else "stopped"
-    sub = ""
+    secondary_text = ""
     if interface.up is False and (interface.addresses or interface.master):
         state = "warn"  # it is configured, so it should be up
     if interface.up is None:
         state = "unknown"
     if bond is not None:
         down = [name for name, link in bond.slaves.items() if link != "up"]
-        sub = _("{names} down").format(names=", ".join(down)) if down else bond.active
+        secondary_text = _("{names} down").format(names=", ".join(down)) if down else bond.active
         state = "warn" if down and interface.up else state
     master = bonds.get(interface.master)
     if master is not None and master.slaves.get(interface.name, "up") != "up":
         state = "warn"
-    return Cell(link_status_label(interface), CellKind.STATE, sub=sub, state=state)
+    return Cell(link_status_label(interface), CellKind.STATE, secondary_text=secondary_text, state=state)
 
 
 def link_status_label(interface: NetworkInterface) -> str:

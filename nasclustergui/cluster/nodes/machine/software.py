@@ -22,22 +22,28 @@ from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactCard
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.parts import Panel, Separator, Tree, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, Separator, Tree, col, row, stretched
 
 
 class SoftwareView(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self.card = FactCard(_("This node"))
-        columns = [(_("Program"), 150), (_("This node"), 176), (_("All nodes"), 112), (_("Other versions"), -1)]
+        columns = [(_("Program"), 150), (_("This node"), 176), (_("All nodes"), 112), (_("Other versions"), STRETCH)]
         self.tree = Tree(columns, flat=True, name=_("Versions on all nodes"))
-        self._coverage = ElidedLabel("", "caption", "text3")
-        head = row(label(_("Versions on all nodes"), "label", "text3"), None, self._coverage, margins=(14, 10, 14, 6))
-        table = Panel(col(head, Separator(), (self.tree, 1), gap=0, margins=(1, 1, 1, 8)))
-        self.setLayout(row((self.card, 5), (table, 7), gap=12, margins=(12, 12, 12, 4)))
+        self._coverage = ElidedLabel("", "caption", "text_muted")
+        head = row(
+            Label(_("Versions on all nodes"), "label", "text_muted"),
+            FLEXIBLE_SPACE,
+            self._coverage,
+            margins=(14, 10, 14, 6),
+        )
+        table = Panel(col(head, Separator(), stretched(self.tree), gap=0, margins=(1, 1, 1, 8)))
+        self.setLayout(row(stretched(self.card, factor=5), stretched(table, factor=7), gap=12, margins=(12, 12, 12, 4)))
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
         self.card.show_facts(software_facts(state, node.name, reading, facts), stale=not node.online)
@@ -144,11 +150,11 @@ def version_row(item: VersionComparison, node: str, node_count: int) -> Row:
             if installed_count == node_count
             else _("Same on {count} of {n}").format(count=installed_count, n=node_count)
         )
-        agreement = Cell(text, role="text2")
+        agreement = Cell(text, role="text_secondary")
     cells = (
         Cell(status_text.program_label(item.name), CellKind.NAME, strong=item.differs),
-        Cell(short_version(own_version) or DASH, CellKind.MONO, role="" if own_version else "text3"),
+        Cell(short_version(own_version) or DASH, CellKind.MONO, role="" if own_version else "text_muted"),
         agreement,
-        Cell(elsewhere, role="text2", tip=elsewhere.replace(" · ", "\n")),
+        Cell(elsewhere, role="text_secondary", tip=elsewhere.replace(" · ", "\n")),
     )
     return Row(f"version/{item.name}", cells)

@@ -21,7 +21,7 @@ from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.pages.tabs import TabContent
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.parts import ContentStack, button, col
+from nasclustergui.ui.widgets.parts import ContentStack, button, col, stretched
 
 if TYPE_CHECKING:
     from nasclustergui.cluster.disks.view import DiskActionBar
@@ -52,7 +52,7 @@ class MachineTab(TabContent):
         if not isinstance(self.view, HardwareView):
             self.tree = self.view.tree
             self.filter_hint = N_("Filter")
-        self.read_at = ElidedLabel("", "caption", "text3")
+        self.read_at = ElidedLabel("", "caption", "text_muted")
         refresh = partial(self._refresh, force=True)
         self.refresh_button = button(_("Refresh"), "quiet", "rotate-cw", small=True, on_click=refresh)
         self.filter_controls = [self.read_at, self.refresh_button]
@@ -60,7 +60,7 @@ class MachineTab(TabContent):
         self.stack.retry.connect(refresh)
         self._timer = QTimer(self, interval=REFRESH_INTERVAL_MS)
         self._timer.timeout.connect(self._read_details)
-        self._layout = col((self.stack, 1), gap=0)
+        self._layout = col(stretched(self.stack), gap=0)
         self.setLayout(self._layout)
 
     def show_node(self, state: ClusterState, node: NodeState) -> None:

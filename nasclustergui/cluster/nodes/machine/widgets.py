@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.theme.manager import STATES
-from nasclustergui.ui.widgets.parts import Icon, Tree, col, label, row
+from nasclustergui.ui.widgets.parts import Icon, Label, Tree, col, row, stretched
 
 
 class TableNote(QWidget):
@@ -18,9 +18,9 @@ class TableNote(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self._icon = Icon("info", "text2", 14)
-        self._text = label("", "caption", "text2", wrap=True, select=True)
-        self.setLayout(row(self._icon, (self._text, 1), gap=8, margins=(14, 8, 14, 8)))
+        self._icon = Icon("info", "text_secondary", 14)
+        self._text = Label("", "caption", "text_secondary", wrap=True, select=True)
+        self.setLayout(row(self._icon, stretched(self._text), gap=8, margins=(14, 8, 14, 8)))
         self.hide()
 
     def text(self) -> str:
@@ -38,23 +38,27 @@ class TableNote(QWidget):
 class TableWithNote(QWidget):
     """A table below a `TableNote`.
 
-    `columns` are (title, width) pairs, with -1 for the main column. `hide_below` maps the number of each optional
+    `columns` are (title, width) pairs, with -1 for the main column. `hide_below_width` maps the number of each optional
     column to the table width that it is meant for.
     """
 
     def __init__(
-        self, columns: Sequence[tuple[str, int]], right_aligned: Sequence[int], hide_below: dict[int, int], name: str
+        self,
+        columns: Sequence[tuple[str, int]],
+        right_aligned: Sequence[int],
+        hide_below_width: dict[int, int],
+        name: str,
     ) -> None:
         super().__init__()
         self.note = TableNote()
-        self.tree = Tree(columns, right_aligned, hide_below=hide_below, name=name)
-        self.setLayout(col(self.note, (self.tree, 1), gap=0))
+        self.tree = Tree(columns, right_aligned, hide_below_width=hide_below_width, name=name)
+        self.setLayout(col(self.note, stretched(self.tree), gap=0))
 
 
 def number_cell(text: str, highlight: bool = False) -> Cell:
     """Return a numeric cell, grey if the value is unknown."""
     if text == DASH:
-        return Cell(text, CellKind.NUMBER, role="text3")
+        return Cell(text, CellKind.NUMBER, role="text_muted")
     return Cell(text, CellKind.NUMBER, role="warn" if highlight else "")
 
 
@@ -73,4 +77,4 @@ def freshness_caption(read_at: float | None, is_online: bool, error: str) -> tup
     """
     read_time = _("As of {time}").format(time=short_time(read_at)) if read_at else ""
     problem = error if is_online else _("Not responding")
-    return " · ".join(filter(None, (problem, read_time))), "warn" if problem else "text3"
+    return " · ".join(filter(None, (problem, read_time))), "warn" if problem else "text_muted"

@@ -28,7 +28,19 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, Banner, ContentStack, ElidedLabel, Row, box, button, col, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    Banner,
+    ContentStack,
+    ElidedLabel,
+    Row,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 DEFAULT_PREFIX = "/cluster/"
 UPDATE_INTERVAL_MS = 250  # while the view is visible
@@ -67,7 +79,7 @@ class LiveFeedView(KeySection):
     def _create_widgets(self) -> None:
         self.prefix_edit = input_field(_("Prefix to watch"), 200, self._on_prefix, DEFAULT_PREFIX)
         self.badge = Badge(DisplayState.BUSY, _("Connecting"))
-        self.status_label = ElidedLabel("", "caption", "text2")
+        self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.heartbeats_checkbox = QCheckBox(_("Heartbeats"))
         self.heartbeats_checkbox.setToolTip(_("Also list the heartbeats that the nodes write every few seconds"))
         self.heartbeats_checkbox.toggled.connect(lambda _on: self._show())
@@ -83,7 +95,7 @@ class LiveFeedView(KeySection):
         self.tree = build_table(_("Changes"), widgets.change_columns(self.location), flat=True, severity_first=False)
         self.tree.row_changed.connect(lambda _key: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
-        self.summary_label = ElidedLabel("", "caption", "text3")
+        self.summary_label = ElidedLabel("", "caption", "text_muted")
         self.history_button = tool_button(_("History…"), "history", self._on_history)
         self.restore_button = tool_button(_("Restore old value…"), "undo-2", self._on_restore)
         self.compare_button = tool_button(_("Compare with now…"), "git-compare", self._on_compare, "quiet")
@@ -94,8 +106,16 @@ class LiveFeedView(KeySection):
         self.tree.set_menu(lambda _row: self.row_menu(change_buttons))
         self.diff = DiffView(with_title=True)
         self.diff.hide()
-        listed = box(col((self.tree, 1), row((self.summary_label, 100), None, margins=(12, 4, 12, 4)), gap=0))
-        body = box(col(row(self.banner, margins=(12, 0, 12, 6)), (build_splitter({listed: 3, self.diff: 1}), 1), gap=0))
+        listed = box(
+            col(
+                stretched(self.tree),
+                row(stretched(self.summary_label, factor=100), FLEXIBLE_SPACE, margins=(12, 4, 12, 4)),
+                gap=0,
+            )
+        )
+        body = box(
+            col(row(self.banner, margins=(12, 0, 12, 6)), stretched(build_splitter({listed: 3, self.diff: 1})), gap=0)
+        )
         watch_button = tool_button(_("Watch"), "eye", self._on_prefix)
         self.action_bar = ActionBar(
             [self.pause_button, self.history_button],
@@ -104,7 +124,7 @@ class LiveFeedView(KeySection):
         )
         self.stack = ContentStack(body, _("Connecting to {store}…").format(store=self.location.label))
         self.stack.retry.connect(self.open)
-        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self._show_detail()
         self.setFocusProxy(self.tree)
 

@@ -26,7 +26,17 @@ from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import ElidedLabel, OutputView, Separator, box, col, row, state_column_width
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    ElidedLabel,
+    OutputView,
+    Separator,
+    box,
+    col,
+    row,
+    state_column_width,
+    stretched,
+)
 
 _MAX_LINE_LENGTH = 4_000  # longer lines are truncated, because Qt can take minutes to lay them out
 _HIGHLIGHT_COLORS = {DiffMark.REMOVED: "critical_bg", DiffMark.ADDED: "ok_bg", DiffMark.CHANGED: "warn_bg"}
@@ -40,12 +50,14 @@ class DiffView(QWidget):
         self.title = ElidedLabel("", "strong", "text", middle=True)
         self.diff_rows: tuple[DiffRow, ...] = ()
         self._has_differences = False  # both values exist and differ
-        self._headings = (ElidedLabel("", "label", "text2"), ElidedLabel("", "label", "text2"))
+        self._headings = (ElidedLabel("", "label", "text_secondary"), ElidedLabel("", "label", "text_secondary"))
         self.sides = (OutputView(_("Before")), OutputView(_("After")))
-        columns = [box(col(head, (side, 1), gap=4)) for head, side in zip(self._headings, self.sides, strict=True)]
-        both = row((columns[0], 1), Separator(vertical=True), (columns[1], 1), gap=8)
-        head = [row((self.title, 100), None)] if with_title else []
-        self.setLayout(col(*head, (box(both), 1), gap=6, margins=(12, 8, 12, 0)))
+        columns = [
+            box(col(head, stretched(side), gap=4)) for head, side in zip(self._headings, self.sides, strict=True)
+        ]
+        both = row(stretched(columns[0]), Separator(vertical=True), stretched(columns[1]), gap=8)
+        head = [row(stretched(self.title, factor=100), FLEXIBLE_SPACE)] if with_title else []
+        self.setLayout(col(*head, stretched(box(both)), gap=6, margins=(12, 8, 12, 0)))
         for one, other in (self.sides, self.sides[::-1]):
             one.verticalScrollBar().valueChanged.connect(other.verticalScrollBar().setValue)
             one.horizontalScrollBar().valueChanged.connect(other.horizontalScrollBar().setValue)
@@ -127,11 +139,11 @@ def change_kind_label(kind: ChangeKind) -> str:
     return dict(zip(ChangeKind, labels, strict=True))[kind]
 
 
-def change_kind_cell(kind: ChangeKind, sub: str = "") -> Cell:
+def change_kind_cell(kind: ChangeKind, secondary_text: str = "") -> Cell:
     """Return the cell with the icon and label of a change kind. A gap is shown as a status."""
     if kind is ChangeKind.GAP:
         return Cell(change_kind_label(kind), CellKind.STATE, state=DisplayState.UNKNOWN)
-    return Cell(change_kind_label(kind), CellKind.NAME, CHANGE_ICONS[kind], sub)
+    return Cell(change_kind_label(kind), CellKind.NAME, CHANGE_ICONS[kind], secondary_text)
 
 
 def without_scheme(endpoint: str) -> str:
@@ -193,23 +205,25 @@ def feed_summary(feed: ChangeFeed) -> str:
 def change_columns(store: StoreLocation) -> list[Column[KeyChange]]:
     def key(change: KeyChange) -> Cell:
         gap = change.kind is ChangeKind.GAP
-        return Cell(_("Unavailable changes"), role="text2") if gap else Cell(change.name, CellKind.MONO)
+        return Cell(_("Unavailable changes"), role="text_secondary") if gap else Cell(change.name, CellKind.MONO)
 
     def values(change: KeyChange) -> Cell:
         if change.kind is ChangeKind.GAP:
-            return Cell(gap_text(change, store), role="text2")
+            return Cell(gap_text(change, store), role="text_secondary")
         new = summarize_value(change.new_value, full_size=change.full_sizes[1], max_length=120)
         old = summarize_value(change.old_value, change.old_known, change.full_sizes[0], 120)
-        return Cell(new if change.kind is ChangeKind.CREATED else f"{old} → {new}", CellKind.MONO, role="text2")
+        return Cell(
+            new if change.kind is ChangeKind.CREATED else f"{old} → {new}", CellKind.MONO, role="text_secondary"
+        )
 
     def revision(change: KeyChange) -> Cell:
-        return Cell(str(change.revision), CellKind.NUMBER, role="text2")
+        return Cell(str(change.revision), CellKind.NUMBER, role="text_secondary")
 
     states = state_column_width([change_kind_label(kind) for kind in ChangeKind])
     return [
         Column(
             _("Time"),
-            lambda change: Cell(short_time(change.at), role="text2"),
+            lambda change: Cell(short_time(change.at), role="text_secondary"),
             width=116,
             sort_by=lambda change: change.at,
         ),
@@ -221,7 +235,7 @@ def change_columns(store: StoreLocation) -> list[Column[KeyChange]]:
             value=revision,
             kind=ColumnKind.NUMBER,
             width=90,
-            hide_below=900,
+            hide_below_width=900,
             sort_by=lambda change: change.revision,
         ),
     ]

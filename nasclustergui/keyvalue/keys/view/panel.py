@@ -27,6 +27,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.buttons import OverflowButtonRow, button
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Banner,
     ElidedLabel,
@@ -36,9 +37,9 @@ from nasclustergui.ui.widgets.parts import (
     TextArea,
     box,
     col,
-    label,
     row,
     set_invalid,
+    stretched,
 )
 
 
@@ -51,32 +52,32 @@ class KeyPanel(QWidget):
         self.key_editor = key_editor
         self._folder: TreeItem | None = None
         self.title = ElidedLabel("", "heading", middle=True)
-        self.metadata_label = ElidedLabel("", "caption", "text3")
+        self.metadata_label = ElidedLabel("", "caption", "text_muted")
         self.node_badge = Badge(DisplayState.INFO, _("Written by the node"))
         self.lease_badge = Badge(DisplayState.INFO, label="")
-        self._badges = box(row(self.node_badge, self.lease_badge, None, gap=8))
-        self.help_label = Label("", "caption", "text2", wrap=True)
+        self._badges = box(row(self.node_badge, self.lease_badge, FLEXIBLE_SPACE, gap=8))
+        self.help_label = Label("", "caption", "text_secondary", wrap=True)
         self.merge_button = tool_button(_("Merge…"), "merge", key_editor.save)
         self.retry_button = tool_button(_("Try again"), icon="", callback=key_editor.refresh)
         self.banner = Banner(DisplayState.WARNING, title="", text="", buttons=[self.merge_button, self.retry_button])
         self.banner.hide()
         self.value_editor = ValueEditor()
-        self.save_status_label = ElidedLabel("", "caption", "text2")
+        self.save_status_label = ElidedLabel("", "caption", "text_secondary")
         self._make_buttons()
         text = _("Select a key in the tree, or type part of its name above.")
         self._no_selection = EmptyPlaceholder("key-round", _("No key selected"), text)
         self._folder_page = EmptyPlaceholder(
             "folder", title="", text="", buttons=[button(_("New key here…"), icon="plus", on_click=create_new)]
         )
-        header = row(Icon("key-round", "text2", 18), (self.title, 100), None, gap=8)
-        editor_area = box(col((self.value_editor, 1), gap=0))  # keeps the space while the editor is hidden
-        footer = row((self.save_status_label, 1), self.buttons, gap=8)
+        header = row(Icon("key-round", "text_secondary", 18), stretched(self.title, factor=100), FLEXIBLE_SPACE, gap=8)
+        editor_area = box(col(stretched(self.value_editor), gap=0))  # keeps the space while the editor is hidden
+        footer = row(stretched(self.save_status_label), self.buttons, gap=8)
         above = (header, self.metadata_label, self._badges, self.help_label, self.banner)
-        self._key_page = box(col(*above, (editor_area, 1), footer, gap=8, margins=(16, 12, 16, 8)))
+        self._key_page = box(col(*above, stretched(editor_area), footer, gap=8, margins=(16, 12, 16, 8)))
         self._pages = QStackedWidget()
         for page in (self._no_selection, self._folder_page, self._key_page):
             self._pages.addWidget(page)
-        self.setLayout(col((self._pages, 1), gap=0))
+        self.setLayout(col(stretched(self._pages), gap=0))
         key_editor.changed.connect(self.refresh)
         self.value_editor.edited.connect(self._on_edited)
         shortcut = QShortcut(QKeySequence(QKeySequence.StandardKey.Save), self)
@@ -131,7 +132,7 @@ class KeyPanel(QWidget):
         text = ngettext("{n} key has this prefix.", "{n} keys have this prefix.", folder.key_count or 0).format(
             n=count(folder.key_count)
         )
-        self._folder_page.set_message("folder", "text3", printable(folder.path), text)
+        self._folder_page.set_message("folder", "text_muted", printable(folder.path), text)
         self._pages.setCurrentWidget(self._folder_page)
 
     def _show_metadata(self) -> None:
@@ -238,17 +239,17 @@ class ValueEditor(QWidget):
             self.format_box.addItem(title, form)
         self.format_box.activated.connect(self._on_format_selected)
         self.format_button = tool_button(_("Format"), "list-tree", self.format, "quiet")
-        self.note = label("", "caption", "text3")
+        self.note = Label("", "caption", "text_muted")
         self.text_area = TextArea("", mono=True)
         self.text_area.setAccessibleName(_("Value"))
         self.text_area.textChanged.connect(self._on_text)
         self._error_label = Label("", "caption", "critical", wrap=True)
-        self._error_row = box(row(Icon("octagon-x", "critical", 14), (self._error_label, 1), gap=6))
+        self._error_row = box(row(Icon("octagon-x", "critical", 14), stretched(self._error_label), gap=6))
         self._error_row.hide()
         self._validate_timer = single_shot_timer(self, _VALIDATE_DELAY_MS, self._validate)
-        self.tools = row(label(_("Show as"), "caption", "text2"), self.format_box, self.format_button, gap=8)
+        self.tools = row(Label(_("Show as"), "caption", "text_secondary"), self.format_box, self.format_button, gap=8)
         self.tools.addWidget(self.note, 1)
-        self.setLayout(col(self.tools, (self.text_area, 1), self._error_row, gap=6))
+        self.setLayout(col(self.tools, stretched(self.text_area), self._error_row, gap=6))
         self.setFocusProxy(self.text_area)
 
     def show_draft(self, draft: ValueDraft, keep_position: bool = False) -> None:

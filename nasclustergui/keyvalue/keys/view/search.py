@@ -23,7 +23,7 @@ from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_r
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Row, Separator, box, col, row
+from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Row, Separator, box, col, row, stretched
 
 _DEBOUNCE_MS = 350  # delay after the last keystroke
 _PROGRESS_INTERVAL_MS = 120
@@ -47,15 +47,15 @@ class KeySearchView(KeySection):
         self.values_box = QCheckBox(_("Search values too"))
         self.values_box.setToolTip(_("Reads at most {size} of values.").format(size=size(MAX_SEARCH_BYTES)))
         self.values_box.toggled.connect(lambda _on: self.start())
-        self.status_label = ElidedLabel("", "caption", "text2")
+        self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.stop_button = tool_button(_("Stop"), "x", self.stop, "quiet")
         self.stop_button.hide()
         self.tree = build_table(_("Search results"), self._columns(), flat=True)
         self.banner = Banner(DisplayState.CRITICAL, title="")
-        self._banner_row = box(row((self.banner, 1), margins=(8, 4, 8, 4)))
+        self._banner_row = box(row(stretched(self.banner), margins=(8, 4, 8, 4)))
         self._banner_row.hide()
-        tools = row(self.values_box, (self.status_label, 1), self.stop_button, gap=10, margins=(12, 4, 8, 4))
-        self.setLayout(col(tools, Separator(), self._banner_row, (self.tree, 1), gap=0))
+        tools = row(self.values_box, stretched(self.status_label), self.stop_button, gap=10, margins=(12, 4, 8, 4))
+        self.setLayout(col(tools, Separator(), self._banner_row, stretched(self.tree), gap=0))
         self.tree.row_changed.connect(lambda _key: self._emit_current_key(self.key_selected))
         self.tree.row_activated.connect(lambda _key: self._emit_current_key(self.key_activated))
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self.start)
@@ -156,12 +156,12 @@ class KeySearchView(KeySection):
             return Cell(HIDDEN if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
 
         def revision(hit: SearchHit) -> Cell:
-            return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text3")
+            return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text_muted")
 
         return [
             Column(_("Key"), lambda hit: Cell(printable(hit.kv.key), CellKind.NAME, "key-round"), width=STRETCH),
             Column(_("Value"), value, width=240),
-            Column(title=_("Revision"), value=revision, kind=ColumnKind.NUMBER, width=96, hide_below=760),
+            Column(title=_("Revision"), value=revision, kind=ColumnKind.NUMBER, width=96, hide_below_width=760),
         ]
 
     def _emit_current_key(self, signal: SignalInstance) -> None:

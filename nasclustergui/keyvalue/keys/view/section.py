@@ -24,7 +24,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.menus import MenuEntry, build_menu
 from nasclustergui.ui.pages.section import build_splitter, tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, ContentStack, button, col
+from nasclustergui.ui.widgets.parts import Badge, ContentStack, button, col, stretched
 
 FADE_MS = 500
 _CONFIG_PREFIX = b"/cluster/config/"
@@ -72,7 +72,7 @@ class KeysSection(KeySection):
         self.action_bar: ActionBar = ActionBar(
             [refresh_button, self.new_button], menu=self._menu_groups, leading=[self.live_badge]
         )
-        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.table)
 
     def _connect(self) -> None:

@@ -49,7 +49,7 @@ class KeyDelegate(CellDelegate):
                 draw_icon(
                     painter,
                     name,
-                    color=role_color("text3"),
+                    color=role_color("text_muted"),
                     x=rect.left() - side - 2,
                     y=rect.center().y() - side // 2,
                     size=side,
@@ -102,7 +102,7 @@ class KeyTable(FlatTable):
             headers,
             sample=self._sample_rows,
             right_aligned=(REVISION_COLUMN,),
-            hide_below=_OPTIONAL_COLUMNS,
+            hide_below_width=_OPTIONAL_COLUMNS,
         )
         self.table_menu = TableMenu(self, header, self.columns, export_rows=model.exported_rows)
         self.restyle()

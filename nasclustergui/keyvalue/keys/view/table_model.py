@@ -130,9 +130,11 @@ def item_cell(entry: TreeItem, column: int, store: StoreLocation, unsaved: bool 
     if column == VALUE_COLUMN:
         if entry.key_count is None:
             return EMPTY_CELL
-        return Cell(ngettext("{n} key", "{n} keys", entry.key_count).format(n=count(entry.key_count)), role="text3")
+        return Cell(
+            ngettext("{n} key", "{n} keys", entry.key_count).format(n=count(entry.key_count)), role="text_muted"
+        )
     if entry.kind is ItemKind.KEY and entry.kv is not None:
-        return Cell(count(entry.kv.mod_revision), CellKind.NUMBER, role="text3")
+        return Cell(count(entry.kv.mod_revision), CellKind.NUMBER, role="text_muted")
     return Cell()
 
 
@@ -144,9 +146,9 @@ def _name_cell(entry: TreeItem, store: StoreLocation, unsaved: bool = False) -> 
     if entry.kind is ItemKind.KEY:
         leased = store.wording(etcd=_("leased"), consul=_("locked")) if entry.kv is not None and entry.kv.lease else ""
         notes += [_("unsaved") if unsaved else "", row_note(entry.path) or leased]
-    sub = " · ".join(filter(None, notes))
+    secondary_text = " · ".join(filter(None, notes))
     if entry.kind is ItemKind.KEY and not entry.name:
-        return Cell(_("(same name as its folder)"), CellKind.NAME, "key-round", sub, role="text2")
+        return Cell(_("(same name as its folder)"), CellKind.NAME, "key-round", secondary_text, role="text_secondary")
     folder_icon = "folder-open" if entry.expanded else "folder"
     icon = folder_icon if entry.folder else "key-round"
     state = _STATES.get(entry.mark, "")
@@ -155,9 +157,9 @@ def _name_cell(entry: TreeItem, store: StoreLocation, unsaved: bool = False) -> 
         text=entry.name,
         kind=CellKind.NAME,
         icon=icon,
-        sub=sub,
+        secondary_text=secondary_text,
         state=state,
-        role="text3" if deleted else "",
+        role="text_muted" if deleted else "",
         stale=deleted,
     )
 
@@ -166,13 +168,13 @@ def _placeholder_cell(entry: TreeItem) -> Cell:
     if (folder := entry.parent) is not None and folder.error is not None:
         text = join_sentences(_("Failed to load: {reason}").format(reason=folder.error), _("Press Enter to retry."))
         return Cell(text, CellKind.NAME, "octagon-x", state=DisplayState.CRITICAL)
-    return Cell(_("Reading…"), CellKind.NAME, "loader", role="text3")
+    return Cell(_("Reading…"), CellKind.NAME, "loader", role="text_muted")
 
 
 def accessible_text(entry: TreeItem, store: StoreLocation) -> str:
     """Describe the row for screen readers."""
     name_cell = _name_cell(entry, store)
-    parts = [name_cell.text, name_cell.sub]
+    parts = [name_cell.text, name_cell.secondary_text]
     if entry.folder:
         parts.append(_("folder, expanded") if entry.expanded else _("folder, collapsed"))
         if entry.key_count is not None:

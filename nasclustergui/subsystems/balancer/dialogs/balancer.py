@@ -23,7 +23,7 @@ from nasclustergui.subsystems.balancer.specs import BalancerSpec
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Field, Label, box, button, col, combo, side_by_side
+from nasclustergui.ui.widgets.parts import Field, Label, box, button, col, combo, side_by_side, stretched
 
 _CUSTOM = "custom"
 _DEFAULT_PORT = "8080"  # default port for servers
@@ -89,8 +89,8 @@ class BalancerDialog(FormDialog):
         names = ("name", "binds", "path", "check", "expect", "certificate", "timeouts")
         self.text_edits = {name: QLineEdit() for name in names}
         self.redirect = QCheckBox(_("Redirect http to https"))
-        self.servers = ServersField(self._profile, self.watch)
-        self.notes = Label("", "caption", "text2", wrap=True)
+        self.servers = ServersField(self._profile, self.revalidate_on_change)
+        self.notes = Label("", "caption", "text_secondary", wrap=True)
 
     def _build_layout(self) -> None:
         labels = {
@@ -107,7 +107,7 @@ class BalancerDialog(FormDialog):
             "certificate": (_("TLS certificate"), _("A PEM file on the HAProxy nodes")),
         }
         editors = {**self.text_edits, **self.combos}
-        fields = {name: self.field(name, title, editors[name], hint) for name, (title, hint) in labels.items()}
+        fields = {name: self.add_field(name, title, editors[name], hint) for name, (title, hint) in labels.items()}
         lines = (("mode", "balance", "sticky"), ("check", "expect", "timeouts"), ("frontend", "path", "certificate"))
         self.advanced_box = box(
             col(*(side_by_side(*(fields[name] for name in line)) for line in lines), self.redirect, gap=10)
@@ -116,10 +116,10 @@ class BalancerDialog(FormDialog):
         advanced_button = button(
             _("All settings"), "quiet", "sliders-horizontal", small=True, on_click=self._toggle_advanced
         )
-        self.watch(self.redirect)
+        self.revalidate_on_change(self.redirect)
         preset_field = () if self._name else (Field(_("Preset"), self.preset_combo),)
         first_row = side_by_side(*preset_field, fields["name"], fields["binds"])
-        self.build_layout(first_row, self.notes, self.advanced_box, (self.servers, 1), buttons=[advanced_button])
+        self.build_layout(first_row, self.notes, self.advanced_box, stretched(self.servers), buttons=[advanced_button])
 
     def _toggle_advanced(self) -> None:
         self.advanced_box.setVisible(self.advanced_box.isHidden())

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.fields import TextArea
-from nasclustergui.ui.widgets.parts import Label, button, row
+from nasclustergui.ui.widgets.parts import Label, button, row, stretched
 
 _PARAGRAPH_SEPARATOR = "\u2029"  # QTextDocument's line separator
 
@@ -50,11 +50,11 @@ class HaproxyConfigDialog(ValidatingDialog):
         self.editor.setAccessibleName(_("HAProxy configuration"))
         self.editor.setLineWrapMode(QPlainTextEdit.LineWrapMode.NoWrap)
         self._unedited = self.editor.document().toRawText()
-        self.result_label = Label("", "body", "text2", wrap=True)
-        self._position = Label("", "caption", "text3")
+        self.result_label = Label("", "body", "text_secondary", wrap=True)
+        self._position = Label("", "caption", "text_muted")
         self.validate_button = button(_("Validate"), icon="square-check", on_click=self._validate)
-        status = row((self.result_label, 1), self._position, gap=12)
-        self.build_layout((self.editor, 1), status, buttons=[self.validate_button])
+        status = row(stretched(self.result_label), self._position, gap=12)
+        self.build_layout(stretched(self.editor), status, buttons=[self.validate_button])
         self.editor.textChanged.connect(self._on_edited)
         self.editor.cursorPositionChanged.connect(self._show_position)
         self._show_position()

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.plans import MAX_WEIGHT, plan_copy_config, plan_weight, require_server
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.widgets.parts import OutputView, combo
+from nasclustergui.ui.widgets.parts import OutputView, combo, stretched
 
 
 def weight_box(weight: int | None) -> QSpinBox:
@@ -37,7 +37,7 @@ class WeightDialog(FormDialog):
         self.weight = weight_box(require_server(state, balancer, server)[1].weight)
         hint = _("With 0, the server keeps its clients but gets no new ones.")
         self.build_layout(
-            self.field("weight", _("Weight, 0 to {maximum}").format(maximum=MAX_WEIGHT), self.weight, hint)
+            self.add_field("weight", _("Weight, 0 to {maximum}").format(maximum=MAX_WEIGHT), self.weight, hint)
         )
         self.weight.selectAll()
 
@@ -60,8 +60,8 @@ class ConfigDriftDialog(FormDialog):
         self._state = state
         self.source = combo((host.node, host) for host in state.usable_hosts)
         self.diff_view = OutputView(_("Changes on the other nodes"))
-        source = self.field("node", _("Source node"), self.source, _("Its file is copied to the other nodes."))
-        self.build_layout(source, (self.diff_view, 1))
+        source = self.add_field("node", _("Source node"), self.source, _("Its file is copied to the other nodes."))
+        self.build_layout(source, stretched(self.diff_view))
 
     def refresh(self) -> None:
         source: HaproxyNode = self.source.currentData()

@@ -11,7 +11,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.balancer.dialogs.forms import weight_box
 from nasclustergui.subsystems.balancer.specs import ServerSpec, join_host_port
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Label, box, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -39,7 +39,7 @@ class ServerRowEditor:
             weight = _("Weight of {server}")
         self.address.setAccessibleName(address.format(server=spec.name))
         self.weight.setAccessibleName(weight.format(server=spec.name))
-        self.cells = (box(row(self.checkbox, (self.name, 1), gap=4)), self.address, self.weight, self.backup)
+        self.cells = (box(row(self.checkbox, stretched(self.name), gap=4)), self.address, self.weight, self.backup)
         for editor in (self.address, self.weight, self.backup):
             editor.setEnabled(selected)
             self.checkbox.toggled.connect(editor.setEnabled)
@@ -67,12 +67,12 @@ class ServersField(QWidget):
         self._grid.setHorizontalSpacing(12)
         self._grid.setColumnStretch(3, 1)
         for column, title in enumerate((_("Address"), _("Weight")), 1):
-            self._grid.addWidget(Label(title, "caption", "text2"), 0, column)
+            self._grid.addWidget(Label(title, "caption", "text_secondary"), 0, column)
         add_button = button(
             _("Add other host"), "quiet", "plus", small=True, on_click=lambda: self._add_row(ServerSpec("", address=""))
         )
-        head = row(Label(_("Servers"), "heading"), None, add_button)
-        self.setLayout(col(head, (FormScrollArea(box(col(self._grid, None, gap=0))), 1), gap=6))
+        head = row(Label(_("Servers"), "heading"), FLEXIBLE_SPACE, add_button)
+        self.setLayout(col(head, stretched(FormScrollArea(box(col(self._grid, FLEXIBLE_SPACE, gap=0)))), gap=6))
 
     def set_servers(self, servers: Sequence[ServerSpec], port: str) -> None:
         """Select the given servers, and offer the other nodes with this port and the same weight."""

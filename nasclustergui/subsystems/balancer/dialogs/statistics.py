@@ -17,7 +17,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.pages.section import build_tabs
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.widgets.parts import ContentStack, Label, Tree, button, col, row
+from nasclustergui.ui.widgets.parts import ContentStack, Label, Tree, button, col, row, stretched
 
 
 class StatisticsTab(IntEnum):
@@ -61,7 +61,7 @@ class _TableView(ContentStack):
     def _cells(self, texts: tuple[str, ...], stale: bool) -> tuple[Cell, ...]:
         text_cells = (Cell(printable(text), stale=stale) for text in texts[: self._text_columns])
         numbers = (
-            Cell(text, CellKind.NUMBER, role="text3" if text == DASH else "", stale=stale)
+            Cell(text, CellKind.NUMBER, role="text_muted" if text == DASH else "", stale=stale)
             for text in texts[self._text_columns :]
         )
         return (*text_cells, *numbers)
@@ -83,9 +83,9 @@ class HaproxyStatisticsDialog(DialogFrame):
         self.views = [_TableView(name, *content) for name, content in contents.items()]
         self.tabs, pages = build_tabs(self.windowTitle(), dict(zip(contents, self.views, strict=True)))
         self.tabs.setCurrentIndex(tab)
-        self.note = Label("", "body", "text2", wrap=True)
-        footer = row((self.note, 1), button(_("Close"), on_click=self.reject), gap=8, margins=(24, 12, 24, 12))
-        self.compose(col(self.tabs, (pages, 1), gap=8, margins=(24, 8, 24, 16)), footer)
+        self.note = Label("", "body", "text_secondary", wrap=True)
+        footer = row(stretched(self.note), button(_("Close"), on_click=self.reject), gap=8, margins=(24, 12, 24, 12))
+        self.compose(col(self.tabs, stretched(pages), gap=8, margins=(24, 8, 24, 16)), footer)
 
     def show_state(self, state: BalancerState, stale_reason: str) -> None:
         """Show a new state. `stale_reason` says why it is out of date, and is normally ""."""

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.plans import common_config, plan_config
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.widgets.parts import OutputView, combo
+from nasclustergui.ui.widgets.parts import OutputView, combo, stretched
 
 
 class ConfigHistoryDialog(FormDialog):
@@ -44,7 +44,7 @@ class ConfigHistoryDialog(FormDialog):
         self.version = combo(())
         self.diff_view = OutputView(_("Changes"))
         self.build_layout(
-            self.field("version", _("Configuration before this change"), self.version), (self.diff_view, 1)
+            self.add_field("version", _("Configuration before this change"), self.version), stretched(self.diff_view)
         )
         self.version.currentIndexChanged.connect(self._read_selected)
         self.diff_view.set_text(_("Reading…"))

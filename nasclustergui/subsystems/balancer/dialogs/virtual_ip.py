@@ -13,7 +13,7 @@ from nasclustergui.subsystems.balancer.presets import free_router_id
 from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip, read_vip_spec
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.widgets.parts import Field, Label, col, combo, row, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col, combo, row, side_by_side
 
 
 class VirtualIpDialog(FormDialog):
@@ -44,13 +44,17 @@ class VirtualIpDialog(FormDialog):
 
     def _build_layout(self) -> None:
         fields = (
-            self.field("address", _("Address"), self.address, _("Unused, with prefix length")),
-            self.field("interface", _("Interface"), self.interface, _("Empty: detect from the address")),
-            self.field("name", _("Name"), self.name),
-            self.field("router_id", _("Router ID"), self.router_id, _("VRRP router ID, unique in the network")),
+            self.add_field("address", _("Address"), self.address, _("Unused, with prefix length")),
+            self.add_field("interface", _("Interface"), self.interface, _("Empty: detect from the address")),
+            self.add_field("name", _("Name"), self.name),
+            self.add_field("router_id", _("Router ID"), self.router_id, _("VRRP router ID, unique in the network")),
         )
-        node_choices = col(Label(_("Eligible nodes"), "label", "text2"), row(*self.nodes.values(), None, gap=16), gap=6)
-        self.watch(self.preferred, *self.nodes.values())
+        node_choices = col(
+            Label(_("Eligible nodes"), "label", "text_secondary"),
+            row(*self.nodes.values(), FLEXIBLE_SPACE, gap=16),
+            gap=6,
+        )
+        self.revalidate_on_change(self.preferred, *self.nodes.values())
         self.build_layout(
             side_by_side(*fields[:2]),
             side_by_side(*fields[2:]),

@@ -42,9 +42,9 @@ class FollowServiceDialog(PlanForm):
                 self.store.setCurrentText(settings.store.label)
         self.build_form(
             side_by_side(
-                self.field("balancer", _("Load balancer"), self.balancer),
-                self.field("service", _("Service"), self.service),
-                self.field("store", _("Registered in"), self.store),
+                self.add_field("balancer", _("Load balancer"), self.balancer),
+                self.add_field("service", _("Service"), self.service),
+                self.add_field("store", _("Registered in"), self.store),
             )
         )
 

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.balancer.model import (
     ServerStatus,
 )
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.drop_tree import DropTree
 from nasclustergui.ui.tables.tree import state_column_width
 from nasclustergui.ui.theme.states import DisplayState
@@ -27,7 +28,7 @@ STATUS_COLUMN = 3  # index of the status column
 _MAX_EXPANDED_SERVERS = 200
 _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
 RecentRates = Callable[[str], tuple[float, ...]]  # row key → the values of its sparkline
-_UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text3")
+_UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text_muted")
 
 
 _BADGES = {
@@ -117,7 +118,7 @@ def _cells(
         name,
         _shared_cell(item.address, CellKind.MONO, stale=stale),
         _shared_cell(mode),
-        _shared_cell(badge.label, CellKind.STATE, state=display_state, sub=badge.detail),
+        _shared_cell(badge.label, CellKind.STATE, state=display_state, secondary_text=badge.detail),
         *(numbers if is_loaded else (_UNKNOWN,) * 3),
     )
 
@@ -247,12 +248,14 @@ def balancer_tree() -> DropTree:
         balancer_badge(Balancer("", servers=(BackendServer(""),) * 10)).label,
     )
     state = state_column_width(badge_texts, _("status {status}").format(status="503, 2 h 58 min"))
-    headers = [(_("Load balancer / server"), -1), (_("Address"), 180), (_("Mode"), 64), (_("Status"), state)]
+    headers = [(_("Load balancer / server"), STRETCH), (_("Address"), 180), (_("Mode"), 64), (_("Status"), state)]
     headers += [(_("Sessions"), 84), (_("New sessions"), 168), (_("Errors"), 76), (_("Weight"), 72)]
     name = _("Load balancers and their servers")
     # Optional column → the view width in pixels that it is meant for: mode, weight, address and new sessions.
-    hide_below = {2: 1200, 7: 980, 1: 900, 5: 720}
-    return DropTree(headers, right_aligned=(4, 5, 6, 7), hide_below=hide_below, name=name, severity_first=False)
+    hide_below_width = {2: 1200, 7: 980, 1: 900, 5: 720}
+    return DropTree(
+        headers, right_aligned=(4, 5, 6, 7), hide_below_width=hide_below_width, name=name, severity_first=False
+    )
 
 
 def subtitle_text(state: BalancerState) -> str:

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus,
 from nasclustergui.ui.charts.axis import ENTRIES, MILLISECONDS, PER_SECOND, RATE
 from nasclustergui.ui.charts.statistics_pane import StatisticsPane
 from nasclustergui.ui.charts.strip_chart import StripChart
-from nasclustergui.ui.widgets.parts import ElidedLabel, Tree, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Tree, button, col, row, stretched
 
 GAP_SECONDS = 45.0  # a longer pause breaks a chart's line; polls are up to 15 s apart, more if a node is slow
 COUNTERS = ("requests", "failed", "errors", "bytes_in", "bytes_out")
@@ -94,7 +94,13 @@ class TrafficPane(QWidget):
         self.title = ElidedLabel("", "strong")
         self.total_button = button(_("All load balancers"), "quiet", small=True, on_click=self.refresh)
         self.total_button.setCheckable(True)
-        self.setLayout(col(row(self.title, None, self.total_button, margins=(4, 0, 0, 0)), (self.statistics, 1), gap=4))
+        self.setLayout(
+            col(
+                row(self.title, FLEXIBLE_SPACE, self.total_button, margins=(4, 0, 0, 0)),
+                stretched(self.statistics),
+                gap=4,
+            )
+        )
         tree.row_changed.connect(lambda _key: self.refresh())
 
     def refresh(self) -> None:

@@ -36,6 +36,7 @@ from nasclustergui.ui.widgets.parts import (
     col,
     combo,
     row,
+    stretched,
 )
 
 NODE_MIME_TYPE = "application/x-nasclustergui-node"  # the MIME type of a dragged node
@@ -76,10 +77,12 @@ class BalancersSection(Section):
         self._make_buttons()
         self.filter_controls = [self.status_filter]
         self.action_bar = ActionBar([self.drain_button, self.ready_button, self.edit_button], menu=self.menu_groups)
-        hint = Label(_("Drag a node onto a load balancer:"), "caption", "text2")
-        nodes = row(hint, (self.nodes, 1), self.add_button, gap=8, margins=(12, 4, 12, 0))
-        self.stack = ContentStack(box(col((self.tree, 1), Separator(), nodes, gap=0)), _("Loading load balancers…"))
-        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        hint = Label(_("Drag a node onto a load balancer:"), "caption", "text_secondary")
+        nodes = row(hint, stretched(self.nodes), self.add_button, gap=8, margins=(12, 4, 12, 0))
+        self.stack = ContentStack(
+            box(col(stretched(self.tree), Separator(), nodes, gap=0)), _("Loading load balancers…")
+        )
+        self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.tree)
         self._connect_signals()
         self._update_buttons()

@@ -19,6 +19,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     ElidedLabel,
     Icon,
@@ -28,7 +29,9 @@ from nasclustergui.ui.widgets.parts import (
     button,
     clear_layout,
     col,
+    fixed_space,
     row,
+    stretched,
 )
 from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
@@ -54,7 +57,7 @@ class VirtualIpCard(Panel):
         self._move_to = partial(section.propose_plan, plan_move_vip, name)
         self._shown: tuple[VirtualIp, str] | None = None
         self._title = Label("", "strong")
-        self._subtitle = Label("", "caption", "text2")
+        self._subtitle = Label("", "caption", "text_secondary")
         self._routers = WrapLayout(gap=28)
         self.move_button = button(
             _("Move VIP…"), "normal", "arrow-left-right", small=True, on_click=self._choose_target
@@ -68,8 +71,15 @@ class VirtualIpCard(Panel):
         )
         menu_only = (self.test_failover_button, self.edit_button, self.delete)
         actions = ActionsButton(lambda: [menu_only])
-        heading = col(None, self._title, self._subtitle, None, gap=2)
-        parts = (Icon("globe", "accent_text"), heading, 16, (box(self._routers), 1), self.move_button, actions)
+        heading = col(FLEXIBLE_SPACE, self._title, self._subtitle, FLEXIBLE_SPACE, gap=2)
+        parts = (
+            Icon("globe", "accent_text"),
+            heading,
+            fixed_space(16),
+            stretched(box(self._routers)),
+            self.move_button,
+            actions,
+        )
         super().__init__(row(*parts, gap=12, margins=(14, 8, 12, 8)))
         self.setFocusProxy(actions)
         for item in menu_only:
@@ -103,13 +113,13 @@ class VirtualIpCard(Panel):
                 status.label,
                 bool(disabled_reason) or status.state != "ok",
             )
-            head = row(ElidedLabel(router.node, "medium"), badge, None, gap=6)
+            head = row(ElidedLabel(router.node, "medium"), badge, FLEXIBLE_SPACE, gap=6)
             priority = _("priority {n}").format(n=router.priority)
             if router.priority < router.base_priority:
                 priority = _("priority {n} of {base}: check failing").format(
                     n=router.priority, base=router.base_priority
                 )
-            self._routers.addWidget(box(col(head, ElidedLabel(priority, "caption", "text2"), gap=2)))
+            self._routers.addWidget(box(col(head, ElidedLabel(priority, "caption", "text_secondary"), gap=2)))
 
     def _choose_target(self) -> None:
         """Move the virtual IP to the only standby node, or offer a menu if there are several."""

@@ -8,11 +8,10 @@ from collections.abc import Callable
 from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.cli.show import read_state
@@ -151,7 +150,7 @@ def add_osds(session: Session, options: Namespace) -> Exit:
         if session.profile.node(node) is None:
             raise InvalidInput(_("The profile has no node “{node}”.").format(node=node))
         disks.setdefault(node, []).append(disk)
-    surveys = tuple(run_job(Job("read", quiet=True), partial(session.machines.survey_disks, node)) for node in disks)
+    surveys = tuple(run_without_progress("read", partial(session.machines.survey_disks, node)) for node in disks)
     return _run(session, options, plan_add_osds, surveys, disks)
 
 

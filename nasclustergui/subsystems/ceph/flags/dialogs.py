@@ -21,7 +21,7 @@ class ClusterFlagsDialog(CephForm):
             choice.setChecked(is_flag_set(flag, context.state.flags))
             choice.setToolTip(_(FLAG_EFFECTS[flag]))
         choices = list(self.flags.values())
-        self.watch(*choices)
+        self.revalidate_on_change(*choices)
         rows = 4
         columns = (box(col(*choices[first : first + rows], gap=6)) for first in range(0, len(choices), rows))
         self.build_form(side_by_side(*columns))
@@ -41,7 +41,7 @@ class MuteCheckDialog(CephForm):
         self._code = code
         durations = ((units.duration(hours * 3600), hours * 3600) for hours in (1, 4, 24, 168))
         self.duration = combo((*durations, (_("No limit"), None)))
-        self.build_form(self.field("duration", _("Duration"), self.duration))
+        self.build_form(self.add_field("duration", _("Duration"), self.duration))
 
     def make_plan(self) -> Plan:
         return plan_mute_check(self._state, self._code, self._cluster_name, seconds=self.duration.currentData())

@@ -50,11 +50,12 @@ class CreateImageDialog(CephForm):
         self.data_pool = combo(((_("The same pool"), ""), *data_pools))
         self.build_form(
             side_by_side(
-                self.field("name", _("Name"), self.name),
-                self.field("size", _("Size"), self.image_size, _("For example 500G")),
+                self.add_field("name", _("Name"), self.name),
+                self.add_field("size", _("Size"), self.image_size, _("For example 500G")),
             ),
             side_by_side(
-                self.field("pool", _("Pool"), self.pool), self.field("data_pool", _("Data pool"), self.data_pool)
+                self.add_field("pool", _("Pool"), self.pool),
+                self.add_field("data_pool", _("Data pool"), self.data_pool),
             ),
         )
 
@@ -71,8 +72,8 @@ class ResizeImageDialog(CephForm):
         self._spec = spec
         self.image_size = QLineEdit(exact_size(image.size or 0))
         self.allow_shrink = QCheckBox(_("Allow shrinking"))
-        self.watch(self.allow_shrink)
-        self.build_form(self.field("size", _("Size"), self.image_size, _("For example 500G")), self.allow_shrink)
+        self.revalidate_on_change(self.allow_shrink)
+        self.build_form(self.add_field("size", _("Size"), self.image_size, _("For example 500G")), self.allow_shrink)
 
     def make_plan(self) -> Plan:
         size = parse_bytes(self.image_size.text())
@@ -91,7 +92,7 @@ class SnapshotImageDialog(CephForm):
         self._spec = spec
         self.name = QLineEdit(time.strftime("%Y-%m-%d-%H%M"))
         self.name.selectAll()
-        self.build_form(self.field("name", _("Name"), self.name))
+        self.build_form(self.add_field("name", _("Name"), self.name))
 
     def make_plan(self) -> Plan:
         return plan_create_snapshot(self._state, f"{self._spec}@{self.name.text().strip()}", self._cluster_name)
@@ -110,7 +111,7 @@ class CloneImageDialog(CephForm):
         parent_pool = spec.partition("/")[0]
         self.pool.setCurrentText(parent_pool)
         self.build_form(
-            side_by_side(self.field("name", _("Name"), self.name), self.field("pool", _("Pool"), self.pool))
+            side_by_side(self.add_field("name", _("Name"), self.name), self.add_field("pool", _("Pool"), self.pool))
         )
 
     def make_plan(self) -> Plan:
@@ -127,7 +128,7 @@ class RestoreImageDialog(CephForm):
         )
         self._spec = spec
         self.name = QLineEdit(image.name)
-        self.build_form(self.field("name", _("Name"), self.name))
+        self.build_form(self.add_field("name", _("Name"), self.name))
 
     def make_plan(self) -> Plan:
         return plan_restore_image(self._state, self._spec, self._cluster_name, new_name=self.name.text().strip())
@@ -144,8 +145,8 @@ class MapImageDialog(CephForm):
         self.node = combo((node.name, node.name) for node in context.profile.nodes)
         self.at_boot = QCheckBox(_("Also map it at boot"))
         self.shared = QCheckBox(_("Allow use by several machines (cluster file systems only)"))
-        self.watch(self.at_boot, self.shared)
-        self.build_form(self.field("node", _("Node"), self.node), self.at_boot, self.shared)
+        self.revalidate_on_change(self.at_boot, self.shared)
+        self.build_form(self.add_field("node", _("Node"), self.node), self.at_boot, self.shared)
 
     def make_plan(self) -> Plan:
         return plan_map_image(
@@ -169,7 +170,7 @@ class UnmapImageDialog(CephForm):
         )
         self._spec = spec
         self.node = combo((node, node) for node in sorted(nodes))
-        self.build_form(self.field("node", _("Node"), self.node))
+        self.build_form(self.add_field("node", _("Node"), self.node))
 
     def make_plan(self) -> Plan:
         return plan_unmap_image(self._state, self._spec, self.node.currentData(), self._cluster_name)

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.osds.disk_plans import MIN_OSD_BYTES, check_can_add_osds, plan_add_osds
 from nasclustergui.subsystems.ceph.osds.plans import plan_restart_osd, plan_reweight
 from nasclustergui.subsystems.ceph.osds.safety import require_osd
-from nasclustergui.ui.widgets.parts import Label, box, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, col
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _DISK_LIST_HEIGHT = 180
@@ -40,9 +40,9 @@ class AddOsdsDialog(CephForm):
         super().__init__(context, _("Add OSDs"), description)
         self.disks: dict[tuple[str, str], QCheckBox] = {}
         self._surveys: dict[str, DiskSurvey] = {}
-        self._status = Label(_("Checking the nodes…"), "body", "text2", wrap=True)
+        self._status = Label(_("Checking the nodes…"), "body", "text_secondary", wrap=True)
         self._disk_list = col(self._status, gap=6)
-        scroll_area = FormScrollArea(box(col(self._disk_list, None)))
+        scroll_area = FormScrollArea(box(col(self._disk_list, FLEXIBLE_SPACE)))
         scroll_area.setFixedHeight(_DISK_LIST_HEIGHT)
         self.build_form(scroll_area)
         reading = context.reader.read(
@@ -59,11 +59,11 @@ class AddOsdsDialog(CephForm):
                 continue
             self._surveys[node] = survey
             if not survey.blank_devices:
-                self._disk_list.addWidget(Label(_("No blank disks"), "caption", "text2"))
+                self._disk_list.addWidget(Label(_("No blank disks"), "caption", "text_secondary"))
             for device in survey.blank_devices:
                 choice = QCheckBox(describe_device(device).replace("&", "&&"))
                 self.disks[node, device.path] = choice
-                self.watch(choice)
+                self.revalidate_on_change(choice)
                 self._disk_list.addWidget(choice)
 
     def make_plan(self) -> Plan:
@@ -86,7 +86,7 @@ class ReweightOsdDialog(CephForm):
         self._name = name
         self.percent = QSpinBox(minimum=1, maximum=100, value=round(100 * osd.reweight))
         self.percent.setSuffix(" %")
-        self.build_form(self.field("weight", _("Weight"), self.percent))
+        self.build_form(self.add_field("weight", _("Weight"), self.percent))
 
     def make_plan(self) -> Plan:
         return plan_reweight(self._state, self._name, self.percent.value() / 100, self._cluster_name)
@@ -98,7 +98,7 @@ class RestartOsdDialog(CephForm):
         super().__init__(context, _("Restart {osd}").format(osd=osd.name), _("An OSD that is stopped is started."))
         self._name = name
         self.force = QCheckBox(_("Force the restart even if I/O stops"))
-        self.watch(self.force)
+        self.revalidate_on_change(self.force)
         self.build_form(self.force)
 
     def make_plan(self) -> Plan:

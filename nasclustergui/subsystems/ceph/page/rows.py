@@ -93,7 +93,9 @@ def _bucket_cells(osds: Sequence[Osd], flags: frozenset[str], stale: bool) -> tu
     state = DisplayState.OK
     if up < len(osds):
         state = DisplayState.WARNING if up else DisplayState.CRITICAL
-    status = Cell(osds_up_text(up, len(osds)), CellKind.STATE, sub=", ".join(sorted(flags)), state=state, stale=stale)
+    status = Cell(
+        osds_up_text(up, len(osds)), CellKind.STATE, secondary_text=", ".join(sorted(flags)), state=state, stale=stale
+    )
     if not (total := sum(osd.size or 0 for osd in osds)):
         return (status,)
     fraction = sum(osd.used or 0 for osd in osds) / total
@@ -132,7 +134,10 @@ class ImageRowBuilder:
 
 def _snapshot_row(image: RbdImage, snapshot: ImageSnapshot, stale: bool) -> Row:
     name = Cell(
-        printable(snapshot.name), CellKind.NAME, icon="camera", sub=_("protected") if snapshot.protected else ""
+        printable(snapshot.name),
+        CellKind.NAME,
+        icon="camera",
+        secondary_text=_("protected") if snapshot.protected else "",
     )
     cells = (name, EMPTY_CELL, Cell(size(snapshot.size), CellKind.NUMBER, stale=stale))
     return Row(f"{image.spec}@{snapshot.name}", cells, data=snapshot)

@@ -25,7 +25,7 @@ from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.facts import Fact, FactCard
-from nasclustergui.ui.widgets.parts import row
+from nasclustergui.ui.widgets.parts import row, stretched
 
 MAX_DETAIL_LINES = 20
 MAX_PLACEMENT_STATES = 6
@@ -92,7 +92,7 @@ class HealthTable(CephTable):
         content = self.tree.parentWidget()  # Below the banner that marks stale data
         layout = content.layout() if content else None
         assert isinstance(layout, QBoxLayout)
-        layout.insertLayout(0, row(*((card, 1) for card in cards), gap=12, margins=(12, 12, 12, 0)))
+        layout.insertLayout(0, row(*(stretched(card) for card in cards), gap=12, margins=(12, 12, 12, 0)))
         self.explanation = FactCard("")
         self.explanation.hide()
         self.details_pane = self.explanation

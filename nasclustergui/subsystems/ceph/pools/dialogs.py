@@ -41,20 +41,21 @@ class CreatePoolDialog(CephForm):
         self.failure_domain = combo((domain.value, domain.value) for domain in FailureDomain)
         self._coding_fields = box(
             side_by_side(
-                self.field("data_chunks", _("Data chunks (k)"), self.data_chunks),
-                self.field("coding_chunks", _("Coding chunks (m)"), self.coding_chunks),
-                self.field("failure_domain", _("Failure domain"), self.failure_domain),
+                self.add_field("data_chunks", _("Data chunks (k)"), self.data_chunks),
+                self.add_field("coding_chunks", _("Coding chunks (m)"), self.coding_chunks),
+                self.add_field("failure_domain", _("Failure domain"), self.failure_domain),
             )
         )
         self.build_form(
             side_by_side(
-                self.field("name", _("Name"), self.name), self.field("application", _("Application"), self.application)
+                self.add_field("name", _("Name"), self.name),
+                self.add_field("application", _("Application"), self.application),
             ),
             side_by_side(
-                self.field("type", _("Type"), self.erasure_coded),
-                self.field("pg_count", _("Placement groups"), self.pg_count),
+                self.add_field("type", _("Type"), self.erasure_coded),
+                self.add_field("pg_count", _("Placement groups"), self.pg_count),
             ),
-            self.field("size", _("Replicas"), self.replicas),
+            self.add_field("size", _("Replicas"), self.replicas),
             self._coding_fields,
         )
 
@@ -101,11 +102,11 @@ class EditPoolDialog(CephForm):
         size_title = _("Chunks (k + m)") if pool.is_erasure_coded else _("Replicas")
         self.build_form(
             side_by_side(
-                self.field("size", size_title, self.replicas), self.field("min_size", "min_size", self.min_size)
+                self.add_field("size", size_title, self.replicas), self.add_field("min_size", "min_size", self.min_size)
             ),
             side_by_side(
-                self.field("quota", _("Quota"), self.quota, _("For example 500G")),
-                self.field("objects", _("Maximum number of objects"), self.object_quota),
+                self.add_field("quota", _("Quota"), self.quota, _("For example 500G")),
+                self.add_field("objects", _("Maximum number of objects"), self.object_quota),
             ),
         )
 

@@ -5,10 +5,9 @@ from __future__ import annotations
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.services.options import definition_from_options
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.cli.queries import read_state
@@ -61,6 +60,6 @@ def destroy_session(session: Session, options: Namespace) -> Exit:
 
 
 def recover(session: Session, options: Namespace) -> Exit:
-    survey = run_job(Job(_("Checking the nodes…"), quiet=True), session.require_manager(CONSUL).survey_quorum)
+    survey = run_without_progress(_("Checking the nodes…"), session.require_manager(CONSUL).survey_quorum)
     plan = plan_rebuild_quorum if options.rebuild else plan_start_servers
     return run_plan_command(session, plan(survey, session.profile.name), options)

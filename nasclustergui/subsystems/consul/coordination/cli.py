@@ -6,7 +6,7 @@ import sys
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_job, run_without_progress
 from nasclustergui.console.plan_command import print_plan, run_plan_command
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -90,7 +90,7 @@ def observe(session: Session, options: Namespace) -> Exit:
 
         return observe_leader(store, key, read_leader, options, job)
 
-    return run_job(Job("observe", quiet=True), follow)
+    return run_without_progress("observe", follow)
 
 
 def unlock(session: Session, options: Namespace) -> Exit:
@@ -104,4 +104,4 @@ def unlock(session: Session, options: Namespace) -> Exit:
                 return plan_destroy_session(manager.read(job), session_id(entry.lease), session.profile.name)
         raise AlreadyInEffect(_("Nobody holds {name}.").format(name=options.name))
 
-    return run_plan_command(session, run_job(Job("plan", quiet=True), build_plan), options)
+    return run_plan_command(session, run_without_progress("plan", build_plan), options)

@@ -25,7 +25,7 @@ class MaintenanceModeDialog(PlanForm):
         self._node = node
         self._instance_id = instance_id
         self.reason = QLineEdit()
-        self.build_form(self.field("reason", _("Reason"), self.reason, _("Optional. Other administrators see it.")))
+        self.build_form(self.add_field("reason", _("Reason"), self.reason, _("Optional. Other administrators see it.")))
 
     def make_plan(self) -> Plan:
         reason = self.reason.text().strip()

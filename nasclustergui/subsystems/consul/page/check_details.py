@@ -13,7 +13,7 @@ from nasclustergui.subsystems.consul.wording import check_badge, check_output
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.widgets.card import Panel
-from nasclustergui.ui.widgets.parts import Label, OutputView, col
+from nasclustergui.ui.widgets.parts import Label, OutputView, col, stretched
 
 OUTPUT_INTERVAL_MS = 10_000
 _UpdatedChecks = dict[ConsulCheck, ConsulCheck]
@@ -27,7 +27,7 @@ class CheckDetails(Section):
         self._selection: tuple[ConsulState, list[ConsulCheck]] = (ConsulState(), [])
         self.title = Label(_("Health checks"), "heading")
         self.output = OutputView(_("Health checks"), wrap=True)
-        self.setLayout(col(Panel(col(self.title, (self.output, 1), gap=8, margins=(14, 12, 14, 12)))))
+        self.setLayout(col(Panel(col(self.title, stretched(self.output), gap=8, margins=(14, 12, 14, 12)))))
         self._query = self.add_query(self._read_latest, self._show, interval_ms=OUTPUT_INTERVAL_MS)
 
     def show_checks(self, state: ConsulState, checks: Sequence[ConsulCheck]) -> None:

@@ -40,7 +40,7 @@ from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ProblemBanner, box, button, combo, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, ProblemBanner, box, button, combo, row
 
 REMOTE_INTERVAL_MS = 5000
 _PROBLEMS_WITHOUT_BANNER = ("consul/service", "consul/node/", "consul/check/", "consul/read")
@@ -91,7 +91,7 @@ class ConsulPage(ServicePage):
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
         self.datacenter_selector.setToolTip(_("Datacenter"))
         self.datacenter_selector.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
-        self._selector_box = box(row(None, self.datacenter_selector))
+        self._selector_box = box(row(FLEXIBLE_SPACE, self.datacenter_selector))
         self.datacenter_selector.currentIndexChanged.connect(self._on_datacenter_selected)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
         self.register_button = button(

@@ -17,7 +17,8 @@ from nasclustergui.subsystems.consul.recovery.plans import plan_rebuild_quorum, 
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.cell import CellKind
-from nasclustergui.ui.widgets.parts import Cell, Row, Tree, box, button, col
+from nasclustergui.ui.tables.columns import STRETCH
+from nasclustergui.ui.widgets.parts import Cell, Row, Tree, box, button, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -27,13 +28,13 @@ class QuorumRecoveryDialog(PlanForm):
         super().__init__(_("Recover from lost quorum"), description, context.profile, QSize(860, 640), context.parent)
         self._reader = context.reader
         self._survey: QuorumSurvey | NasError | None = None
-        columns = [(_("Server"), 180), (_("Status"), 220), (_("Details"), -1)]
+        columns = [(_("Server"), 180), (_("Status"), 220), (_("Details"), STRETCH)]
         self.servers = Tree(columns, name=_("Servers"), severity_first=False)
         self.rebuild = QCheckBox(_("The missing servers are permanently lost: rebuild the quorum without them"))
-        self.watch(self.rebuild)
+        self.revalidate_on_change(self.rebuild)
         self.check_button = button(_("Check again"), icon="refresh-cw", on_click=self._start_survey)
-        body = col((self.servers, 1), self.rebuild, self.consequences_panel, gap=12)
-        self.build_layout((FormScrollArea(box(body)), 1), buttons=[self.check_button])
+        body = col(stretched(self.servers), self.rebuild, self.consequences_panel, gap=12)
+        self.build_layout(stretched(FormScrollArea(box(body))), buttons=[self.check_button])
         self._start_survey()
 
     def make_plan(self) -> Plan:

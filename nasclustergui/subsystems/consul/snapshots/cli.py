@@ -9,12 +9,11 @@ from functools import partial
 from pathlib import Path
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.units import day_time, size
 from nasclustergui.local.new_files import check_new_path, timestamped_path
 from nasclustergui.session.session import Session
@@ -49,7 +48,7 @@ def restore(session: Session, options: Namespace) -> Exit:
 
 
 def _inspect(file: str) -> SnapshotFile:
-    return run_job(Job(_("Verify the snapshot"), quiet=True), partial(inspect_snapshot, _absolute(file)))
+    return run_without_progress(_("Verify the snapshot"), partial(inspect_snapshot, _absolute(file)))
 
 
 def _new_path(file: str) -> str:

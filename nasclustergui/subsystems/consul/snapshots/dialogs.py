@@ -32,7 +32,7 @@ class SaveConsulSnapshotDialog(PlanForm):
         description = description.format(datacenter=context.state.datacenter)
         super().__init__(_("Save a Consul snapshot"), description, context.profile, QSize(720, 0), context.parent)
         self.path = self.fields["path"] = _new_file_field(_("File"), context)
-        self.watch(self.path.edit)
+        self.revalidate_on_change(self.path.edit)
         self.build_form(self.path)
 
     def make_plan(self) -> Plan:
@@ -52,7 +52,7 @@ class RestoreConsulSnapshotDialog(PlanForm):
         self.backup = self.fields["path"] = _new_file_field(_("File for the current state"), context)
         self.saves_backup.toggled.connect(self.backup.setEnabled)
         self.file.edit.textChanged.connect(self._inspect)
-        self.watch(self.file.edit, self.saves_backup, self.backup.edit)
+        self.revalidate_on_change(self.file.edit, self.saves_backup, self.backup.edit)
         self.build_form(self.file, self.saves_backup, self.backup)
 
     def make_plan(self) -> Plan:

@@ -37,13 +37,13 @@ class RegistryLoginDialog(PlanForm):
         self.username = QLineEdit()
         self.password = QLineEdit(echoMode=QLineEdit.EchoMode.Password)
         self.all_nodes = QCheckBox(_("Also on the workers, for their standalone containers"))
-        self.watch(self.all_nodes)
+        self.revalidate_on_change(self.all_nodes)
         hint = _("For example {example}").format(example="registry.example.org:5000, docker.io")
         self.build_form(
-            self.field("registry", _("Registry"), self.registry, hint),
+            self.add_field("registry", _("Registry"), self.registry, hint),
             side_by_side(
-                self.field("username", _("User name"), self.username),
-                self.field("password", _("Password or access token"), self.password),
+                self.add_field("username", _("User name"), self.username),
+                self.add_field("password", _("Password or access token"), self.password),
             ),
             self.all_nodes,
         )
@@ -74,10 +74,10 @@ class UnlockManagersDialog(PlanForm):
         self.nodes = {name: QCheckBox(name) for name in context.state.locked_nodes}
         for name, check in self.nodes.items():
             check.setChecked(node in ("", name))
-        self.watch(*self.nodes.values())
+        self.revalidate_on_change(*self.nodes.values())
         choices = self.nodes.values() or [Label(_("No manager is locked."))]
-        node_list = col(Label(_("Nodes"), "label", "text2"), *choices, gap=6)
-        self.build_form(self.field("key", _("Unlock key"), self.key), node_list)
+        node_list = col(Label(_("Nodes"), "label", "text_secondary"), *choices, gap=6)
+        self.build_form(self.add_field("key", _("Unlock key"), self.key), node_list)
 
     def make_plan(self) -> Plan:
         selected = [name for name, check in self.nodes.items() if check.isChecked()]

@@ -48,7 +48,10 @@ class CreateSwarmDialog(PlanForm):
         self.address.setText(hosts.get(self.node.currentText(), ""))
         self.node.currentTextChanged.connect(lambda name: self.address.setText(hosts.get(name, "")))
         hint = _("The address at which the other nodes reach it")
-        fields = self.field("node", _("First node"), self.node), self.field("address", _("Address"), self.address, hint)
+        fields = (
+            self.add_field("node", _("First node"), self.node),
+            self.add_field("address", _("Address"), self.address, hint),
+        )
         self.build_form(side_by_side(*fields))
 
     def make_plan(self) -> Plan:
@@ -81,10 +84,10 @@ class JoinSwarmDialog(PlanForm):
         # join as managers if that makes the swarm fault-tolerant
         if context.state.manager_count < 3 <= context.state.manager_count + selected <= 5:
             self.role.setCurrentText(_("Managers"))
-        self.watch(*self.nodes.values())
+        self.revalidate_on_change(*self.nodes.values())
         nodes = self.nodes.values() or [Label(_("All nodes with Docker are already in a swarm."), wrap=True)]
-        node_list = col(Label(_("Nodes"), "label", "text2"), *nodes, gap=6)
-        self.build_form(node_list, self.field("manager", _("Join as"), self.role))
+        node_list = col(Label(_("Nodes"), "label", "text_secondary"), *nodes, gap=6)
+        self.build_form(node_list, self.add_field("manager", _("Join as"), self.role))
 
     def make_plan(self) -> Plan:
         selected = [name for name, check in self.nodes.items() if check.isChecked()]
@@ -105,7 +108,7 @@ class NodeLabelsDialog(PlanForm):
         self._member = member
         self.labels_edit = LinesEdit(6)
         self.labels_edit.set_lines(map("=".join, require_member(context.state, member).labels))
-        self.build_form(self.field("label", _("One per line, for example disk=ssd"), self.labels_edit))
+        self.build_form(self.add_field("label", _("One per line, for example disk=ssd"), self.labels_edit))
 
     def make_plan(self) -> Plan:
         labels = parse_labels(self.labels_edit.toPlainText().splitlines())
@@ -126,7 +129,7 @@ class ScaleServiceDialog(PlanForm):
         self._name = name
         self.replicas = QSpinBox(maximum=10_000, value=context.state.services_by_name[name].spec.replicas)
         self.build_form(
-            self.field("replicas", _("Tasks"), self.replicas, _("0 stops the service without deleting it."))
+            self.add_field("replicas", _("Tasks"), self.replicas, _("0 stops the service without deleting it."))
         )
         self.replicas.selectAll()
 
@@ -156,13 +159,13 @@ class CreateObjectDialog(PlanForm):
             "--internal": QCheckBox(_("Internal (no access to other networks)")),
             "--opt=encrypted": QCheckBox(_("Encrypt traffic between nodes (slower)")),
         }
-        self.watch(self.file.edit, *self.options.values())
-        name = self.field("name", _("Name"), self.name)
+        self.revalidate_on_change(self.file.edit, *self.options.values())
+        name = self.add_field("name", _("Name"), self.name)
         if kind == "network":
             self.build_form(name, *self.options.values())
         else:
             self.fields["file"] = self.file
-            self.build_form(name, self.field("content", _("Text"), self.content_edit), self.file)
+            self.build_form(name, self.add_field("content", _("Text"), self.content_edit), self.file)
 
     def make_plan(self) -> Plan:
         typed = (

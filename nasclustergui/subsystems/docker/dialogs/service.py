@@ -22,7 +22,18 @@ from nasclustergui.subsystems.docker.spec import form_values, spec_from_input
 from nasclustergui.ui.pages.section import build_tabs
 from nasclustergui.ui.plans.form import PlanForm, message_row
 from nasclustergui.ui.widgets.list_fields import LinesEdit, SuggestionsField
-from nasclustergui.ui.widgets.parts import Field, Label, box, button, col, combo, row, side_by_side
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Label,
+    box,
+    button,
+    col,
+    combo,
+    row,
+    side_by_side,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _FLAGS_WITH_SUGGESTIONS = ("mount", "constraint", "placement-pref", "network", "secret", "config")
@@ -47,15 +58,21 @@ class ServiceDialog(PlanForm):
         tabs = defaultdict[str, list[QWidget]](list)
         for (tab, _line), flags in groupby(FORM_FLAGS, lambda flag: FORM_FLAGS[flag].form):
             tabs[_(tab)].append(box(side_by_side(*map(self._make_field, flags))))
-        bar, pages = build_tabs(_("Settings"), {tab: box(col(*lines, None, gap=10)) for tab, lines in tabs.items()})
+        bar, pages = build_tabs(
+            _("Settings"), {tab: box(col(*lines, FLEXIBLE_SPACE, gap=10)) for tab, lines in tabs.items()}
+        )
         self.mount_warning = Label("", "body", "warn", wrap=True)
         self.notes = col(gap=6)
         self.exclude_button = button(_("Exclude these nodes"), small=True, on_click=self._exclude_nodes)
-        self._mount_warning_row = box(row((self.mount_warning, 1), self.exclude_button))
+        self._mount_warning_row = box(row(stretched(self.mount_warning), self.exclude_button))
         self.build_layout(
             self.notes,
             bar,
-            (FormScrollArea(box(col(pages, self._mount_warning_row, self.consequences_panel, None, gap=12))), 1),
+            stretched(
+                FormScrollArea(
+                    box(col(pages, self._mount_warning_row, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
+                )
+            ),
         )
         for docker_object in state.objects:
             if (
@@ -85,13 +102,13 @@ class ServiceDialog(PlanForm):
         hint = hint.format(example=definition.example)
         if " | " in definition.example:  # the example lists all choices
             choices = ((_(_MODE_LABELS.get(word, word)), word) for word in definition.example.split(" | "))
-            return self.field(flag, title, combo(choices))
+            return self.add_field(flag, title, combo(choices))
         if flag not in _FLAGS_WITH_SUGGESTIONS:
-            return self.field(flag, title, LinesEdit(3) if definition.is_repeatable else QLineEdit(), hint)
+            return self.add_field(flag, title, LinesEdit(3) if definition.is_repeatable else QLineEdit(), hint)
         shared = _("No node has mounted a GlusterFS volume, which would provide the same directories on all nodes.")
         empty_text = shared if flag == "mount" else _("There is nothing to choose from yet.")
         self.fields[flag] = self.suggestion_fields[flag] = SuggestionsField(title, 3, empty_text, hint)
-        self.watch(self.fields[flag].editor)
+        self.revalidate_on_change(self.fields[flag].editor)
         return self.fields[flag]
 
     # ---- Suggestions

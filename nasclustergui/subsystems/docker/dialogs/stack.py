@@ -44,7 +44,7 @@ from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import STATES, DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.list_fields import FilesField, LinesEdit, PathField
-from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, col, side_by_side
+from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, col, side_by_side, stretched
 
 _PREVIEW_DELAY_MS = 250
 
@@ -94,19 +94,19 @@ class StackDialog(FormDialog):
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
         self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._request_preview)
         self.file.edit.textChanged.connect(self._load)
-        self.watch(self.prune, self.pull, self.overrides.lines, self.file.edit)
+        self.revalidate_on_change(self.prune, self.pull, self.overrides.lines, self.file.edit)
         self.setAcceptDrops(True)
         for editor in (self.file.edit, self.text):
             editor.setAcceptDrops(False)  # the dialog handles drops
         hint = _("One per line, for example TAG=1.25")
-        variables = self.field("env", _("Variables"), self.variables, hint)
+        variables = self.add_field("env", _("Variables"), self.variables, hint)
         # align with the neighbouring field
         variables.label.setMinimumHeight(self.overrides.browse_button.sizeHint().height())
         self.build_layout(
-            side_by_side(self.file, self.field("name", _("Name"), self.name)),
+            side_by_side(self.file, self.add_field("name", _("Name"), self.name)),
             side_by_side(self.overrides, variables),
-            (self.field("text", _("Text"), self.text), 3),
-            (self.findings, 2),
+            stretched(self.add_field("text", _("Text"), self.text), factor=3),
+            stretched(self.findings, factor=2),
             col(self.prune, self.pull, gap=4),
         )
         if name:

@@ -53,7 +53,9 @@ FULL_RATIO = 0.9  # the reserved share of CPU or memory above which a node count
 def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
     """Return a status cell. `error` is Docker's raw message."""
     error = error and explain_error(error).text
-    return Cell(text, CellKind.STATE, state=DisplayState.STALE if stale else badge_state, sub=error, tip=error)
+    return Cell(
+        text, CellKind.STATE, state=DisplayState.STALE if stale else badge_state, secondary_text=error, tip=error
+    )
 
 
 def minute_text(at: float) -> str:
@@ -88,7 +90,7 @@ def service_tree() -> Tree:
         (_("Tasks"), state_column_width(("Preparing",), "No such image: registry")),
     ]
     headers += [(_("Placement"), 150), (_("Image"), 210), (_("Ports"), 104), (_("Last change"), 124)]
-    return Tree(headers, hide_below={4: 1040, 3: 900, 5: 800, 2: 640}, name=_("Swarm services and their tasks"))
+    return Tree(headers, hide_below_width={4: 1040, 3: 900, 5: 800, 2: 640}, name=_("Swarm services and their tasks"))
 
 
 class ServiceRowBuilder:
@@ -222,7 +224,7 @@ def task_tree() -> Tree:
     """Return the table for `task_rows`."""
     headers = [(_("Task"), 200), (_("Status"), STRETCH), (_("Node"), 120), (_("Image"), 210), (_("Container"), 130)]
     headers.append((_("Last change"), 124))
-    return Tree(headers, flat=True, hide_below={4: 1000, 3: 800}, name=_("Tasks"), severity_first=False)
+    return Tree(headers, flat=True, hide_below_width={4: 1000, 3: 800}, name=_("Tasks"), severity_first=False)
 
 
 def task_rows(state: DockerState, service: SwarmService, is_stale: bool) -> list[Row]:
@@ -305,7 +307,7 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             icon="server",
             strong=lambda _member: True,
         ),
-        Column(_("Role"), lambda member: _("Manager") if member.manager else _("Worker"), hide_below=760),
+        Column(_("Role"), lambda member: _("Manager") if member.manager else _("Worker"), hide_below_width=760),
         Column(
             _("Status"),
             member_status,
@@ -319,7 +321,7 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             _("Labels"),
             lambda member: ", ".join("=".join(filter(None, entry)) for entry in member.labels),
             width=160,
-            hide_below=1000,
+            hide_below_width=1000,
         ),
     )
     return TableContent(columns, state.members, lambda member: member.name)
@@ -362,14 +364,18 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
         Column(_("CPU"), lambda item: item.container.cpu, ColumnKind.PERCENT, width=70),
         Column(_("Memory"), lambda item: item.container.memory, ColumnKind.SIZE, width=90),
         Column(
-            title=_("Image"), value=lambda item: item.container.image, kind=ColumnKind.MONO, width=270, hide_below=900
+            title=_("Image"),
+            value=lambda item: item.container.image,
+            kind=ColumnKind.MONO,
+            width=270,
+            hide_below_width=900,
         ),
         Column(
             title=_("Ports"),
             value=lambda item: ", ".join(item.container.ports),
             kind=ColumnKind.MONO,
             width=150,
-            hide_below=1100,
+            hide_below_width=1100,
         ),
         Column(_("Service"), lambda item: item.container.service or None, width=130),
     )
@@ -399,15 +405,15 @@ def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> Ta
         ),
         Column(_("Type"), lambda item: labels[item.kind], width=110),
         Column(_("Location"), lambda item: item.node or _("Swarm"), width=110),
-        Column(_("Driver"), lambda item: item.driver or None, hide_below=900),
-        Column(_("Stack"), lambda item: item.stack or None, width=130, hide_below=800),
+        Column(_("Driver"), lambda item: item.driver or None, hide_below_width=900),
+        Column(_("Stack"), lambda item: item.stack or None, width=130, hide_below_width=800),
         Column(_("Used by"), lambda item: ", ".join(sorted(users[item.kind, item.name])) or None, width=240),
         Column(
             title=_("Created"),
             value=lambda item: item.created or None,
             kind=ColumnKind.TIME,
             width=110,
-            hide_below=1040,
+            hide_below_width=1040,
         ),
     )
     objects = sorted(

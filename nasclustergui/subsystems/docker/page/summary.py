@@ -19,7 +19,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
-from nasclustergui.ui.widgets.parts import Banner, Panel, col, row
+from nasclustergui.ui.widgets.parts import Banner, Panel, col, row, stretched
 
 _PREFERRED_DETAILS_HEIGHT = 290
 
@@ -79,7 +79,9 @@ class ServiceDetails(QWidget):
         self.summary = ServiceSummary()
         self.stack_summary = StackSummary()
         heading = row(self.title, margins=(15, 0, 15, 0))
-        self._pane = Panel(col(heading, (self.summary, 1), (self.stack_summary, 1), gap=0, margins=(1, 12, 1, 8)))
+        self._pane = Panel(
+            col(heading, stretched(self.summary), stretched(self.stack_summary), gap=0, margins=(1, 12, 1, 8))
+        )
         self.setLayout(col(self._pane, logs, gap=0))
         logs.visibility_changed.connect(self._update_visibility)
         self._update_visibility()
@@ -111,7 +113,7 @@ class ServiceDetails(QWidget):
 def _status_fact(name: str, service_row: Row) -> Fact:
     """Return the task count of a service, with a remark if some of its tasks are unknown."""
     status = service_row.cells[STATUS_COLUMN]
-    remark = status.sub if status.state == DisplayState.UNKNOWN else ""
+    remark = status.secondary_text if status.state == DisplayState.UNKNOWN else ""
     return Fact(name, " · ".join(filter(None, (status.text, remark))), status.state, tip=status.tip)
 
 

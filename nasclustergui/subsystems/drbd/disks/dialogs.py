@@ -16,7 +16,7 @@ from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 from nasclustergui.subsystems.drbd.disks.new_disk import candidate_disks
 from nasclustergui.subsystems.drbd.disks.plans import plan_replace_disk, plan_resize
 from nasclustergui.subsystems.drbd.guards import require_read
-from nasclustergui.ui.widgets.parts import label, side_by_side
+from nasclustergui.ui.widgets.parts import Label, side_by_side
 
 
 class InspectingDialog(ResourceDialog):
@@ -24,7 +24,7 @@ class InspectingDialog(ResourceDialog):
 
     def __init__(self, context: DrbdDialogContext, name: str, *, title: str, description: str) -> None:
         super().__init__(context, name, title=title, description=description)
-        self.disks_label = label("", wrap=True)
+        self.disks_label = Label("", wrap=True)
         self._inspection = DiskReading(self, context, self._show_disks)
         self._inspection.start(lambda manager, job: manager.inspect(name, job))
 
@@ -61,12 +61,12 @@ class ReplaceDiskDialog(ResourceDialog):
         self.overwrite_box = QCheckBox(_("Overwrite existing data"))
         self._survey = DiskReading(self, context, self._show_disks)
         self.node_box.currentIndexChanged.connect(self._load_node)
-        self.watch(self.overwrite_box)
+        self.revalidate_on_change(self.overwrite_box)
         self.build_layout(
             side_by_side(
-                self.field("node", _("Node"), self.node_box), self.field("volume", _("Volume"), self.volume_box)
+                self.add_field("node", _("Node"), self.node_box), self.add_field("volume", _("Volume"), self.volume_box)
             ),
-            self.field("device", _("New disk"), self.disk_box),
+            self.add_field("device", _("New disk"), self.disk_box),
             self.overwrite_box,
         )
         self._load_node()

@@ -34,7 +34,7 @@ class DisableDualPrimaryDialog(ResourceDialog):
         self.node_box.setEnabled(len(self._resource.primaries) > 1)
         if not self._resource.primaries:
             self.node_box.setCurrentIndex(-1)
-        self.build_layout(self.field("node", _("Node that stays primary"), self.node_box))
+        self.build_layout(self.add_field("node", _("Node that stays primary"), self.node_box))
 
     def make_plan(self) -> Plan:
         node = self.node_box.currentData() or ""

@@ -45,7 +45,7 @@ def _node_problems(node: DrbdNode) -> Iterator[Problem]:
             text=node.error,
             action=Action("drbd.read", subject="", label=_("Retry")),
             subject=node.name,
-            explained_by=node.name,
+            hidden_if_unreachable=node.name,
             nodes=(node.name,),
         )
     elif node.config_errors:

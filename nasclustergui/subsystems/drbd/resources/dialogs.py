@@ -17,7 +17,7 @@ from nasclustergui.subsystems.drbd.resources.model import ReplicaSpec, Replicati
 from nasclustergui.subsystems.drbd.resources.plans import plan_create
 from nasclustergui.subsystems.drbd.resources.read import CandidateNode, read_candidate
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.widgets.parts import box, col, combo, row, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, combo, row, side_by_side, stretched
 
 
 class CreateResourceDialog(FormDialog):
@@ -46,18 +46,20 @@ class CreateResourceDialog(FormDialog):
         self.port = QLineEdit(placeholderText=_("Automatic"), maxLength=5)
         self.minor = QLineEdit(placeholderText=_("Automatic"), maxLength=7)
         self.overwrite_box = QCheckBox(_("Overwrite existing data"))
-        self.watch(self.overwrite_box)
+        self.revalidate_on_change(self.overwrite_box)
         form = col(
-            self.field("name", _("Name"), self.name),
-            self.field("primary", _("Address of the primary"), self.address_boxes[0]),
-            self.field("secondary", _("Address of the secondary"), self.address_boxes[1]),
-            self.field("protocol", _("Protocol"), self.protocol_box),
-            side_by_side(self.field("port", _("Port"), self.port), self.field("minor", _("Minor number"), self.minor)),
+            self.add_field("name", _("Name"), self.name),
+            self.add_field("primary", _("Address of the primary"), self.address_boxes[0]),
+            self.add_field("secondary", _("Address of the secondary"), self.address_boxes[1]),
+            self.add_field("protocol", _("Protocol"), self.protocol_box),
+            side_by_side(
+                self.add_field("port", _("Port"), self.port), self.add_field("minor", _("Minor number"), self.minor)
+            ),
             self.overwrite_box,
-            None,
+            FLEXIBLE_SPACE,
             gap=12,
         )
-        self.build_layout((box(row((self.disks, 3), (box(form), 2), gap=24)), 1))
+        self.build_layout(stretched(box(row(stretched(self.disks, factor=3), stretched(box(form), factor=2), gap=24))))
         self._show_pair()
         for node in context.state.nodes:
             self._read_node(node.name)

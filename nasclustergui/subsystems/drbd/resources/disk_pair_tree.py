@@ -86,7 +86,7 @@ class DiskPairTree(DropTree):
         rows = []
         for node, note in self._notes.items():
             disks = tuple(self._disk_row(disk) for disk in self._disks.values() if disk.node == node)
-            name = Cell(node, CellKind.NAME, "server", sub=note, strong=True)
+            name = Cell(node, CellKind.NAME, "server", secondary_text=note, strong=True)
             rows.append(Row(node, (name, Cell()), children=disks, open=True))
         self.update_rows(rows)
 
@@ -95,12 +95,12 @@ class DiskPairTree(DropTree):
         refusal = self._refusal(disk)
         is_chosen = disk in self.pair
         icon = "lock" if refusal else "grip-vertical"
-        role = "text3" if refusal else ""
+        role = "text_muted" if refusal else ""
         name = Cell(
             device.path,
             CellKind.NAME,
             icon="check" if is_chosen else icon,
-            sub=(refusal or state_label(device.state)) if disk.is_blank else describe_contents(device),
+            secondary_text=(refusal or state_label(device.state)) if disk.is_blank else describe_contents(device),
             role=role,
             strong=is_chosen,
             tip=refusal or describe_device(device),

@@ -19,11 +19,11 @@ class PromoteDialog(ResourceDialog):
         )
         self.mount_point = QLineEdit()
         self.force_box = QCheckBox(_("Force the promotion, even if data is lost"))
-        self.watch(self.force_box)
+        self.revalidate_on_change(self.force_box)
         self.node_box.currentIndexChanged.connect(lambda _index: self.force_box.setChecked(False))
         self.build_layout(
-            self.field("node", _("Node"), self.node_box),
-            self.field("mount_point", _("Mount point"), self.mount_point, _("Leave it empty to mount nothing.")),
+            self.add_field("node", _("Node"), self.node_box),
+            self.add_field("mount_point", _("Mount point"), self.mount_point, _("Leave it empty to mount nothing.")),
             self.force_box,
         )
 
@@ -43,7 +43,7 @@ class SwitchOverDialog(ResourceDialog):
         description = _("The primary role and the mounted file systems move to another node.")
         super().__init__(context, name, title=_("Switch {resource} over"), description=description)
         self.node_box = self._build_node_box(node, lambda replica: not replica.is_primary)
-        self.build_layout(self.field("node", _("New primary"), self.node_box))
+        self.build_layout(self.add_field("node", _("New primary"), self.node_box))
 
     def make_plan(self) -> Plan:
         return plan_switch_over(self._state, self._resource.name, self.node_box.currentData(), self._cluster_name)

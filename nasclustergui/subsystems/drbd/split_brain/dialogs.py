@@ -14,7 +14,7 @@ from nasclustergui.subsystems.drbd.split_brain.model import SplitBrainSide, spli
 from nasclustergui.subsystems.drbd.split_brain.plans import plan_resolve_split_brain
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import Panel, col, label
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, col
 
 
 class ResolveSplitBrainDialog(FormDialog):
@@ -34,7 +34,7 @@ class ResolveSplitBrainDialog(FormDialog):
         self._group = QButtonGroup(self)
         self.choices: dict[str, QRadioButton] = {}
         self.facts: dict[str, FactGrid] = {}
-        self.build_layout(*map(self._build_card, self._sides.values()), None)
+        self.build_layout(*map(self._build_card, self._sides.values()), FLEXIBLE_SPACE)
         self._group.buttonToggled.connect(lambda *_arguments: self.refresh())
         self.cancel_button.setFocus()
 
@@ -45,7 +45,7 @@ class ResolveSplitBrainDialog(FormDialog):
         grid = FactGrid()
         self.facts[side.node] = grid
         losses = ", ".join(f"{node} ({self._sides[node].changes_text})" for node in side.opponents)
-        outcome = label(_("Discards the changes on {nodes}.").format(nodes=losses), "body", "text2", wrap=True)
+        outcome = Label(_("Discards the changes on {nodes}.").format(nodes=losses), "body", "text_secondary", wrap=True)
         card = Panel(col(choice, grid, outcome, gap=10, margins=(16, 12, 16, 12)))
         grid.show_facts([Fact(name, value) for name, value in side.facts().items()])
         return card

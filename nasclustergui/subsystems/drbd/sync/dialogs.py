@@ -17,7 +17,7 @@ class RepairDialog(ResourceDialog):
         self.node_box = self._build_node_box(node, lambda replica: replica.is_primary)
         if not self._resource.primaries:  # Neither node is the obvious source, so the user has to choose.
             self.node_box.setCurrentIndex(-1)
-        self.build_layout(self.field("source", _("Node with the correct data"), self.node_box))
+        self.build_layout(self.add_field("source", _("Node with the correct data"), self.node_box))
 
     def make_plan(self) -> Plan:
         return plan_repair(self._state, self._resource.name, self.node_box.currentData() or "", self._cluster_name)
@@ -29,7 +29,7 @@ class LimitSyncDialog(ResourceDialog):
         super().__init__(context, name, title=_("Limit the resync of {resource}"), description=description)
         self.rate = QLineEdit(rate_option(self._resource).value_on(self._resource.replicas[0]))
         self.rate.setPlaceholderText("100M")
-        self.build_layout(self.field("rate", _("Maximum rate per second"), self.rate))
+        self.build_layout(self.add_field("rate", _("Maximum rate per second"), self.rate))
 
     def make_plan(self) -> Plan:
         return plan_limit_sync(self._state, self._resource.name, self.rate.text(), self._cluster_name)

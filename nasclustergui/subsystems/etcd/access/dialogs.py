@@ -16,7 +16,7 @@ from nasclustergui.subsystems.etcd.access import plans
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, build_permission, kind_text
 from nasclustergui.subsystems.etcd.access.plans import AuthPasswords, plan_enable_auth
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import box, row
+from nasclustergui.ui.widgets.parts import box, row, stretched
 from nasclustergui.ui.widgets.password_fields import NewPasswordFields, password_edit
 
 PERMISSION_KINDS = ("readwrite", "read", "write")
@@ -36,10 +36,10 @@ class AddUserDialog(PlanForm):
         self.role = _combo_box(("", *_role_names(access)), (_("none yet"), *_role_names(access)))
         self.fields["password"] = self.password.field
         self.by_certificate.toggled.connect(self.password.widget.setDisabled)
-        self.watch(self.by_certificate)
-        name = self.field("name", _("Name"), self.name)
-        role = self.field("role", _("Role"), self.role)
-        self.build_form(box(row((name, 1), (role, 1), gap=12)), self.password.widget, self.by_certificate)
+        self.revalidate_on_change(self.by_certificate)
+        name = self.add_field("name", _("Name"), self.name)
+        role = self.add_field("role", _("Role"), self.role)
+        self.build_form(box(row(stretched(name), stretched(role), gap=12)), self.password.widget, self.by_certificate)
         self.name.setFocus()
 
     def make_plan(self) -> Plan:
@@ -81,7 +81,7 @@ class UserRoleDialog(PlanForm):
         granted = entry.roles if entry is not None else ()
         names = tuple(name for name in _role_names(access) if name not in granted) if grant else granted
         self.role = _combo_box(names, names)
-        self.build_form(self.field("role", _("Role"), self.role))
+        self.build_form(self.add_field("role", _("Role"), self.role))
 
     def make_plan(self) -> Plan:
         plan_function = plans.plan_grant_role if self._grant else plans.plan_revoke_role
@@ -106,16 +106,16 @@ class RolePermissionDialog(PlanForm):
         self.scope = _combo_box(PERMISSION_SCOPES, texts)
         self.key = QLineEdit("/cluster/")
         self.end = QLineEdit()
-        name = self.field("name", _("Name"), self.name)
+        name = self.add_field("name", _("Name"), self.name)
         name.setVisible(not role)
         hint = "" if role else _("Leave empty for a role without permissions.")
-        key = self.field("key", _("Key"), self.key, hint)
-        end = self.field("end", _("End (exclusive)"), self.end)
+        key = self.add_field("key", _("Key"), self.key, hint)
+        end = self.add_field("end", _("End (exclusive)"), self.end)
         self.scope.currentIndexChanged.connect(lambda _n: self._on_scope())
-        kind = self.field("kind", _("Permissions"), self.kind)
-        scope = self.field("scope", _("Keys"), self.scope)
-        kind_row = row((kind, 1), (scope, 1), gap=12)
-        keys = row((key, 1), (end, 1), gap=12)
+        kind = self.add_field("kind", _("Permissions"), self.kind)
+        scope = self.add_field("scope", _("Keys"), self.scope)
+        kind_row = row(stretched(kind), stretched(scope), gap=12)
+        keys = row(stretched(key), stretched(end), gap=12)
         self._on_scope()
         self.build_form(name, box(kind_row), box(keys))
         (self.key if role else self.name).setFocus()
@@ -152,7 +152,7 @@ class EnableAuthDialog(PlanForm):
         self.fields["root"] = self.root_password.field
         self.profile_password = password_edit()
         text = _("This must be the password that the application logs in with.")
-        profile_password_field = self.field(
+        profile_password_field = self.add_field(
             "own", _("Password for {user}").format(user=access.profile_user), self.profile_password, text
         )
         must_create_user = (

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.etcd.certificates import plans
 from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory
 from nasclustergui.subsystems.etcd.certificates.renewal import plan_renew
 from nasclustergui.ui.dialogs.form import FormDialog
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE
 from nasclustergui.ui.widgets.list_fields import PathField
 
 _SIZE = QSize(680, 0)
@@ -29,8 +30,8 @@ class RenewCertificatesDialog(FormDialog):
         self.scope.addItem(_("All nodes and this workstation"))
         self.scope.addItems([node.name for node in profile.nodes])
         self.include_ca = QCheckBox(_("Also renew the CA certificate, which restarts the etcd members"))
-        self.watch(self.include_ca)
-        self.build_layout(self.field("node", _("Certificates"), self.scope), self.include_ca, None)
+        self.revalidate_on_change(self.include_ca)
+        self.build_layout(self.add_field("node", _("Certificates"), self.scope), self.include_ca, FLEXIBLE_SPACE)
 
     def make_plan(self) -> Plan:
         nodes = [self.scope.currentText()] if self.scope.currentIndex() else []
@@ -45,9 +46,9 @@ class AddAdministratorDialog(FormDialog):
         self.name = QLineEdit()
         self.directory = QLineEdit(str(Path.home()))
         self.build_layout(
-            self.field("name", _("Name"), self.name, _("With etcd authentication, this is the etcd user.")),
-            self.field("folder", _("Create the folder in"), self.directory),
-            None,
+            self.add_field("name", _("Name"), self.name, _("With etcd authentication, this is the etcd user.")),
+            self.add_field("folder", _("Create the folder in"), self.directory),
+            FLEXIBLE_SPACE,
         )
 
     def make_plan(self) -> Plan:
@@ -63,8 +64,8 @@ class ImportAuthorityDialog(FormDialog):
         self._cluster_profile = profile
         self.certificate = PathField(_("CA certificate"), _("Select the CA certificate"))
         self.key = PathField(_("CA key"), _("Select the CA key"))
-        self.watch(self.certificate.edit, self.key.edit)
-        self.build_layout(self.certificate, self.key, None)
+        self.revalidate_on_change(self.certificate.edit, self.key.edit)
+        self.build_layout(self.certificate, self.key, FLEXIBLE_SPACE)
 
     def make_plan(self) -> Plan:
         certificate = self.certificate.edit.text().strip()

@@ -7,9 +7,8 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.subsystem import ETCD
@@ -20,9 +19,7 @@ Handler = Callable[[Session, Namespace], Exit]
 
 def read_etcd(session: Session, title: str, read: Callable[..., T], *args: object, **kwargs: object) -> T:
     """Call `read(store, *args, job, **kwargs)` in a job and return its result."""
-    return run_job(
-        Job(title, quiet=True), lambda job: read(session.require_manager(ETCD).store(), *args, job, **kwargs)
-    )
+    return run_without_progress(title, lambda job: read(session.require_manager(ETCD).store(), *args, job, **kwargs))
 
 
 def plan_handler(read: Callable[[Session], T], make_plan: Callable[..., Plan], *option_names: str) -> Handler:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_job, run_without_progress
 from nasclustergui.console.plan_command import print_plan, run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_note
@@ -223,7 +223,7 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
         print_plan(plan)
         return Exit.OK
     outcomes = run_job(Job(plan.title), lambda job: session.executor.run(plan, job))
-    store = run_job(Job("store", quiet=True), lambda _job: session.require_manager(ETCD).store())
+    store = run_without_progress("store", lambda _job: session.require_manager(ETCD).store())
     holding = store.holdings.all()[0]
     if options.json:
         print_json({"kind": holding.kind.value, "key": decoded(holding.key), "lease": f"{holding.lease:x}"})

@@ -36,7 +36,7 @@ class GrantLeaseDialog(PlanForm):
         )
         self.ttl = ttl_spin_box(LOCK_TTL)
         text = _("The countdown starts immediately, and each renewal resets it.")
-        self.build_form(self.field("ttl", _("TTL (seconds)"), self.ttl, text))
+        self.build_form(self.add_field("ttl", _("TTL (seconds)"), self.ttl, text))
 
     def make_plan(self) -> Plan:
         return plan_grant_lease(self._cluster_name, self.ttl.value())

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.etcd.members import plans
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     button,
     row,
 )
@@ -39,8 +40,8 @@ class AddMemberDialog(PlanForm):
         self.name = QLineEdit()
         self.url = QLineEdit()
         text = _("The member's ETCD_NAME, usually its host name.")
-        name = self.field("name", _("Name"), self.name, text)
-        url = self.field("url", _("Peer URL"), self.url, _("The URL at which the other members reach it."))
+        name = self.add_field("name", _("Name"), self.name, text)
+        url = self.add_field("url", _("Peer URL"), self.url, _("The URL at which the other members reach it."))
         self.learner = QCheckBox(_("Add as a learner (non-voting until it is promoted)"))
         self.learner.setChecked(True)
         member_nodes = {m.node for m in state.members}
@@ -49,8 +50,8 @@ class AddMemberDialog(PlanForm):
             button(node.name, small=True, icon="server", on_click=partial(self.fill_from_node, node.name, node.host))
             for node in non_member_nodes
         ]
-        self.watch(self.learner)
-        self.build_form(row(*node_buttons, None, gap=6), name, url, self.learner)
+        self.revalidate_on_change(self.learner)
+        self.build_form(row(*node_buttons, FLEXIBLE_SPACE, gap=6), name, url, self.learner)
         self.name.setFocus()
 
     def fill_from_node(self, node: str, host: str) -> None:
@@ -90,7 +91,7 @@ class CompactDialog(PlanForm):
         self.keep_spin_box.setValue(plans.DEFAULT_KEPT_REVISIONS)
         self.keep_spin_box.setGroupSeparatorShown(True)
         hint = _("The current revision is {n}.").format(n=count(newest))
-        self.build_form(self.field("keep", _("Revisions to keep"), self.keep_spin_box, hint))
+        self.build_form(self.add_field("keep", _("Revisions to keep"), self.keep_spin_box, hint))
 
     def make_plan(self) -> Plan:
         return plans.plan_compact(self._state, self._cluster_name, self.keep_spin_box.value())
@@ -110,10 +111,10 @@ class SnapshotDialog(PlanForm):
             self.member.addItem(_("{member} (leader)").format(member=member.label) if member.leader else member.label)
         self.path = QLineEdit(timestamped_path(f"etcd-{profile.name}", ".db"))
         text = _("The default is a follower, to keep the load off the leader.")
-        source = self.field("member", _("Member"), self.member, text)
-        target = self.field("path", _("File"), self.path, _("An existing file is never overwritten."))
+        source = self.add_field("member", _("Member"), self.member, text)
+        target = self.add_field("path", _("File"), self.path, _("An existing file is never overwritten."))
         browse = button(_("Browse…"), small=True, icon="download", on_click=self._browse)
-        self.build_form(source, target, row(browse, None))
+        self.build_form(source, target, row(browse, FLEXIBLE_SPACE))
 
     def _browse(self) -> None:
         options = QFileDialog.Option.DontConfirmOverwrite

@@ -27,9 +27,9 @@ from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.plans.form import message_row
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.buttons import Button
-from nasclustergui.ui.widgets.layout import box, clear_layout, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, clear_layout, col, fixed_space, row, stretched
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import ContentStack, Field, Icon, Label, Panel, button, label
+from nasclustergui.ui.widgets.parts import ContentStack, Field, Icon, Label, Panel, button
 from nasclustergui.ui.widgets.password_fields import password_edit
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
@@ -65,7 +65,7 @@ class NodeRoleDialog(ValidatingDialog):
         self._request_number = 0
         self.quorum_table = QuorumTable()
         self._findings_layout = col(gap=9, margins=(6, 8, 6, 8))
-        area = FormScrollArea(box(col(self._findings_layout, None)))
+        area = FormScrollArea(box(col(self._findings_layout, FLEXIBLE_SPACE)))
         area.setAccessibleName(_("Check results"))
         self.findings = ContentStack(area, _("Checking etcd and the nodes…"))
         self.findings.retry.connect(self.run_checks)
@@ -75,7 +75,7 @@ class NodeRoleDialog(ValidatingDialog):
     def build_and_check(self, *above: QWidget, buttons: Sequence[Button] = ()) -> None:
         """Lay out the quorum table, the `above` widgets and the findings, and start the first check."""
         panel = Panel(col(self.findings, margins=(8, 6, 8, 6)))
-        self.build_layout(self.quorum_table, *above, (panel, 1), buttons=(self.recheck_button, *buttons))
+        self.build_layout(self.quorum_table, *above, stretched(panel), buttons=(self.recheck_button, *buttons))
         QTimer.singleShot(0, self, self.run_checks)
 
     def inspection_arguments(self) -> tuple[CertificateChoice, ...]:
@@ -295,12 +295,20 @@ class CertificateForm(QWidget):
         passphrase = Field(_("Passphrase of the key, if any"), self.passphrase)
         fields = (self.certificate, self.key, self.ca, self.ca_key, passphrase)
         self.fields = dict(zip(("cert", "key", "ca", "ca_key", "passphrase"), fields, strict=True))
-        self._upload_fields = box(row((self.certificate, 1), (self.key, 1), gap=12))
-        key_note = label(_("The CA key is used only on this workstation and is never copied."), "caption", "text3")
-        self._issue_fields = box(col(row((self.ca, 1), (self.ca_key, 1), (passphrase, 1), gap=12), key_note, gap=4))
-        title = label(_("Certificates"), "label", "text2")
+        self._upload_fields = box(row(stretched(self.certificate), stretched(self.key), gap=12))
+        key_note = Label(_("The CA key is used only on this workstation and is never copied."), "caption", "text_muted")
+        self._issue_fields = box(
+            col(row(stretched(self.ca), stretched(self.ca_key), stretched(passphrase), gap=12), key_note, gap=4)
+        )
+        title = Label(_("Certificates"), "label", "text_secondary")
         self.setLayout(
-            col(title, row(*self.source_buttons.values(), None, gap=20), self._upload_fields, self._issue_fields, gap=8)
+            col(
+                title,
+                row(*self.source_buttons.values(), FLEXIBLE_SPACE, gap=20),
+                self._upload_fields,
+                self._issue_fields,
+                gap=8,
+            )
         )
         self._group.buttonToggled.connect(self._on_toggled)
         for edit in (self.certificate.edit, self.key.edit, self.ca.edit, self.ca_key.edit, self.passphrase):
@@ -349,20 +357,24 @@ class QuorumTable(Panel):
         grid = QGridLayout()
         grid.setHorizontalSpacing(28)
         grid.setVerticalSpacing(5)
-        self._headers = [label(header, "label", "text3", align=_RIGHT) for header in (_("Now"), _("Afterwards"))]
+        self._headers = [Label(header, "label", "text_muted", align=_RIGHT) for header in (_("Now"), _("Afterwards"))]
         for column, header in enumerate(self._headers, 1):
             grid.addWidget(header, 0, column)
         self._rows: list[tuple[Label, ...]] = []
         for row_number in range(1, _QUORUM_ROW_COUNT + 1):
-            cells = label("", "body", "text2"), label("", "body", align=_RIGHT), label("", "strong", align=_RIGHT)
+            cells = (
+                Label("", "body", "text_secondary"),
+                Label("", "body", align=_RIGHT),
+                Label("", "strong", align=_RIGHT),
+            )
             for column, widget in enumerate(cells):
                 grid.addWidget(widget, row_number, column)
             self._rows.append(cells)
-        self._icon = Icon("info", "text3")
-        self._text = Label("", "caption", "text2", wrap=True)
-        note = row(self._icon, (self._text, 1), gap=8)
+        self._icon = Icon("info", "text_muted")
+        self._text = Label("", "caption", "text_secondary", wrap=True)
+        note = row(self._icon, stretched(self._text), gap=8)
         note.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
-        body = row(grid, 28, (col(note, None), 1), gap=0, margins=(16, 12, 16, 12))
+        body = row(grid, fixed_space(28), stretched(col(note, FLEXIBLE_SPACE)), gap=0, margins=(16, 12, 16, 12))
         super().__init__(body, fill="inset", radius=8)
 
     def show_assessment(self, assessment: QuorumAssessment | None, severity: Severity, text: str) -> None:

@@ -105,7 +105,7 @@ class NodeRolesFlow(Flow):
         """Inspect each non-member once whenever it comes online."""
         online = frozenset(node.name for node in state.nodes.nodes if node.online)
         self._inspected &= online
-        if (etcd := state.fresh(ETCD)) is None or self._is_inspecting:
+        if (etcd := state.fresh_state_of(ETCD)) is None or self._is_inspecting:
             return
         members = {member.node for member in etcd.members}
         self._set_leftovers(self.nodes_with_leftovers - members)

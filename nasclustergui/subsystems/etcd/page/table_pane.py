@@ -16,6 +16,7 @@ from nasclustergui.ui.widgets.parts import (
     box,
     col,
     row,
+    stretched,
 )
 
 
@@ -30,11 +31,11 @@ class TablePane(EtcdSection):
         """`empty` is the (icon, title, text) shown when there are no rows. `row_buttons` fill the context menu."""
         super().__init__(reader)
         self.tree = tree
-        self.note = Label("", "caption", "text2", wrap=True)
+        self.note = Label("", "caption", "text_secondary", wrap=True)
         self._empty = EmptyPlaceholder(*empty)
-        self._note_row = box(row((self.note, 1), margins=(12, 6, 12, 6)))
+        self._note_row = box(row(stretched(self.note), margins=(12, 6, 12, 6)))
         self._note_row.hide()
-        self.setLayout(col(self._note_row, (tree, 1), (self._empty, 1), gap=0))
+        self.setLayout(col(self._note_row, stretched(tree), stretched(self._empty), gap=0))
         self.setFocusProxy(tree)
         tree.row_changed.connect(lambda _key: self.selection_changed.emit())
         tree.set_menu(lambda _row: self.row_menu(row_buttons))
@@ -50,4 +51,4 @@ class TablePane(EtcdSection):
 
     def set_empty_message(self, icon: str, title: str, text: str) -> None:
         """Set the message that is shown when there are no rows."""
-        self._empty.set_message(icon, "text3", title, text)
+        self._empty.set_message(icon, "text_muted", title, text)

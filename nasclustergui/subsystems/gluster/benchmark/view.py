@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo, label, row
+from nasclustergui.ui.widgets.parts import ContentStack, Label, box, button, col, combo, row
 
 
 class BenchmarkSection(StorageSection):
@@ -36,7 +36,7 @@ class BenchmarkSection(StorageSection):
         for title, choice in ((pgettext("benchmark", "Run"), self.run_choice), (_("Baseline"), self.earlier_choice)):
             choice.setAccessibleName(title)
             choice.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToMinimumContentsLengthWithIcon)
-            toolbar.addWidget(label(title))
+            toolbar.addWidget(Label(title))
             toolbar.addWidget(choice, stretch=1)
         toolbar.addWidget(self.run_button)
         content = col(toolbar, gap=0)

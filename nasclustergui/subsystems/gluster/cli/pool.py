@@ -6,10 +6,9 @@ from argparse import Namespace
 from collections.abc import Callable, Collection
 from typing import TypeVar
 
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.core.errors import AlreadyInEffect, NotFound
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
@@ -20,17 +19,17 @@ T = TypeVar("T")
 
 def run_query(session: Session, read: Callable[..., T], *args: object) -> T:
     """Call a feature's read function with the pool, `args` and a job, and wait for its result."""
-    return run_job(Job("", quiet=True), lambda job: read(session.require_manager(GLUSTER).pool, *args, job))
+    return run_without_progress("", lambda job: read(session.require_manager(GLUSTER).pool, *args, job))
 
 
 def read_pool(session: Session) -> GlusterState:
     """Read the peers and volumes, including the brick status."""
-    return run_job(Job("", quiet=True), session.require_manager(GLUSTER).pool.read)
+    return run_without_progress("", session.require_manager(GLUSTER).pool.read)
 
 
 def read_pool_info(session: Session) -> GlusterState:
     """Read the peers and volumes without glusterd's lock, and so without brick status, tasks and sizes."""
-    return run_job(Job("", quiet=True), session.require_manager(GLUSTER).pool.read_info)
+    return run_without_progress("", session.require_manager(GLUSTER).pool.read_info)
 
 
 def read_volume(session: Session, options: Namespace) -> tuple[GlusterState, Volume]:

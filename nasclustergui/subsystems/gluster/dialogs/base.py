@@ -16,7 +16,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import ProposalDialog
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import ElidedLabel, Field, Icon, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Field, Icon, col, row, stretched
 
 FORM_WIDTH = 600
 
@@ -40,7 +40,7 @@ class CompactPlanDialog(ProposalDialog):
     def set_form(self, items: Sequence[LayoutItem], build_plan: Callable[[], Plan]) -> None:
         """Lay out the dialog and set the function that builds the plan, which may raise NasError."""
         self._build_plan = build_plan
-        footer = row(None, self.cancel_button, self.review_button, margins=(24, 12, 24, 12))
+        footer = row(FLEXIBLE_SPACE, self.cancel_button, self.review_button, margins=(24, 12, 24, 12))
         self.compose(col(*items, gap=14, margins=(24, 16, 24, 20)), footer)
         layout = self.layout()
         assert layout is not None
@@ -92,14 +92,16 @@ class FooterPlanDialog(ProposalDialog):
     ) -> None:
         super().__init__(title=title, description=description, profile=profile, size=size, parent=parent)
         self._error_text = ""
-        self._hint_icon = Icon("info", "text3")
-        self.hint = ElidedLabel("", "body", "text2")
+        self._hint_icon = Icon("info", "text_muted")
+        self.hint = ElidedLabel("", "body", "text_secondary")
         QShortcut(QKeySequence("Ctrl+Return"), self).activated.connect(self.accept)
 
     def create_footer(self, *extra_buttons: QWidget) -> QLayout:
         """Create the footer. `extra_buttons` are placed before the standard ones."""
         buttons = (*extra_buttons, self.cancel_button, self.review_button)
-        return row(self._hint_icon, (self.hint, 100), None, *buttons, gap=8, margins=(24, 12, 24, 12))
+        return row(
+            self._hint_icon, stretched(self.hint, factor=100), FLEXIBLE_SPACE, *buttons, gap=8, margins=(24, 12, 24, 12)
+        )
 
     def missing_input(self) -> str:
         """Return what prevents the plan from being built, or ""."""
@@ -119,8 +121,8 @@ class FooterPlanDialog(ProposalDialog):
     def show_hint(self, text: str, state: str) -> None:
         icon, role = theme.STATES[state]
         self.hint.set_text(text)
-        self.hint.set_role(role if state in ("warn", "critical") else "text2")
-        self._hint_icon.set_icon(icon, "text3" if state == "info" else role)
+        self.hint.set_role(role if state in ("warn", "critical") else "text_secondary")
+        self._hint_icon.set_icon(icon, "text_muted" if state == "info" else role)
 
     def show_error(self, message: str) -> None:
         """Show an error in the footer until the input changes."""

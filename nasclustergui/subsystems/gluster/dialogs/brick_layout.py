@@ -21,7 +21,17 @@ from nasclustergui.subsystems.gluster.dialogs.set_editor import SetEditor
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.names import check_brick_path
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Icon, Panel, SearchField, Separator, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    Icon,
+    Label,
+    Panel,
+    SearchField,
+    Separator,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 DIALOG_SIZE = QSize(1120, 780)
 DISKS_WIDTH = 300
@@ -75,20 +85,20 @@ class BrickLayoutDialog(FooterPlanDialog):
     # ---- Layout helpers for subclasses
 
     def _disk_card(self) -> QWidget:
-        self._free_label = label("", "caption", "text3")
+        self._free_label = Label("", "caption", "text_muted")
         self.filter = SearchField(_("Filter disks"), DISKS_WIDTH - 26)
         self.filter.textChanged.connect(self.disks.set_filter)
         self.filter.down_pressed.connect(self.disks.setFocus)
-        head = row((label(_("Disks"), "heading"), 1), self._free_label, margins=(14, 10, 14, 8))
-        tip = label(_("Drag, or select and press Enter"), "caption", "text3")
-        foot = row(Icon("info", "text3", 14), (tip, 1), gap=6, margins=(14, 7, 10, 7))
-        tools = row((self.filter, 1), margins=(12, 0, 12, 8))
-        card = Panel(col(head, tools, (self.disks, 1), Separator(), foot, gap=0, margins=(1, 1, 1, 1)))
+        head = row(stretched(Label(_("Disks"), "heading")), self._free_label, margins=(14, 10, 14, 8))
+        tip = Label(_("Drag, or select and press Enter"), "caption", "text_muted")
+        foot = row(Icon("info", "text_muted", 14), stretched(tip), gap=6, margins=(14, 7, 10, 7))
+        tools = row(stretched(self.filter), margins=(12, 0, 12, 8))
+        card = Panel(col(head, tools, stretched(self.disks), Separator(), foot, gap=0, margins=(1, 1, 1, 1)))
         card.setFixedWidth(theme.px(DISKS_WIDTH))
         return card
 
     def _sets_column(self, title: str) -> QLayout:
-        self._sets_title = label(title, "heading")
+        self._sets_title = Label(title, "heading")
         self.auto_assign_button = button(_("Auto-assign"), icon="combine", small=True, on_click=self.auto_assign)
         self.clear_button = button(_("Clear"), "quiet", small=True, on_click=self.clear)
         self._area = QScrollArea()
@@ -97,8 +107,8 @@ class BrickLayoutDialog(FooterPlanDialog):
         self._area.setFrameShape(QScrollArea.Shape.NoFrame)
         self._area.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
         self._area.setFocusPolicy(Qt.FocusPolicy.NoFocus)
-        head = row((self._sets_title, 1), self.thin_box, self.auto_assign_button, self.clear_button, gap=6)
-        return col(head, (self._area, 1), self.summary, self.notes, gap=10)
+        head = row(stretched(self._sets_title), self.thin_box, self.auto_assign_button, self.clear_button, gap=6)
+        return col(head, stretched(self._area), self.summary, self.notes, gap=10)
 
     # ---- Updates from the page
 

@@ -14,6 +14,7 @@ from nasclustergui.core.units import size
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 
 _LEFT = Qt.MouseButton.LeftButton
@@ -32,7 +33,7 @@ class DiskTree(Tree):
     unassign_requested = Signal(object)
 
     def __init__(self) -> None:
-        headers = [(_("Disk"), -1), (_("Size"), 92)]
+        headers = [(_("Disk"), STRETCH), (_("Size"), 92)]
         super().__init__(headers, right_aligned=(1,), name=_("Disks by node"), severity_first=False)
         self._disks: dict[str, Disk] = {}
         self._assigned: frozenset[str] = frozenset()
@@ -61,27 +62,27 @@ class DiskTree(Tree):
         free = sum(map(self.is_free, disks))
         text = ngettext("{n} free", "{n} free", free).format(n=free) if free else _("none free")
         cells = (
-            Cell(name, CellKind.NAME, "server", sub=disks[0].rack, strong=True),
-            Cell(text, CellKind.NUMBER, role="text3"),
+            Cell(name, CellKind.NAME, "server", secondary_text=disks[0].rack, strong=True),
+            Cell(text, CellKind.NUMBER, role="text_muted"),
         )
         ordered = sorted(disks, key=lambda disk: (not disk.usable, natural_sort_key(disk.label)))
         return Row(NODE_KEY_PREFIX + name, cells, tuple(map(self._disk_row, ordered)), open=True)
 
     def _disk_row(self, disk: Disk) -> Row:
-        role = "" if self.is_free(disk) else "text3"
+        role = "" if self.is_free(disk) else "text_muted"
         icon = "grip-vertical"
-        sub = _disk_summary(disk)
+        secondary_text = _disk_summary(disk)
         tip = _disk_tooltip(disk)
         if disk.key in self._assigned:
             icon = "check"
-            sub = _("assigned")
+            secondary_text = _("assigned")
         elif disk.unusable_reason:
             icon = "lock"
-            sub = disk.unusable_reason
+            secondary_text = disk.unusable_reason
             tip = "\n".join((tip, disk.unusable_reason))
         elif disk.warning:
             icon = "triangle-alert"
-        name = Cell(disk.label, CellKind.NAME, icon, sub=sub, role=role, tip=tip)
+        name = Cell(disk.label, CellKind.NAME, icon, secondary_text=secondary_text, role=role, tip=tip)
         return Row(
             disk.key, (name, Cell(size(disk.size), CellKind.NUMBER, role=role)), sort=(disk.label, float(disk.size))
         )

@@ -17,20 +17,31 @@ from nasclustergui.subsystems.gluster.dialogs.assessment import (
 )
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import ElidedLabel, Icon, Panel, box, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    ElidedLabel,
+    Icon,
+    Label,
+    Panel,
+    box,
+    col,
+    row,
+    state_icon,
+    stretched,
+)
 
 
 class SummaryTile(Panel):
     """A tile with a title, a large value, a unit, and a footer with a status icon."""
 
     def __init__(self, title: str) -> None:
-        self._title = label(title, "label", "text2")
-        self._value = label("", "title")
-        self._unit = ElidedLabel("", "body", "text2")
-        self._icon = Icon("info", "text3")
-        self._foot = ElidedLabel("", "caption", "text2")
-        top = row(self._value, (self._unit, 100), None, gap=6)
-        foot = row(self._icon, (self._foot, 100), None, gap=6)
+        self._title = Label(title, "label", "text_secondary")
+        self._value = Label("", "title")
+        self._unit = ElidedLabel("", "body", "text_secondary")
+        self._icon = Icon("info", "text_muted")
+        self._foot = ElidedLabel("", "caption", "text_secondary")
+        top = row(self._value, stretched(self._unit, factor=100), FLEXIBLE_SPACE, gap=6)
+        foot = row(self._icon, stretched(self._foot, factor=100), FLEXIBLE_SPACE, gap=6)
         super().__init__(col(self._title, top, foot, gap=4, margins=(14, 10, 14, 10)), fill="inset", radius=8)
 
     def set_content(self, value: str, unit: str, foot: str, state: str = "") -> None:
@@ -51,7 +62,7 @@ class LayoutSummary(QWidget):
         self.usable = SummaryTile(_("Usable"))
         self.one_failure = SummaryTile(_("Tolerates 1 node failure"))
         self.two_failures = SummaryTile(_("Tolerates 2 node failures"))
-        self.setLayout(row((self.usable, 1), (self.one_failure, 1), (self.two_failures, 1), gap=10))
+        self.setLayout(row(stretched(self.usable), stretched(self.one_failure), stretched(self.two_failures), gap=10))
         self.refresh()
 
     def refresh(self) -> None:
@@ -105,8 +116,8 @@ class NoteList(QWidget):
         self._lines = []
         for _n in range(MAX_NOTE_LINES):
             icon = state_icon(DisplayState.INFO)
-            text = label("", wrap=True)
-            line = box(row(icon, (text, 1), gap=8))
+            text = Label("", wrap=True)
+            line = box(row(icon, stretched(text), gap=8))
             self._lines.append((line, icon, text))
         self.setLayout(col(*(line for line, _icon, _text in self._lines), gap=5))
         self._notes: list[LayoutNote] = []

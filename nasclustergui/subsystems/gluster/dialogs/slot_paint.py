@@ -20,7 +20,7 @@ Elide = Qt.TextElideMode
 _ELIDE_RIGHT = Elide.ElideRight
 _ELIDE_MIDDLE = Elide.ElideMiddle
 DISK_MIME_TYPE = "application/x-nasclustergui-disk"
-_ICON_ROLES = {"text": "text2", "text2": "text3"}  # the icon colour for each text colour
+_ICON_ROLES = {"text": "text_secondary", "text_secondary": "text_muted"}  # the icon colour for each text colour
 
 
 def format_disk_space(disk: Disk) -> str:
@@ -49,7 +49,7 @@ def draw_box(painter: QPainter, rect: QRectF, title: str, note: LayoutNote, capa
         rect=line.adjusted(x + badge_width(note.text) + 12 - line.x(), 0, 0, 0),
         text=capacity_text,
         style="caption",
-        role="text3",
+        role="text_muted",
         align=_ALIGN_RIGHT,
     )
 
@@ -74,7 +74,7 @@ def draw_disk(painter: QPainter, rect: QRectF, disk: Disk, arbiter: bool, hover_
     theme.draw_icon(
         painter,
         name="x",
-        color=theme.role_color("text3"),
+        color=theme.role_color("text_muted"),
         x=center.x() - glyph / 2,
         y=center.y() - glyph / 2,
         size=glyph,
@@ -101,12 +101,12 @@ def draw_new_set_area(painter: QPainter, rect: QRectF, text: str) -> None:
     theme.draw_icon(
         painter,
         name="plus",
-        color=theme.role_color("text3"),
+        color=theme.role_color("text_muted"),
         x=rect.x() + 14,
         y=rect.center().y() - icon / 2,
         size=icon,
     )
-    _draw_text(painter, rect=rect.adjusted(22 + icon, 0, -12, 0), text=text, style="medium", role="text2")
+    _draw_text(painter, rect=rect.adjusted(22 + icon, 0, -12, 0), text=text, style="medium", role="text_secondary")
 
 
 def draw_focus_frame(painter: QPainter, rect: QRectF) -> None:
@@ -127,7 +127,7 @@ def _draw_title(
     rect: QRectF,
     icon: str,
     text: str,
-    role: str = "text2",
+    role: str = "text_secondary",
     style: str = "medium",
     elide: Elide = _ELIDE_RIGHT,
 ) -> None:
@@ -146,7 +146,7 @@ def _draw_title(
 
 def _draw_caption(painter: QPainter, rect: QRectF, text: str) -> None:
     line = QRectF(rect.x() + 12, rect.bottom() - theme.px(28), rect.width() - 20, theme.px(20))
-    _draw_text(painter, rect=line, text=text, style="caption", role="text3")
+    _draw_text(painter, rect=line, text=text, style="caption", role="text_muted")
 
 
 def _draw_text(

@@ -47,7 +47,7 @@ class NewSessionDialog(CompactPlanDialog):
             "volume": Field(_("Secondary volume"), self.volume, _("It must exist, be started and be empty.")),
             "user": Field(_("Remote user"), self.user),
         }
-        self._note = Label("", "caption", "text3", wrap=True)
+        self._note = Label("", "caption", "text_muted", wrap=True)
         items = [*self.fields.values(), self.start, self._note]
         self.set_form(items, lambda: plan(self.target(), self._prerequisites, self.start.isChecked()))
         self.host.setFocus()

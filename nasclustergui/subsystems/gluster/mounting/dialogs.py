@@ -17,6 +17,7 @@ from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.pages.section import build_tabs
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     CopyLine,
     Field,
     Label,
@@ -26,8 +27,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
+    fixed_space,
     row,
+    stretched,
 )
 
 SIZE = QSize(760, 656)
@@ -56,11 +58,11 @@ class CopyText(QWidget):
 
     def __init__(self, instruction: str, name: str, lines: int) -> None:
         super().__init__()
-        self.instruction: Label = label(instruction, "body", select=True)
+        self.instruction: Label = Label(instruction, "body", select=True)
         self.copy_button = button(_("Copy"), icon="copy", small=True, on_click=self.copy)
         self.console = _FittedConsole(name, lines)
         panel = Panel(col(self.console, margins=(2, 2, 2, 2)), fill="inset", radius=8)
-        self.setLayout(col(row(self.instruction, None, self.copy_button), panel, gap=6))
+        self.setLayout(col(row(self.instruction, FLEXIBLE_SPACE, self.copy_button), panel, gap=6))
 
     def text(self) -> str:
         return self.console.toPlainText()
@@ -92,12 +94,12 @@ class MountDialog(DialogFrame):
         methods = {_("fstab"): (self.fstab_line, self.fstab_command), _("systemd unit"): (self.unit, self.unit_command)}
         mount_hint = _("Then mount it as root:")
         pages = {
-            title: box(col(text, 4, label(mount_hint, "body"), command, None, gap=6))
+            title: box(col(text, fixed_space(4), Label(mount_hint, "body"), command, FLEXIBLE_SPACE, gap=6))
             for title, (text, command) in methods.items()
         }
         self.tabs, self._pages = build_tabs(_("Mount methods"), pages)
         self.close_button = button(_("Close"), on_click=self.accept)
-        self.compose(self._body(), row(None, self.close_button, margins=(24, 12, 24, 12)))
+        self.compose(self._body(), row(FLEXIBLE_SPACE, self.close_button, margins=(24, 12, 24, 12)))
         self.mount_point_edit.textChanged.connect(lambda _text: self._update_texts())
         self._update_texts()
         self.fstab_line.copy_button.setFocus()
@@ -106,8 +108,8 @@ class MountDialog(DialogFrame):
         needs = _("A client needs the package {debian} (Debian, Ubuntu) or {others} (Fedora, RHEL, SUSE).")
         reach = _("It must be able to reach every node of the pool by the names below.")
         text = f"{needs.format(debian=DEBIAN_PACKAGE, others=RPM_PACKAGE)} {reach}"
-        tabs = col(row(self.tabs, None), Separator(), gap=0)
-        items = (label(text, "body", "text2", wrap=True), self._field, tabs, (self._pages, 1))
+        tabs = col(row(self.tabs, FLEXIBLE_SPACE), Separator(), gap=0)
+        items = (Label(text, "body", "text_secondary", wrap=True), self._field, tabs, stretched(self._pages))
         return col(*items, gap=12, margins=(24, 16, 24, 12))
 
     def _update_texts(self) -> None:

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, box, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ContentStack, ElidedLabel, box, button, col, row, stretched
 
 T = TypeVar("T")
 
@@ -73,14 +73,14 @@ class OnDemandList(QWidget, Generic[T]):
         self._summary = ""
         self._loaded_at = 0.0
         self.tree = build_table(spec.name, spec.columns, flat=True, **table_options)
-        self._summary_label = ElidedLabel("", "caption", "text3")
+        self._summary_label = ElidedLabel("", "caption", "text_muted")
         self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start)
         load_icon, load_text = spec.load_button
         self.load_button = button(load_text, icon=load_icon, on_click=self.start)
-        head = row(self._summary_label, None, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
-        self.stack = ContentStack(box(col(head, (self.tree, 1), gap=0)), spec.loading_text, self.cancel)
+        head = row(self._summary_label, FLEXIBLE_SPACE, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
+        self.stack = ContentStack(box(col(head, stretched(self.tree), gap=0)), spec.loading_text, self.cancel)
         self.stack.retry.connect(self.start)
-        self.setLayout(col((self.stack, 1), gap=0))
+        self.setLayout(col(stretched(self.stack), gap=0))
         self._show_empty()
 
     def set_volume(self, volume: Volume) -> None:

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.status_badge import StatusBadge
-from nasclustergui.ui.widgets.parts import Button, CopyLine, Label, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, CopyLine, Label, col
 
 
 class CardAction(NamedTuple):
@@ -39,10 +39,10 @@ class SelectionCard(DetailsPane):
     action_requested = Signal(str)
 
     def __init__(self, actions: Sequence[CardAction], parent: QWidget, below: Sequence[QWidget] = ()) -> None:
-        self._facts = Label("", "caption", "text3", wrap=True)
-        self.note = Label("", "body", "text2", wrap=True)
+        self._facts = Label("", "caption", "text_muted", wrap=True)
+        self.note = Label("", "body", "text_secondary", wrap=True)
         self.command_line = CopyLine("")
-        super().__init__(col(self._facts, self.note, self.command_line, *below, None, gap=8))
+        super().__init__(col(self._facts, self.note, self.command_line, *below, FLEXIBLE_SPACE, gap=8))
         self.setParent(parent)
         self.buttons = {
             action: tool_button(text, icon, partial(self.action_requested.emit, action), kind)

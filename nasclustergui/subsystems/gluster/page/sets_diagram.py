@@ -150,7 +150,7 @@ class SetsDiagram(QWidget):
         painter.setPen(theme.role_color("text"))
         painter.drawText(top, _ALIGN_LEFT, title)
         painter.setFont(theme.font("caption"))
-        painter.setPen(theme.state_color(state) if degraded else theme.role_color("text2"))
+        painter.setPen(theme.state_color(state) if degraded else theme.role_color("text_secondary"))
         available_width = int(top.width() - theme.text_width(title, "strong") - 12)
         painter.drawText(top, _ALIGN_RIGHT, painter.fontMetrics().elidedText(caption, _ELIDE_RIGHT, available_width))
 
@@ -182,11 +182,11 @@ class SetsDiagram(QWidget):
         top = QRectF(rect.x() + 10, rect.y() + theme.px(6), rect.width() - 20, theme.px(20))
         disk_name = _("arbiter") if brick.arbiter else disk_short_name(brick)
         painter.setFont(theme.font("mono"))
-        painter.setPen(theme.role_color("text3"))
+        painter.setPen(theme.role_color("text_muted"))
         disk_name_width = theme.text_width(disk_name, "mono")
         painter.drawText(top, _ALIGN_RIGHT, disk_name)
         painter.setFont(theme.font("strong"))
-        painter.setPen(theme.role_color("text3" if badge.state == "stale" else "text"))
+        painter.setPen(theme.role_color("text_muted" if badge.state == "stale" else "text"))
         available_width = int(top.width() - disk_name_width - 6)
         painter.drawText(
             top, _ALIGN_LEFT, painter.fontMetrics().elidedText(brick.node_or_host, _ELIDE_RIGHT, available_width)
@@ -204,7 +204,7 @@ class SetsDiagram(QWidget):
         available_width = line.width() - badge_width(badge.label)
         if theme.text_width(text, "caption", tabular=True) <= available_width:
             painter.setFont(theme.font("caption", tabular=True))
-            painter.setPen(theme.role_color("text2"))
+            painter.setPen(theme.role_color("text_secondary"))
             painter.drawText(line, _ALIGN_RIGHT, text)
 
     def event(self, event: object) -> bool:

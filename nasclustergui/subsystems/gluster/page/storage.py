@@ -169,9 +169,10 @@ class StoragePage(ServicePage):
 
     def set_problems(self, problems: Sequence[Problem]) -> None:
         """Update the volumes' banners, and the badge, which leaves out volumes whose problems are all silenced."""
-        # `problem.quiet` is the reason why a problem is silenced, or "".
-        active = {problem.subject for problem in problems if not problem.quiet and problem.severity > Severity.INFO}
-        silenced = {problem.subject for problem in problems if problem.quiet} - active
+        active = {
+            problem.subject for problem in problems if not problem.silence_reason and problem.severity > Severity.INFO
+        }
+        silenced = {problem.subject for problem in problems if problem.silence_reason} - active
         if silenced != self._silenced:
             self._silenced = silenced
             self._show_badge()

@@ -20,17 +20,19 @@ from nasclustergui.ui.accessibility import announce
 from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Button,
     EmptyPlaceholder,
+    Label,
     Panel,
     Tree,
     box,
     button,
     clear_layout,
     col,
-    label,
     row,
     state_icon,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import PageStack
 
@@ -62,13 +64,15 @@ class TaskSection(StorageSection):
         """Build the layout. `details` maps titles to tables, and `name` is the accessible name of their selector."""
         self._switcher = ViewSwitcher(name, [View(title, widget, buttons) for title, widget in details.items()])
         self.view_selector = self._switcher.selector
-        self._upper = box(row((findings, 1), (charts, 1), gap=12))
+        self._upper = box(row(stretched(findings), stretched(charts), gap=12))
         lower = Panel(col(self._switcher, margins=(1, 1, 1, 8)))
-        self._content = box(col(summary, (self._upper, 5), (lower, 6), gap=12, margins=(16, 10, 16, 4)))
+        self._content = box(
+            col(summary, stretched(self._upper, factor=5), stretched(lower, factor=6), gap=12, margins=(16, 10, 16, 4))
+        )
         self._stack = PageStack()
         self._stack.addWidget(self._content)
         self._stack.addWidget(self.not_applicable_placeholder)
-        self.setLayout(col((self._stack, 1), gap=0))
+        self.setLayout(col(stretched(self._stack), gap=0))
         self.restyle()
 
     def set_filter(self, text: str) -> None:
@@ -137,19 +141,21 @@ class FindingCard(QWidget):
     def __init__(self, finding: TaskFinding, labels: ActionLabels, chosen: Callable[[Any], object]) -> None:
         super().__init__()
         self.layout_key = _layout_key(finding)
-        self._title = label(finding.title, "strong", wrap=True, select=True)
-        self._text = label(finding.text, "body", "text2", wrap=True, select=True)
+        self._title = Label(finding.title, "strong", wrap=True, select=True)
+        self._text = Label(finding.text, "body", "text_secondary", wrap=True, select=True)
         self._text.setVisible(bool(finding.text))
-        self._todo = [label(line, "caption", "text2", wrap=True, select=True) for line in _numbered_steps(finding)]
+        self._todo = [
+            Label(line, "caption", "text_secondary", wrap=True, select=True) for line in _numbered_steps(finding)
+        ]
         texts = col(self._title, self._text, *self._todo, gap=4)
         self.buttons: dict[Any, Button] = {}
         for offer in finding.offers:
             text, icon, kind = labels[offer]
             self.buttons[offer] = button(text, kind, icon, small=True, on_click=partial(chosen, offer))
         if self.buttons:
-            texts.addLayout(row(*self.buttons.values(), None, gap=8, margins=(0, 4, 0, 0)))
+            texts.addLayout(row(*self.buttons.values(), FLEXIBLE_SPACE, gap=8, margins=(0, 4, 0, 0)))
         severity_icon = state_icon(finding.severity.name.lower())
-        layout = row(severity_icon, (texts, 1), gap=10)
+        layout = row(severity_icon, stretched(texts), gap=10)
         layout.setAlignment(severity_icon, Qt.AlignmentFlag.AlignTop)
         self.setLayout(layout)
 
@@ -183,7 +189,7 @@ class FindingsView(Panel):
         self._list.setContentsMargins(16, 7, 12, 7)
         self._list.setSpacing(12)
         # keep clear of the rounded corners
-        super().__init__(col((WrappedTextColumn(self._list), 1), gap=0, margins=(1, 5, 5, 5)))
+        super().__init__(col(stretched(WrappedTextColumn(self._list)), gap=0, margins=(1, 5, 5, 5)))
 
     def set_findings(self, findings: Sequence[TaskFinding], disabled_reasons: Mapping[Any, str]) -> None:
         """Show the findings. `disabled_reasons` maps each action that is unavailable to the reason."""

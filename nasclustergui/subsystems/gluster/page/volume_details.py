@@ -16,7 +16,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.facts import FactGrid
-from nasclustergui.ui.widgets.parts import CopyLine, ProblemBanner, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyLine, ProblemBanner, col, row, stretched
 
 _MIN_WIDTH_FOR_COLUMNS = 860
 
@@ -32,7 +32,7 @@ class VolumeProblemBanner(ProblemBanner):
         # Regroup the text and the buttons, so that the buttons can move below the text in a narrow pane
         texts = col(self._title, self._text, gap=2)
         self._row.setStretch(1, 0)
-        self._content = row((texts, 1), row(None, *self._buttons, gap=8), gap=10)
+        self._content = row(stretched(texts), row(FLEXIBLE_SPACE, *self._buttons, gap=8), gap=10)
         self._row.addLayout(self._content, 1)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
@@ -56,8 +56,8 @@ class VolumeDetailsPane(DetailsPane):
         self.banner = VolumeProblemBanner()
         self.mount_line = CopyLine("")
         self._grids = (FactGrid(), FactGrid(), FactGrid())
-        self._columns = row(*((col(grid, None), 1) for grid in self._grids), gap=16)
-        super().__init__(col(self.banner, self._columns, self.mount_line, None, gap=12))
+        self._columns = row(*(stretched(col(grid, FLEXIBLE_SPACE)) for grid in self._grids), gap=16)
+        super().__init__(col(self.banner, self._columns, self.mount_line, FLEXIBLE_SPACE, gap=12))
 
     def show_volume(self, view: SectionData, brick: Brick | None = None) -> None:
         """Show the volume of `view`, or one of its bricks."""

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.gluster.page import labels
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, combined_space
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -130,7 +131,7 @@ def _status_cell(badge: StatusBadge) -> Cell:
             state=DisplayState.STALE,
             tip=_("Last known status: {state}").format(state=badge.detail),
         )
-    return Cell(badge.label, CellKind.STATE, state=badge.state, sub=badge.detail)
+    return Cell(badge.label, CellKind.STATE, state=badge.state, secondary_text=badge.detail)
 
 
 def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
@@ -148,7 +149,7 @@ def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
             _("Set {n}").format(n=number + 1),
             CellKind.NAME,
             "layers",
-            sub=labels.set_tolerance_text(health) if fresh else "",
+            secondary_text=labels.set_tolerance_text(health) if fresh else "",
         ),
         Cell(labels.set_type_label(volume)),
         state,
@@ -173,7 +174,7 @@ def _backlog_cell(health: labels.SetHealth, stale: bool) -> Cell:
         values["nodes"] = ", ".join(health.offline_nodes)
     else:
         text = ngettext("{n} file pending heal", "{n} files pending heal", n)
-    return Cell(text.format(**values), role="text2", stale=stale)
+    return Cell(text.format(**values), role="text_secondary", stale=stale)
 
 
 def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, context: RowContext) -> Row:
@@ -192,9 +193,11 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, co
     if context.stale_label and started:
         badge = StatusBadge("stale", context.stale_label)
     cells = (
-        Cell(brick.node_or_host, CellKind.NAME, "hard-drive", sub=brick.path, stale=is_stale, tip=brick.name),
+        Cell(
+            brick.node_or_host, CellKind.NAME, "hard-drive", secondary_text=brick.path, stale=is_stale, tip=brick.name
+        ),
         EMPTY_CELL,
-        Cell(badge.label, CellKind.STATE, state=badge.state, sub=_("arbiter") if brick.arbiter else ""),
+        Cell(badge.label, CellKind.STATE, state=badge.state, secondary_text=_("arbiter") if brick.arbiter else ""),
         _brick_activity_cell(volume, brick, health, context, known=known),
         EMPTY_CELL,
         *_space_cells(total, free if started else None, is_stale),
@@ -215,9 +218,9 @@ def _brick_activity_cell(
     if context.stale_label:
         return EMPTY_CELL
     if brick.online is False and known is not None:
-        return Cell(_("last read {time}").format(time=short_time(known.read_at)), role="text3", stale=True)
+        return Cell(_("last read {time}").format(time=short_time(known.read_at)), role="text_muted", stale=True)
     n = brick.split_brain or brick.heal_pending
-    role = "critical" if brick.split_brain else "text3"
+    role = "critical" if brick.split_brain else "text_muted"
     if not n:
         return EMPTY_CELL
     text = ngettext("{n} file pending heal", "{n} files pending heal", n)
@@ -237,7 +240,7 @@ def _progress_cell(bar: ProgressValue | None, stale: bool) -> Cell:
 def _online_count_cell(bricks: tuple[Brick, ...], started: bool, stale_label: str) -> Cell:
     """Return a cell such as "5 of 6 up", or a dash if no brick status is known."""
     if started and all(brick.online is None for brick in bricks):
-        return Cell(DASH, role="text3")
+        return Cell(DASH, role="text_muted")
     up = sum(brick.online is True for brick in bricks) if started else 0
     return Cell(_("{up} of {n} up").format(up=up, n=len(bricks)), stale=bool(stale_label) and started)
 
@@ -256,7 +259,7 @@ def _cached_space_cells(total: int | None, free: int | None, is_stale: bool, _la
 def _usage_cell(total: int | None, free: int | None, is_stale: bool) -> Cell:
     fraction = labels.used_fraction(total, free)
     if fraction is None:
-        return Cell(DASH, role="text3")
+        return Cell(DASH, role="text_muted")
     state = "warn" if fraction >= NEARLY_FULL_FRACTION else "accent"
     return Cell(percent(fraction * 100), CellKind.METER, value=fraction, state=state, stale=is_stale)
 
@@ -265,14 +268,14 @@ def _size_cell(total: int | None, is_stale: bool) -> Cell:
     return (
         Cell(size(total), CellKind.NUMBER, stale=is_stale)
         if total is not None
-        else Cell(DASH, CellKind.NUMBER, role="text3")
+        else Cell(DASH, CellKind.NUMBER, role="text_muted")
     )
 
 
 def volume_tree() -> Tree:
     tree = Tree(
         [
-            (_("Volume"), -1),
+            (_("Volume"), STRETCH),
             (_("Type"), 190),
             (_("Status"), 176),
             (_("Activity"), 196),
@@ -283,7 +286,7 @@ def volume_tree() -> Tree:
             (_("Size"), 80),
         ],
         right_aligned=(6, 7, 8),
-        hide_below={4: 1260, 8: 1150, 6: 980, 3: 900},  # Optional column → table width in pixels
+        hide_below_width={4: 1260, 8: 1150, 6: 980, 3: 900},  # Optional column → table width in pixels
         name=_("Volumes, their sets and bricks"),
     )
     tree.columns.protects_secondary_text = True  # a brick's path is what tells it from others on its node

@@ -54,7 +54,7 @@ class VolumeStack(QStackedWidget):
         if free_disks is not None:
             free = ngettext("{n} disk is free.", "{n} disks are free.", free_disks).format(n=free_disks)
             text = f"{text}\n{free}"
-        self.empty.set_message("database", "text3", _("No volumes yet"), text)
+        self.empty.set_message("database", "text_muted", _("No volumes yet"), text)
         self._show(self.empty)
 
     def show_failed(self, error: NasError) -> None:

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import Label, Meter, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Meter, button, col, row
 
 
 class VolumeSummary(StorageSection):
@@ -38,7 +38,7 @@ class VolumeSummary(StorageSection):
         copy_button = tool_button(
             _("Copy"), "copy", lambda: QGuiApplication.clipboard().setText(self.mount_command.text())
         )
-        mount_hint = Label(_("As root on a client:"), "caption", "text3")
+        mount_hint = Label(_("As root on a client:"), "caption", "text_muted")
         mount_link = button(_("Mount at boot"), "link", small=True, on_click=self._show_mounting)
         self.status_card = SummaryCard(_("Status"))
         self.capacity_card = SummaryCard(_("Capacity"), self._meter)
@@ -50,7 +50,9 @@ class VolumeSummary(StorageSection):
             self.capacity_card,
             self.heal_card,
             self.clients_card,
-            SummaryCard(_("How to mount"), mount_hint, self.mount_command, row(copy_button, mount_link, None)),
+            SummaryCard(
+                _("How to mount"), mount_hint, self.mount_command, row(copy_button, mount_link, FLEXIBLE_SPACE)
+            ),
             self.configuration_card,
         ]
         self.setLayout(col(Summary(cards, above=[self.banner], below=[self.diagram])))

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, Prefligh
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     ContentStack,
     Field,
     Label,
@@ -26,9 +27,9 @@ from nasclustergui.ui.widgets.parts import (
     button,
     clear_layout,
     col,
-    label,
     row,
     state_icon,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
@@ -62,14 +63,14 @@ class AddPeerDialog(ValidatingDialog):
         hint = _("All nodes must be able to resolve it. Prefer a host name to an IP address.")
         self.field = Field(_("Node or host name"), self.host, hint)
         nodes = [button(node, small=True, icon="server", on_click=partial(self.choose, node)) for node in candidates]
-        names = box(row(label(_("Not in the pool yet:"), "caption", "text2"), *nodes, None, gap=6))
+        names = box(row(Label(_("Not in the pool yet:"), "caption", "text_secondary"), *nodes, FLEXIBLE_SPACE, gap=6))
         names.setVisible(bool(candidates))
         self._lines = col(gap=10, margins=(6, 8, 6, 8))
-        self._findings = ContentStack(FormScrollArea(box(col(self._lines, None))), _("Querying the nodes…"))
+        self._findings = ContentStack(FormScrollArea(box(col(self._lines, FLEXIBLE_SPACE))), _("Querying the nodes…"))
         self._findings.retry.connect(self._start_check)
         results_panel = Panel(col(self._findings, margins=(8, 6, 8, 6)))
         self._debounce = single_shot_timer(self, DEBOUNCE_MS, self._start_check)
-        self.build_layout(self.field, names, (results_panel, 1))
+        self.build_layout(self.field, names, stretched(results_panel))
         self.host.textChanged.connect(self._on_text)
         self._on_text()
         self.host.setFocus()
@@ -157,5 +158,5 @@ def _finding_row(finding: PreflightFinding) -> QWidget:
     icon = state_icon(finding.severity.name.lower())
     texts: list[QWidget] = [Label(finding.text, "strong" if finding.severity >= Severity.WARN else "body", wrap=True)]
     if finding.detail:
-        texts.append(Label(finding.detail, "caption", "text2", wrap=True))
-    return box(row(col(icon, None), (col(*texts, gap=2), 1), gap=10))
+        texts.append(Label(finding.detail, "caption", "text_secondary", wrap=True))
+    return box(row(col(icon, FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))

@@ -55,7 +55,7 @@ def fop_columns(fops: Iterable[FopStats]) -> tuple[Column[FopStats], ...]:
             value=lambda fop: _latency_cell(fop.minimum),
             kind=ColumnKind.NUMBER,
             width=110,
-            hide_below=820,
+            hide_below_width=820,
             sort_by=lambda fop: fop.minimum,
         ),
         Column(
@@ -63,7 +63,7 @@ def fop_columns(fops: Iterable[FopStats]) -> tuple[Column[FopStats], ...]:
             value=lambda fop: _latency_cell(fop.maximum),
             kind=ColumnKind.NUMBER,
             width=110,
-            hide_below=720,
+            hide_below_width=720,
             sort_by=lambda fop: fop.maximum,
         ),
     )

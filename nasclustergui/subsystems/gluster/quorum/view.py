@@ -32,9 +32,24 @@ from nasclustergui.subsystems.gluster.quorum.model import (
 from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, plan_ratio, plan_server_quorum
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, Banner, Button, Cell, Label, Panel, Row, Tree, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    Banner,
+    Button,
+    Cell,
+    Label,
+    Panel,
+    Row,
+    Tree,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 RATIOS = ("", "50", "51", "67", "75", "90")  # server quorum percentages in the menu; "" is the default
 MAX_DIAGRAM_HEIGHT = 220  # the diagram scrolls beyond this height
@@ -46,14 +61,14 @@ class QuorumRuleCard(Panel):
     def __init__(self, title: str) -> None:
         self.badge = Badge(DisplayState.OK, label="")
         self.rule = Label("", "body", wrap=True)
-        self.details = Label("", "caption", "text2", wrap=True)
+        self.details = Label("", "caption", "text_secondary", wrap=True)
         self.change_button: Button = button(pgettext("verb", "Change"), small=True, menu=True)
         self.menu = QMenu(self.change_button)
         self.menu.setToolTipsVisible(True)
         self.change_button.setMenu(self.menu)
-        head = row(label(title, "heading"), self.badge, None, self.change_button, gap=8)
+        head = row(Label(title, "heading"), self.badge, FLEXIBLE_SPACE, self.change_button, gap=8)
         super().__init__(
-            col(head, self.rule, self.details, None, gap=6, margins=(14, 10, 14, 10)), fill="inset", radius=8
+            col(head, self.rule, self.details, FLEXIBLE_SPACE, gap=6, margins=(14, 10, 14, 10)), fill="inset", radius=8
         )
 
     def show_rule(self, state: str, label_text: str, text: str, details: str) -> None:
@@ -81,17 +96,17 @@ class QuorumSection(StorageSection):
         self._scroll.setAccessibleName(_("Volume sets"))
         self._scroll.setFrameShape(QScrollArea.Shape.NoFrame)
         self._scroll.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
-        columns = (_("Clients"), 160), (_("Bricks"), 290), (_("Consequences"), -1)
+        columns = (_("Clients"), 160), (_("Bricks"), 290), (_("Consequences"), STRETCH)
         self.tree = Tree(
             [(_("Current state and next failure"), 300), *columns],
             severity_first=False,
-            hide_below={2: 1060},
+            hide_below_width={2: 1060},
             name=_("Effect of losing a node or brick"),
         )
-        cards = row((self.client_card, 1), (self.server_card, 1), gap=12, margins=(12, 12, 12, 8))
-        note = row((self.banner, 1), margins=(12, 0, 12, 8))
-        picture = row((self._scroll, 1), margins=(12, 0, 12, 8))
-        self.setLayout(col(cards, note, picture, (self.tree, 1), gap=0))
+        cards = row(stretched(self.client_card), stretched(self.server_card), gap=12, margins=(12, 12, 12, 8))
+        note = row(stretched(self.banner), margins=(12, 0, 12, 8))
+        picture = row(stretched(self._scroll), margins=(12, 0, 12, 8))
+        self.setLayout(col(cards, note, picture, stretched(self.tree), gap=0))
         self.setFocusProxy(self.tree)
         self.client_card.menu.aboutToShow.connect(self._fill_client_menu)
         self.server_card.menu.aboutToShow.connect(self._fill_server_menu)
@@ -237,7 +252,9 @@ def _set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
     if status.unhealed_access < status.access and status.pending:
         text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", status.pending)
         explanation = text.format(n=count(status.pending)) + " " + explanation
-    name = Cell(_("Set {n} (current)").format(n=status.number), CellKind.NAME, "layers", sub=names, strong=True)
+    name = Cell(
+        _("Set {n} (current)").format(n=status.number), CellKind.NAME, "layers", secondary_text=names, strong=True
+    )
     cells = _cells(
         name,
         label_text=quorum_text.set_label(status),

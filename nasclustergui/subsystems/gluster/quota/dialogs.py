@@ -14,7 +14,7 @@ from nasclustergui.core.units import count, duration, size
 from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog, LayoutItem
 from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, QuotaLimit
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Field, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, row
 
 LISTING_DELAY_MS = 250  # delay between the last keystroke and listing a directory
 
@@ -67,13 +67,13 @@ class QuotaLimitDialog(CompactPlanDialog):
             "amount": Field(_("Limit"), self.amount),
             "percent": Field(_("Soft limit in percent (optional)"), self.percent, hint),
         }
-        self._usage_label = label("", "caption", "text3", wrap=True)
+        self._usage_label = Label("", "caption", "text_muted", wrap=True)
         self.by_file_count.toggled.connect(self._on_kind)
         self.path.textChanged.connect(self._on_path)
         path, amount, percent = self.fields.values()
         items: list[LayoutItem] = [
             path,
-            row(self.by_size, self.by_file_count, None, gap=16),
+            row(self.by_size, self.by_file_count, FLEXIBLE_SPACE, gap=16),
             amount,
             self._usage_label,
             percent,

@@ -50,24 +50,29 @@ def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
             width=146,
             tip=lambda directory: _usage_tooltip(directory.size, used, size),
         ),
-        Column(_("Used"), lambda directory: directory.size and directory.size.used, ColumnKind.SIZE, hide_below=700),
+        Column(
+            _("Used"), lambda directory: directory.size and directory.size.used, ColumnKind.SIZE, hide_below_width=700
+        ),
         Column(_("Limit"), lambda directory: directory.size and directory.size.hard, ColumnKind.SIZE),
         Column(
-            _("Free"), lambda directory: directory.size and directory.size.available, ColumnKind.SIZE, hide_below=800
+            _("Free"),
+            lambda directory: directory.size and directory.size.available,
+            ColumnKind.SIZE,
+            hide_below_width=800,
         ),
         Column(
             title=_("Soft limit"),
             value=lambda directory: directory.size and directory.size.percent,
             kind=ColumnKind.PERCENT,
             width=86,
-            hide_below=980,
+            hide_below_width=980,
         ),
         Column(
             title=_("Files"),
             value=lambda directory: _usage_meter(directory.objects),
             kind=ColumnKind.LEVEL,
             width=146,
-            hide_below=900,
+            hide_below_width=900,
             tip=lambda directory: _usage_tooltip(directory.objects, files, count),
         ),
     )

@@ -34,6 +34,7 @@ from nasclustergui.ui.widgets.parts import (
     col,
     row,
     state_column_width,
+    stretched,
 )
 
 READ_TIMEOUT_MS = 90_000  # while a node is offline, gluster takes ten seconds for each list
@@ -53,8 +54,8 @@ class QuotaSection(StorageSection):
             [self.refresh_button, self.limit_button],
             menu=lambda: [[self.limit_button, *self._row_actions()], [self.settings_button, self.disable_button]],
         )
-        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
-        content = box(col(self.action_bar, self._banner_row, (self.list_stack, 1), gap=0))
+        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
+        content = box(col(self.action_bar, self._banner_row, stretched(self.list_stack), gap=0))
         self.stack = ContentStack(content, _("Loading quotas…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_activated.connect(lambda _key: self.open_limit_dialog(self.selected_item(DirectoryQuota)))

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS, Snap
 from nasclustergui.subsystems.gluster.snapshots.plans import SnapshotConfigSpec
 from nasclustergui.subsystems.gluster.snapshots.schedule import DEFAULT_KEEP, SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
-from nasclustergui.ui.widgets.parts import Field, Label, box, col, combo, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, combo, row
 
 TIMESTAMP_FORMAT = "%Y%m%d-%H%M"
 
@@ -51,9 +51,11 @@ class TakeSnapshotDialog(CompactPlanDialog):
             hint = _(
                 "Each volume gets its own snapshot, one after another. The volume name is appended to the name above."
             )
-            head = Label(_("Also snapshot these volumes"), "label", "text2")
+            head = Label(_("Also snapshot these volumes"), "label", "text_secondary")
             items.append(
-                box(col(head, *self.other_volume_boxes.values(), Label(hint, "caption", "text3", wrap=True), gap=4))
+                box(
+                    col(head, *self.other_volume_boxes.values(), Label(hint, "caption", "text_muted", wrap=True), gap=4)
+                )
             )
         self.set_form(items, lambda: plan(self.name.text().strip(), self.description.text().strip(), self.volumes()))
         self.name.selectAll()
@@ -143,7 +145,7 @@ class SnapshotLimitsDialog(CompactPlanDialog):
             hint = _("Above this level, gluster logs a warning.")
             self.fields["soft_percent"] = Field(_("Soft limit (share of the hard limit)"), self.soft_limit, hint)
             text = _("This applies to every volume and includes manually created snapshots.")
-            warning = Label(text, "caption", "text3", wrap=True)
+            warning = Label(text, "caption", "text_muted", wrap=True)
             extra_widgets = [box(col(self.auto_delete, warning, gap=4)), self.activate_on_create]
         self.set_form([*self.fields.values(), *extra_widgets], lambda: plan(self.spec(volume)))
 
@@ -192,9 +194,15 @@ class ScheduleDialog(CompactPlanDialog):
         self._minute_field = Field(_("Minute"), self.minute)
         self._keep_field = Field(_("Snapshots to keep"), self.keep_count)
         self.fields = {"keep": self._keep_field, "at": self._time_field}
-        self._note = Label("", "caption", "text3", wrap=True)
+        self._note = Label("", "caption", "text_muted", wrap=True)
         when = row(
-            self._period_field, self._day_field, self._time_field, self._minute_field, self._keep_field, None, gap=16
+            self._period_field,
+            self._day_field,
+            self._time_field,
+            self._minute_field,
+            self._keep_field,
+            FLEXIBLE_SPACE,
+            gap=16,
         )
         self.set_form([when, self._note], lambda: plan(self.schedule()))
         self.period.currentIndexChanged.connect(self._on_period_changed)

@@ -7,13 +7,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.disks import Disk, find_mount_point
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.units import count
 from nasclustergui.session.drains import reject_drained_nodes
@@ -49,7 +48,7 @@ from nasclustergui.subsystems.gluster.volumes import plans
 
 def run(session: Session, options: Namespace) -> Exit:
     if options.action in ("list", "info"):
-        state = run_job(Job("", quiet=True), session.require_manager(GLUSTER).read)
+        state = run_without_progress("", session.require_manager(GLUSTER).read)
         if options.action == "info":
             return _show_info(state, options)
         if options.json:
@@ -77,7 +76,7 @@ def _plan_with_bricks(session: Session, options: Namespace) -> Plan:
     arguments = parse_brick_arguments(options.words)
     state = read_pool(session)
     cluster = session.profile.name
-    disks = run_job(Job("", quiet=True), session.connect_and_read_disks)
+    disks = run_without_progress("", session.connect_and_read_disks)
     bricks = tuple(_brick_spec(brick, state, disks) for brick in arguments.bricks)
     if options.action == "create":
         plan = plans.plan_create_volume(_volume_spec(options, arguments, bricks), state, cluster, resume=options.ensure)

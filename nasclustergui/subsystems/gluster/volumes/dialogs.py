@@ -14,7 +14,17 @@ from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.names import check_volume_name
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Field, col, combo, label, row, set_invalid
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Label,
+    col,
+    combo,
+    fixed_space,
+    row,
+    set_invalid,
+    stretched,
+)
 
 REPLICA_COUNTS = (2, 3, 4, 5)
 DATA_BRICK_COUNTS = tuple(range(2, 17))
@@ -165,10 +175,16 @@ class CreateVolumeDialog(BrickLayoutDialog):
         self.form = VolumeForm()
         description = _("Nothing is changed until you have reviewed the plan")
         super().__init__(_("Create volume"), description, LayoutDraft(self.form.shape()), plan, profile, parent)
-        self._explanation = label("", "caption", "text2", wrap=True)
-        middle = row(self._disk_card(), (self._sets_column(""), 1), gap=16)
-        form = row(self.form, 14, col(None, self.set_aside_box, self.force_box, 6, gap=4), None, gap=0)
-        body = col(form, self._explanation, (middle, 1), gap=10, margins=(24, 14, 24, 14))
+        self._explanation = Label("", "caption", "text_secondary", wrap=True)
+        middle = row(self._disk_card(), stretched(self._sets_column("")), gap=16)
+        form = row(
+            self.form,
+            fixed_space(14),
+            col(FLEXIBLE_SPACE, self.set_aside_box, self.force_box, fixed_space(6), gap=4),
+            FLEXIBLE_SPACE,
+            gap=0,
+        )
+        body = col(form, self._explanation, stretched(middle), gap=10, margins=(24, 14, 24, 14))
         self.compose(body, self.create_footer(self.discard_button))
         self.form.shape_changed.connect(self._on_shape_changed)
         self.form.text_changed.connect(self._on_changed)

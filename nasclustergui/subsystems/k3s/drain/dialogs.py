@@ -14,7 +14,7 @@ from nasclustergui.subsystems.k3s.model import K3sState
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
-from nasclustergui.ui.widgets.parts import Cell, Row, Tree, col
+from nasclustergui.ui.widgets.parts import Cell, Row, Tree, col, stretched
 
 
 class DrainNodeDialog(FormDialog):
@@ -35,8 +35,8 @@ class DrainNodeDialog(FormDialog):
         self.force = QCheckBox(_("Delete pods that have no owner"))
         self.only_movable = QCheckBox(_("Leave pods on the node if they cannot move"))
         choices = (self.delete_emptydir_data, self.force, self.only_movable)
-        self.watch(*choices)
-        self.build_layout((self.pods, 1), col(*choices, gap=4))
+        self.revalidate_on_change(*choices)
+        self.build_layout(stretched(self.pods), col(*choices, gap=4))
 
     def refresh(self) -> None:
         super().refresh()

@@ -21,7 +21,7 @@ from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
-from nasclustergui.ui.widgets.parts import Cell, Row, Tree, combo
+from nasclustergui.ui.widgets.parts import Cell, Row, Tree, combo, stretched
 
 _Context = DialogContext[Any, K3sManager]
 
@@ -53,7 +53,7 @@ class K3sCertificatesDialog(_SurveyForm):
         super().__init__(_("K3s certificates"), description, context.profile, QSize(720, 600), parent=context.parent)
         columns = [(_("Node"), STRETCH), (_("Role"), 100), (_("Valid until"), 180), (_("CA valid until"), 180)]
         self.hosts = Tree(columns, name=_("K3s certificates"), severity_first=False)
-        self.build_layout((self.hosts, 1), self.consequences_panel)
+        self.build_layout(stretched(self.hosts), self.consequences_panel)
         self.start_survey(context)
 
     def refresh(self) -> None:
@@ -72,7 +72,8 @@ class DatastoreSnapshotDialog(_SurveyForm):
         self.node = combo((name, name) for name in context.profile.k3s.nodes)
         self.folder = QLineEdit(DEFAULT_SNAPSHOT_FOLDER)
         self.build_form(
-            self.field("node", _("Server"), self.node), self.field("folder", _("Folder on the server"), self.folder)
+            self.add_field("node", _("Server"), self.node),
+            self.add_field("folder", _("Folder on the server"), self.folder),
         )
         self.start_survey(context)
 

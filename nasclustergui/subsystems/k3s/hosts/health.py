@@ -45,5 +45,5 @@ def certificate_problems(state: K3sState) -> Iterator[Problem]:
             todo=(remedy,),
             action=Action("k3s.certificates", "", _("Certificates…")),
             subject=entry.profile_node,
-            explained_by=entry.profile_node if entry.error else "",
+            hidden_if_unreachable=entry.profile_node if entry.error else "",
         )

@@ -35,7 +35,7 @@ from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.list_fields import FilesField
-from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, button, side_by_side
+from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, button, side_by_side, stretched
 
 TYPING_PAUSE_MS = 600
 MAX_DIFF_ROWS = 200
@@ -73,16 +73,16 @@ class ApplyManifestsDialog(FormDialog):
         self.findings = Tree([(_("Dry run"), STRETCH), (_("Result"), 140)], name=_("Dry run"), severity_first=False)
         self.findings.clicked.connect(self._go_to_line)
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
-        self.watch(self.files.lines, self.force_conflicts)
+        self.revalidate_on_change(self.files.lines, self.force_conflicts)
         self.setAcceptDrops(True)
         for editor in (self.files.lines, self.text):
             editor.setAcceptDrops(False)
-        namespace = self.field("namespace", _("Namespace"), self.namespace, _("For objects that name none"))
+        namespace = self.add_field("namespace", _("Namespace"), self.namespace, _("For objects that name none"))
         namespace.label.setMinimumHeight(self.files.browse_button.sizeHint().height())
         self.build_layout(
             side_by_side(self.files, namespace),
-            (self.field("text", _("Text"), self.text), 1),
-            (self.findings, 1),
+            stretched(self.add_field("text", _("Text"), self.text)),
+            stretched(self.findings),
             self.force_conflicts,
             buttons=[button(_("Check again"), icon="refresh-cw", on_click=self._check_again)],
         )

@@ -35,7 +35,7 @@ class ScaleWorkloadDialog(_WorkloadForm):
         self.replicas = QSpinBox()
         self.replicas.setRange(0, MAX_REPLICAS)
         self.replicas.setValue(self._workload.desired)
-        self.build_form(self.field("replicas", _("Replicas"), self.replicas))
+        self.build_form(self.add_field("replicas", _("Replicas"), self.replicas))
 
     def make_plan(self) -> Plan:
         return plan_scale(self._state, self._workload.ref.key, self.replicas.value(), self._cluster_name)
@@ -49,7 +49,7 @@ class ChangeImageDialog(_WorkloadForm):
         self.image = QLineEdit(self.container.currentData())
         self.container.currentIndexChanged.connect(lambda _index: self.image.setText(self.container.currentData()))
         self.build_form(
-            self.field("container", _("Container"), self.container), self.field("image", _("Image"), self.image)
+            self.add_field("container", _("Container"), self.container), self.add_field("image", _("Image"), self.image)
         )
         self.image.setFocus()
 
@@ -68,7 +68,7 @@ class RollbackDialog(_WorkloadForm):
         super().__init__(context, key, _("Roll back workload"))
         self._history: RolloutHistory | NasError = InvalidInput(_("Reading…"))
         self.revision = QComboBox()
-        self.build_form(self.field("revision", _("Revision"), self.revision))
+        self.build_form(self.add_field("revision", _("Revision"), self.revision))
         ref = self._workload.ref
         context.reader.read(self, lambda manager, job: load_history(manager, ref, job), self._on_read, self._on_read)
 

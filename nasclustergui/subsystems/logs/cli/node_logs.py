@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.errors import InvalidInput, NasError, SudoRefused
 from nasclustergui.core.i18n import _
@@ -43,11 +43,9 @@ def logs(session: Session, options: Namespace) -> Exit:
     until = parse_time(options.until, "until")
     query = LogQuery(nodes=names, sources=frozenset(), unit=options.unit, severity=severity, since=since, until=until)
     if options.follow:
-        run_job(Job("logs", quiet=True), lambda job: _follow(session, query, options, match, job=job))
+        run_without_progress("logs", lambda job: _follow(session, query, options, match, job=job))
         return Exit.OK
-    timeline, errors = run_job(
-        Job("logs", quiet=True), lambda job: _read_timeline(session, query, options, match, job=job)
-    )
+    timeline, errors = run_without_progress("logs", lambda job: _read_timeline(session, query, options, match, job=job))
     matching = last_entries(
         [entry for entry in timeline.entries[timeline.first_visible_index :] if match(entry)], options.number
     )

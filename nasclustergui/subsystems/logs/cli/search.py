@@ -9,7 +9,7 @@ from collections.abc import Collection
 from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _
@@ -38,22 +38,20 @@ from nasclustergui.subsystems.logs.read.reader import read_logs
 def search(session: Session, options: Namespace) -> Exit:
     """Print the most recent matching lines and, with `--follow`, new ones as they arrive."""
     query = LogQuery(nodes=(), since=parse_time(options.since, "since"), until=parse_time(options.until, "until"))
-    service = run_job(Job("logs", quiet=True), lambda job: _find_loki(session, options.on, job))
+    service = run_without_progress("logs", lambda job: _find_loki(session, options.on, job))
     if service is None:
         return _search_without_loki(session, options)
     print_note(_("Searching Loki on {node}.").format(node=service.name))
-    logql = run_job(Job("logs", quiet=True), lambda job: _build_query(service, options, job))
+    logql = run_without_progress("logs", lambda job: _build_query(service, options, job))
     loki = query_loki(session.nodes, service, logql)
     if options.follow:
         now = time.time_ns()
         # fail early if Loki rejects the query
-        run_job(Job("logs", quiet=True), lambda job: loki.read_lines(now - 10**9, now, job, limit=1))
+        run_without_progress("logs", lambda job: loki.read_lines(now - 10**9, now, job, limit=1))
         reader = LokiSession(session.nodes, service, logql, query, count=max(options.number, 1))
-        run_job(Job("logs", quiet=True), partial(follow_and_print, reader, options, lambda _entry: True))
+        run_without_progress("logs", partial(follow_and_print, reader, options, lambda _entry: True))
         return Exit.OK
-    entries, omissions = run_job(
-        Job("logs", quiet=True), lambda job: _read_last_entries(loki, query, options.number, job)
-    )
+    entries, omissions = run_without_progress("logs", lambda job: _read_last_entries(loki, query, options.number, job))
     for omission in omissions:
         print_note(omission.with_hint)
     if options.json:
@@ -102,7 +100,7 @@ def _find_loki(session: Session, node: str, job: Job) -> HttpService | None:
 
 def _search_without_loki(session: Session, options: Namespace) -> Exit:
     """Search like `node logs all` if the logs are collected with rsyslog."""
-    collector = run_job(Job("logs", quiet=True), partial(read_log_collection, session.nodes)).collector
+    collector = run_without_progress("logs", partial(read_log_collection, session.nodes)).collector
     if collector is None or options.query or options.label:
         hint = _("Set it up with “logs setup-loki”, or search the nodes' own logs with “node logs all --grep TEXT”.")
         raise NotFound(_("Loki is not running on any node."), hint=hint)

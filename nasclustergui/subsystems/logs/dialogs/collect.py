@@ -43,9 +43,9 @@ class CollectLogsDialog(PlanForm):
         self.node.currentIndexChanged.connect(lambda _index: self._suggest_address())
         self._suggest_address()
         hint = _("The address at which the other nodes reach it")
-        address = self.field("address", _("Address"), self.address, hint)
-        days = self.field("days", _("Retention (days)"), self.retention_days)
-        self.build_form(self.field("node", _("Log collector"), self.node), side_by_side(address, days))
+        address = self.add_field("address", _("Address"), self.address, hint)
+        days = self.add_field("days", _("Retention (days)"), self.retention_days)
+        self.build_form(self.add_field("node", _("Log collector"), self.node), side_by_side(address, days))
 
     def _suggest_address(self) -> None:
         node = self.node.currentData() or ""

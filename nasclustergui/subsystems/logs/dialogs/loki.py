@@ -48,12 +48,14 @@ class LokiSetupDialog(PlanForm):
 
     def _build(self) -> None:
         storage = side_by_side(
-            self.field("storage", _("Store below"), self.storage),
-            self.field("days", _("Retention (days)"), self.retention_days),
+            self.add_field("storage", _("Store below"), self.storage),
+            self.add_field("days", _("Retention (days)"), self.retention_days),
         )
         self._settings = box(col(storage, self.source, gap=12))
         self.build_form(
-            side_by_side(self.field("node", _("Node"), self.node), self.field("address", _("Address"), self.address)),
+            side_by_side(
+                self.add_field("node", _("Node"), self.node), self.add_field("address", _("Address"), self.address)
+            ),
             self._settings,
         )
 

@@ -13,6 +13,7 @@ from nasclustergui.subsystems.logs.page.rows import SEVERITY_STYLES, format_time
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     ElidedLabel,
     Icon,
     Label,
@@ -21,8 +22,8 @@ from nasclustergui.ui.widgets.parts import (
     Separator,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 
 Fields = tuple[tuple[str, str], ...]
@@ -37,13 +38,13 @@ class EntryDetail(Panel):
         super().__init__()
         self._read_fields = read
         self.entry: LogEntry | None = None
-        self._icon = Icon("info", "text2", 16)
-        self.title: Label = label("", "strong")
-        self.time_label = ElidedLabel("", "caption", "text3")
+        self._icon = Icon("info", "text_secondary", 16)
+        self.title: Label = Label("", "strong")
+        self.time_label = ElidedLabel("", "caption", "text_muted")
         self.text = OutputView(_("Full entry"), wrap=True, fill="surface")
         close_button = button("", "quiet", "x", small=True, tip=_("Close"), on_click=self.hide)
-        head = row(self._icon, self.title, self.time_label, None, close_button, gap=8, margins=(14, 6, 8, 6))
-        self.setLayout(col(head, Separator(), (self.text, 1), gap=0, margins=(1, 1, 1, 8)))
+        head = row(self._icon, self.title, self.time_label, FLEXIBLE_SPACE, close_button, gap=8, margins=(14, 6, 8, 6))
+        self.setLayout(col(head, Separator(), stretched(self.text), gap=0, margins=(1, 1, 1, 8)))
 
     def sizeHint(self) -> QSize:
         return QSize(super().sizeHint().width(), theme.px(170))

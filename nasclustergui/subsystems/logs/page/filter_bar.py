@@ -18,7 +18,7 @@ from nasclustergui.subsystems.logs.page.rows import source_label
 from nasclustergui.subsystems.logs.read.timeline import text_filter
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Button, Label, SearchField, box, col, label, row, set_invalid
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, SearchField, box, col, row, set_invalid
 from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 NEWEST, LAST_15_MINUTES, LAST_HOUR, TODAY, LAST_DAY, CUSTOM_RANGE = range(6)
@@ -71,7 +71,7 @@ class LogFilterBar(QWidget):
         self.loki_bar = LokiQueryBar()
         self.start_edit = _time_edit(_("From"))
         self.end_edit = _time_edit(_("To"))
-        self.error_label: Label = label("", "caption", "critical", wrap=True)
+        self.error_label: Label = Label("", "caption", "critical", wrap=True)
         self.more_button = Button(_("More filters"), "quiet", "list-filter")
         self.more_button.setCheckable(True)
         self._compose()
@@ -87,16 +87,18 @@ class LogFilterBar(QWidget):
         return _("{severity} and above").format(severity=severity_label(severity))
 
     def _compose(self) -> None:
-        begin = label(_("From"), "label", "text2")
-        end = label(_("to"), "label", "text2")
-        self._range_row = box(row(begin, self.start_edit, end, self.end_edit, None, margins=_ROW_MARGINS))
+        begin = Label(_("From"), "label", "text_secondary")
+        end = Label(_("to"), "label", "text_secondary")
+        self._range_row = box(row(begin, self.start_edit, end, self.end_edit, FLEXIBLE_SPACE, margins=_ROW_MARGINS))
         self._range_row.hide()
         self.error_label.hide()
         self.origin.hide()
         self.loki_bar.hide()
         self.loki_bar.setContentsMargins(*_ROW_MARGINS)
         self.error_label.setIndent(_ROW_MARGINS[0])
-        self._more_row = box(row(self.unit, self.regex, self.correct_skew, None, gap=14, margins=_ROW_MARGINS))
+        self._more_row = box(
+            row(self.unit, self.regex, self.correct_skew, FLEXIBLE_SPACE, gap=14, margins=_ROW_MARGINS)
+        )
         self._more_row.hide()
         self.setLayout(col(self._more_row, self.loki_bar, self._range_row, self.error_label, gap=0))
         controls = WrapLayout(gap=8)

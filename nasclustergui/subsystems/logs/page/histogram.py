@@ -108,7 +108,7 @@ class LogHistogram(QWidget):
             left = min(max(x - width / 2, 0), self.width() - width)
             painter.fillRect(QRectF(x, baseline, 1, 3), role_color("control"))
             rect = QRectF(left, baseline + 2, width, self.height() - baseline - 2)
-            theme.draw_text(painter, rect, text, style="tick", role="text3")
+            theme.draw_text(painter, rect, text, style="tick", role="text_muted")
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
         if self._span_us and event.button() is Qt.MouseButton.LeftButton:

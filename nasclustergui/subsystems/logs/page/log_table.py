@@ -91,7 +91,9 @@ class LogTable(FlatTable):
         model.modelReset.connect(self._restore_position)
         headers = list(zip(column_headers(), _WIDTHS, strict=True))
         header = self.horizontalHeader()
-        self.columns = ColumnManager(self, header, headers, sample=self._sample_rows, hide_below=_OPTIONAL_COLUMNS)
+        self.columns = ColumnManager(
+            self, header, headers, sample=self._sample_rows, hide_below_width=_OPTIONAL_COLUMNS
+        )
         self.columns.stretch_share = _MESSAGE_SHARE
         self.table_menu = TableMenu(self, header, self.columns, export_rows=self._export_rows)
         self.restyle()

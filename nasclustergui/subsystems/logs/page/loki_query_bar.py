@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import LogSeverity
 from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectBox
 from nasclustergui.subsystems.logs.read.logql import build_logql
-from nasclustergui.ui.widgets.parts import row
+from nasclustergui.ui.widgets.parts import row, stretched
 
 MAX_LABEL_VALUES = 200  # per label in the menu; others can be typed into the query
 
@@ -35,7 +35,7 @@ class LokiQueryBar(QWidget):
         self.query.setToolTip(_("The LogQL query sent to Loki. Edit it for more complex searches."))
         self._available_labels: Mapping[str, tuple[str, ...]] | None = None
         self._current_query = ""
-        self.setLayout(row(self.labels, (self.query, 1), gap=8))
+        self.setLayout(row(self.labels, stretched(self.query), gap=8))
         self.labels.changed.connect(self.labels_changed)
         self.query.editingFinished.connect(self._on_edited)
 

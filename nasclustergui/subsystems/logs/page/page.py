@@ -52,9 +52,10 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
+    fixed_space,
     row,
     state_icon,
+    stretched,
 )
 
 MAX_SHOWN_PROBLEMS = 3
@@ -109,15 +110,15 @@ class LogsPage(ServicePage):
         )
         self.loki_button = button(_("Set up Loki…"), "normal", "database", on_click=self.configure_loki)
         self.older_button = button(_("Load older entries"), "quiet", "arrow-up", small=True, on_click=self.read_older)
-        self.older_label = label("", "caption", "text3", wrap=True)
+        self.older_label = Label("", "caption", "text_muted", wrap=True)
         self.older_label.setAlignment(Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter)
         self.older_label.setMinimumWidth(theme.px(OLDER_LABEL_MIN_WIDTH))
         self._icon = state_icon(DisplayState.BUSY)
-        self.state = ElidedLabel("", "label", "text2")
-        self.count: Label = label("", "caption", "text3")
-        self.problems: Label = label("", "caption", "warn", wrap=True)
+        self.state = ElidedLabel("", "label", "text_secondary")
+        self.count: Label = Label("", "caption", "text_muted")
+        self.problems: Label = Label("", "caption", "warn", wrap=True)
         histogram = row(self.histogram, margins=(14, 0, 14, 2))
-        self.stack = ContentStack(box(col(histogram, Separator(), (self.table, 1), gap=0)), _("Loading logs…"))
+        self.stack = ContentStack(box(col(histogram, Separator(), stretched(self.table), gap=0)), _("Loading logs…"))
         self.detail.hide()
         self.page_layout.tabs.show_tab("logs")
         self._timer = repeating_timer(self, 0, self._tick)
@@ -135,14 +136,14 @@ class LogsPage(ServicePage):
     def _create_tab(self) -> TabContent:
         self._problem_box = box(col(self.problems, gap=0, margins=(14, 0, 14, 8)))
         self._problem_box.hide()
-        older = ((self.older_label, 1), self.older_button)
-        status = row(self._icon, self.state, 4, self.count, *older, gap=8, margins=(14, 3, 8, 3))
+        older = (stretched(self.older_label), self.older_button)
+        status = row(self._icon, self.state, fixed_space(4), self.count, *older, gap=8, margins=(14, 3, 8, 3))
         tab = TabContent()
         tab.filter_hint = N_("Filter by text")
         tab.action_bar = ActionBar(leading=[self.filters.main_controls])
         tab.details_pane = self.detail
         tab.table_menu = self.table.table_menu
-        tab.setLayout(col(tab.action_bar, self.filters, status, self._problem_box, (self.stack, 1), gap=0))
+        tab.setLayout(col(tab.action_bar, self.filters, status, self._problem_box, stretched(self.stack), gap=0))
         tab.setFocusProxy(self.table)
         return tab
 

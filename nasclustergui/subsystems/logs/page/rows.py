@@ -14,9 +14,9 @@ SEVERITY_STYLES = {
     LogSeverity.CRITICAL: ("octagon-x", "critical", "critical"),
     LogSeverity.ERROR: ("circle-x", "critical", "critical"),
     LogSeverity.WARNING: ("triangle-alert", "warn", "warn"),
-    LogSeverity.NOTICE: ("info", "info", "text2"),
-    LogSeverity.INFO: ("circle-dot", "", "text2"),
-    LogSeverity.DEBUG: ("bug", "", "text3"),
+    LogSeverity.NOTICE: ("info", "info", "text_secondary"),
+    LogSeverity.INFO: ("circle-dot", "", "text_secondary"),
+    LogSeverity.DEBUG: ("bug", "", "text_muted"),
 }
 TIME, NODE, SEVERITY, SOURCE, UNIT, MESSAGE = range(6)
 
@@ -53,16 +53,16 @@ def entry_cell(entry: LogEntry, column: int, sort_time: int) -> Cell:
         icon, state, role = SEVERITY_STYLES[entry.severity]
         return Cell(severity_label(entry.severity), CellKind.NAME, icon, state=state, role=role)
     if column == SOURCE:
-        return Cell(source_label(entry.source), role="text3")
+        return Cell(source_label(entry.source), role="text_muted")
     if column == UNIT:
-        return Cell(entry.unit, role="text3")
+        return Cell(entry.unit, role="text_muted")
     prominent = entry.severity >= LogSeverity.WARNING
     extra_lines = entry.text.count("\n")
     return Cell(
         entry.first_line[:2000],
         CellKind.NAME,
-        sub=f"+{extra_lines}" if extra_lines else "",
-        role="text" if prominent else "text2",
+        secondary_text=f"+{extra_lines}" if extra_lines else "",
+        role="text" if prominent else "text_secondary",
     )
 
 

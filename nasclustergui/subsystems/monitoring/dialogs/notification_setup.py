@@ -12,7 +12,16 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.monitoring.alerts.readiness import Finding, Readiness, Requirement
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Separator, button, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Label,
+    Separator,
+    button,
+    col,
+    row,
+    state_icon,
+    stretched,
+)
 
 _STATES = {
     Readiness.READY: DisplayState.OK,
@@ -29,11 +38,11 @@ class ChecklistStep(QWidget):
         super().__init__()
         self._title = title
         self._icon = state_icon(DisplayState.UNKNOWN, 20)
-        self.description = label("", "body", "text2", wrap=True, select=True)
+        self.description = Label("", "body", "text_secondary", wrap=True, select=True)
         self.button = button(button_text)
-        texts = col(label(title, "strong", wrap=True), self.description, gap=2)
-        buttons = col(*(row(None, item) for item in (self.button, *more_buttons)), gap=6)
-        self.setLayout(row(self._icon, (texts, 1), buttons, gap=12))
+        texts = col(Label(title, "strong", wrap=True), self.description, gap=2)
+        buttons = col(*(row(FLEXIBLE_SPACE, item) for item in (self.button, *more_buttons)), gap=6)
+        self.setLayout(row(self._icon, stretched(texts), buttons, gap=12))
 
     def show_finding(self, finding: Finding, is_next: bool, disabled_reason: str) -> None:
         self._icon.set_state(_STATES[finding.readiness])
@@ -72,10 +81,10 @@ class NotificationSetupDialog(DialogFrame):
         for requirement, step in self.steps.items():
             step.button.clicked.connect(lambda _checked=False, chosen=requirement: self.step_requested.emit(chosen))
             items += [Separator(), step] if items else [step]
-        self.activity = label("", "body", "text2", wrap=True)
+        self.activity = Label("", "body", "text_secondary", wrap=True)
         self.close_button = button(_("Close"), on_click=self.reject)
-        footer = row((self.activity, 1), self.close_button, margins=(24, 12, 24, 12))
-        self.compose(col(*items, None, gap=12, margins=(24, 16, 24, 16)), footer)
+        footer = row(stretched(self.activity), self.close_button, margins=(24, 12, 24, 12))
+        self.compose(col(*items, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 16)), footer)
 
     def show_findings(self, findings: Mapping[Requirement, Finding], activity: str) -> None:
         """Show a finding for each requirement. `activity` describes a running change, which disables the buttons."""

@@ -47,12 +47,12 @@ class SilenceDialog(PlanForm):
         self.start_edit.setMinimumDateTime(now)
         self.start_edit.dateTimeChanged.connect(lambda _time: self.refresh())
         self.duration_combo = combo((duration(seconds), seconds) for seconds in _DURATIONS)
-        node_fields = () if problem else (self.field("nodes", _("Nodes"), self.nodes, _("Leave empty for all")),)
+        node_fields = () if problem else (self.add_field("nodes", _("Nodes"), self.nodes, _("Leave empty for all")),)
         times = (
-            self.field("begins", _("From"), self.start_edit),
-            self.field("until", _("Duration"), self.duration_combo),
+            self.add_field("begins", _("From"), self.start_edit),
+            self.add_field("until", _("Duration"), self.duration_combo),
         )
-        self.build_form(*node_fields, self.field("reason", _("Reason"), self.reason), side_by_side(*times))
+        self.build_form(*node_fields, self.add_field("reason", _("Reason"), self.reason), side_by_side(*times))
 
     def make_plan(self) -> Plan:
         starts_at = float(self.start_edit.dateTime().toSecsSinceEpoch())
@@ -101,21 +101,21 @@ class ReceiversDialog(PlanForm):
         self.password = QLineEdit(echoMode=QLineEdit.EchoMode.Password)
         self.tls = QCheckBox(_("Require TLS"))
         self.tls.setChecked(receivers.tls)
-        self.watch(self.tls)
+        self.revalidate_on_change(self.tls)
         example = _("For example {example}")
         keep_hint = _("Leave empty to keep it")
         self.build_form(
-            self.field("mail", _("Email recipients, one per line"), self.recipients),
+            self.add_field("mail", _("Email recipients, one per line"), self.recipients),
             side_by_side(
-                self.field("server", _("SMTP server"), self.server, example.format(example="mail.example.org:587")),
-                self.field("sender", _("Sender"), self.sender_address, example.format(example="nas@example.org")),
+                self.add_field("server", _("SMTP server"), self.server, example.format(example="mail.example.org:587")),
+                self.add_field("sender", _("Sender"), self.sender_address, example.format(example="nas@example.org")),
             ),
             side_by_side(
-                self.field("user", _("User"), self.user),
-                self.field("password", _("Password"), self.password, keep_hint),
+                self.add_field("user", _("User"), self.user),
+                self.add_field("password", _("Password"), self.password, keep_hint),
             ),
             self.tls,
-            self.field(
+            self.add_field(
                 "hooks", _("Webhook URLs, one per line"), self.webhook_urls, _("Lines with *** keep their stored URL")
             ),
         )

@@ -48,13 +48,13 @@ class NamedReceiverDialog(PlanForm):
         keep_hint = _("Leave it unchanged to keep the stored value") if name else ""
         self.build_form(
             side_by_side(
-                self.field("name", _("Name"), self.name),
-                self.field("kind", _("Type"), self.kind),
-                self.field("severity", _("Alerts"), self.severity),
+                self.add_field("name", _("Name"), self.name),
+                self.add_field("kind", _("Type"), self.kind),
+                self.add_field("severity", _("Alerts"), self.severity),
             ),
-            self.field("recipient", _("Chat ID"), self.editors["recipient"]),
-            self.field("url", _("Webhook URL"), self.editors["url"], keep_hint),
-            self.field("token", _("Bot token"), self.editors["token"], keep_hint),
+            self.add_field("recipient", _("Chat ID"), self.editors["recipient"]),
+            self.add_field("url", _("Webhook URL"), self.editors["url"], keep_hint),
+            self.add_field("token", _("Bot token"), self.editors["token"], keep_hint),
         )
 
     def refresh(self) -> None:

@@ -67,28 +67,28 @@ class RuleDialog(PlanForm):
         self.note = QLineEdit(rule.note)
         self.enabled = QCheckBox(_("Enabled"))
         self.enabled.setChecked(rule.enabled)
-        self.watch(self.enabled)
-        self.preview = Label("", "body", "text2", wrap=True)
+        self.revalidate_on_change(self.enabled)
+        self.preview = Label("", "body", "text_secondary", wrap=True)
         self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._update_preview)
         self.finished.connect(lambda _result: self._preview_job.cancel())
         clear = _("Leave empty to use the threshold")
-        self._query_field = self.field("query", _("Query"), self.query, _("Requires Prometheus"))
+        self._query_field = self.add_field("query", _("Query"), self.query, _("Requires Prometheus"))
         self.build_form(
             side_by_side(
-                self.field("name", _("Name"), self.name), self.field("metric", _("Metric"), self.metric_combo)
+                self.add_field("name", _("Name"), self.name), self.add_field("metric", _("Metric"), self.metric_combo)
             ),
             self._query_field,
             side_by_side(
-                self.field("above", _("Condition"), self.condition_combo),
-                self.field("limit", _("Threshold"), self.threshold),
-                self.field("seconds", _("Duration"), self.duration_combo),
+                self.add_field("above", _("Condition"), self.condition_combo),
+                self.add_field("limit", _("Threshold"), self.threshold),
+                self.add_field("seconds", _("Duration"), self.duration_combo),
             ),
             side_by_side(
-                self.field("clear", _("Clear threshold"), self.clear_threshold, clear),
-                self.field("severity", _("Severity"), self.severity),
+                self.add_field("clear", _("Clear threshold"), self.clear_threshold, clear),
+                self.add_field("severity", _("Severity"), self.severity),
             ),
-            self.field("nodes", _("Nodes"), self.nodes, _("Leave empty for all")),
-            self.field("note", _("Note for recipients"), self.note),
+            self.add_field("nodes", _("Nodes"), self.nodes, _("Leave empty for all")),
+            self.add_field("note", _("Note for recipients"), self.note),
             self.enabled,
             self.preview,
         )

@@ -43,16 +43,16 @@ class PrometheusSetupDialog(PlanForm):
         self.allowed_sources = QLineEdit(", ".join(current_sources(state)))
         self.build_form(
             side_by_side(
-                self.field("central_node", _("Central node"), self.central_node),
-                self.field("standby_node", _("Standby node for alerts"), self.standby_node),
+                self.add_field("central_node", _("Central node"), self.central_node),
+                self.add_field("standby_node", _("Standby node for alerts"), self.standby_node),
             ),
             side_by_side(
-                self.field("days", _("Retention (days)"), self.days),
-                self.field(
+                self.add_field("days", _("Retention (days)"), self.days),
+                self.add_field(
                     "retention_size", _("Size limit, such as 20G"), self.size_limit, _("Leave empty for no limit")
                 ),
             ),
-            self.field(
+            self.add_field(
                 "allow",
                 _("Also allow access from"),
                 self.allowed_sources,

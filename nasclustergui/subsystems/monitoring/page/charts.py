@@ -56,7 +56,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.tables.cell import natural_sort_key
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo
+from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo, stretched
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 FULLEST_METRIC = "fullest_percent"
@@ -119,11 +119,11 @@ class ChartsSection(Section):
         self._loaded: dict[str, LoadedHistory] = {}
         self._shown_at = 0.0
         self.grid = ChartGrid(self.charts.values())
-        self.scroll_area = PlainScrollArea(box(col(self.totals, (self.grid, 1), gap=12, margins=(12, 12, 12, 4))))
+        self.scroll_area = PlainScrollArea(box(col(self.totals, stretched(self.grid), gap=12, margins=(12, 12, 12, 4))))
         self._stack = ContentStack(self.scroll_area, _("Loading metrics…"))
         self._stack.show_content()
         self.action_bar = self._build_toolbar()
-        self.setLayout(col(self.action_bar, (self._stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self._stack), gap=0))
         self.setFocusProxy(self.group_combo)
         self._history_query = self.add_query(self._read_history, self._on_history, self._stack, _REFRESH_INTERVAL_MS)
         self._trends_query = self.add_query(self._read_trends, self._on_trends)

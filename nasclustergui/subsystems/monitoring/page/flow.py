@@ -61,7 +61,7 @@ class AlertsFlow(Flow):
         self.notification_setup.action_requested.connect(self.run_action)
 
     def set_state(self, state: ClusterState) -> None:
-        self._state = state.of(MONITORING)
+        self._state = state.state_of(MONITORING)
         self.notification_setup.set_state(self._state, state.errors.get(MONITORING.id))
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:

@@ -26,7 +26,18 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.section import Section, build_table
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Panel, Separator, box, button, col, combo, row
+from nasclustergui.ui.widgets.parts import (
+    ContentStack,
+    ElidedLabel,
+    Panel,
+    Separator,
+    box,
+    button,
+    col,
+    combo,
+    row,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 TIME_RANGES = (900, 3600, 6 * 3600, 86400, 7 * 86400, 30 * 86400)
@@ -100,30 +111,32 @@ class QuerySection(Section):
         self.time_view = TimeView(self)
         self._job = Job("read")
         self.chart = TimeChart(_("Result"), Quantity(format_number), self.time_view, ChartRenderer(jobs))
-        self._status_label = ElidedLabel("", "caption", "text2")
+        self._status_label = ElidedLabel("", "caption", "text_secondary")
         chart = PlainScrollArea(box(col(self.chart, gap=0)))
         result_panel = Panel(
             col(
-                (self.tree, 1),
+                stretched(self.tree),
                 Separator(),
-                row((self._status_label, 1), margins=(12, 6, 12, 6)),
+                row(stretched(self._status_label), margins=(12, 6, 12, 6)),
                 gap=0,
                 margins=(1, 1, 1, 1),
             )
         )
-        self._stack = ContentStack(box(col((chart, 3), (result_panel, 2), gap=8)), _("Querying Prometheus…"))
+        self._stack = ContentStack(
+            box(col(stretched(chart, factor=3), stretched(result_panel, factor=2), gap=8)), _("Querying Prometheus…")
+        )
         self._has_prometheus: bool | None = None
         self.setLayout(
             col(
                 row(
-                    (self.query_field, 1),
-                    (self.recorded_combo, 1),
+                    stretched(self.query_field),
+                    stretched(self.recorded_combo),
                     self.range_combo,
                     self.run_button,
                     self.rule_button,
                     gap=8,
                 ),
-                (self._stack, 1),
+                stretched(self._stack),
                 gap=12,
                 margins=(12, 12, 12, 4),
             )

@@ -39,7 +39,7 @@ from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import Button, button, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, button, col
 
 table_action = partial(RowAction, table_wide=True)  # An action that needs no selected row
 danger_action = partial(RowAction, kind="danger-quiet")
@@ -150,7 +150,7 @@ class AlertRulesTable(ActionTable):
         self._new_button = button(_("New rule…"), "primary", "plus", on_click=self.create_new)
         self.action_requested.connect(lambda _action_id, _row: self.command.emit("notifications.setup"))
         self.facts = FactGrid()
-        self._details = DetailsPane(col(self.facts, None))
+        self._details = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
         self._details.setParent(self)  # Until the page places it
         self._details.hide()
         self.details_pane = self._details

@@ -16,7 +16,7 @@ from nasclustergui.core.units import DASH, count, duration, percent, rate, size_
 from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.ui.charts.rendering import SeriesByName, bucket_maxima
 from nasclustergui.ui.charts.sparkline import Sparkline
-from nasclustergui.ui.widgets.parts import ElidedLabel, Meter, Panel, col, label, row
+from nasclustergui.ui.widgets.parts import ElidedLabel, Label, Meter, Panel, col, row, stretched
 
 TREND_SECONDS = 3600.0  # Time range of the sparklines
 NETWORK = "network"
@@ -166,15 +166,15 @@ class TotalCard(Panel):
         """`min_top` is the lowest top of the sparkline's scale."""
         self._title = title
         self._format_value = format_value
-        self.value = label("", "heading")
+        self.value = Label("", "heading")
         self.meter = Meter()
         self.sparkline = Sparkline(min_top)
-        self.detail = ElidedLabel("", "caption", "text2")
-        self.remark = ElidedLabel("", "caption", "text3")
+        self.detail = ElidedLabel("", "caption", "text_secondary")
+        self.remark = ElidedLabel("", "caption", "text_muted")
         policy = self.meter.sizePolicy()
         policy.setRetainSizeWhenHidden(True)
         self.meter.setSizePolicy(policy)
-        head = row(label(title, "strong"), (self.meter, 1), self.value, gap=12)
+        head = row(Label(title, "strong"), stretched(self.meter), self.value, gap=12)
         super().__init__(col(head, self.sparkline, self.detail, self.remark, gap=2, margins=(12, 8, 12, 6)))
 
     def show_trend(self, series: Series, until: float) -> None:
@@ -200,7 +200,7 @@ class TotalCard(Panel):
         )
         fraction = 0.0 if math.isnan(total.fraction) else total.fraction
         self.value.set_text(total.value)
-        self.value.set_role("text3" if total.value == DASH else "text")
+        self.value.set_role("text_muted" if total.value == DASH else "text")
         self.meter.setVisible(not math.isnan(total.fraction))
         self.meter.set_value(fraction, "warn" if total.can_fill_up and fraction >= _NEARLY_FULL else "accent")
         self.detail.set_text(" · ".join(part for part in (missing, total.detail) if part))
@@ -222,7 +222,7 @@ class TotalsRow(QWidget):
         self._trend_series = {card: Series() for card in CARD_METRICS}
         self._nodes = NodesState()
         self._remarks: dict[str, str] = {}
-        self.setLayout(row(*((card, 1) for card in self.cards.values()), gap=12))
+        self.setLayout(row(*(stretched(card) for card in self.cards.values()), gap=12))
         self.show_nodes(self._nodes)
 
     def show_nodes(self, nodes: NodesState) -> None:

@@ -6,14 +6,13 @@ from argparse import Namespace
 from dataclasses import replace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_job, run_query
+from nasclustergui.console.job_runner import run_query, run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.codec import to_plain
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.scaling import columns, plans
 from nasclustergui.subsystems.scaling.model import ScalingPolicy, ScalingState
@@ -68,8 +67,8 @@ def save_policy(session: Session, options: Namespace) -> Exit:
 def preview_policy(session: Session, options: Namespace) -> Exit:
     policy = _policy_from_options(_read_state(session), options)
     manager = session.require_manager(SCALING)
-    preview = run_job(
-        Job(_("Preview the policy"), quiet=True), lambda job: manager.preview_policy(policy, options.days, job)
+    preview = run_without_progress(
+        _("Preview the policy"), lambda job: manager.preview_policy(policy, options.days, job)
     )
     if options.json:
         print_json(to_plain(preview))

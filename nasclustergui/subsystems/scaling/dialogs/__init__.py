@@ -22,7 +22,7 @@ from nasclustergui.subsystems.scaling.schedule import SCHEDULE_EXAMPLE, format_s
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import Label, button, col, combo, row, side_by_side
+from nasclustergui.ui.widgets.parts import Label, button, col, combo, row, side_by_side, stretched
 
 PREVIEW_DAYS = 1.0  # Days of history that the preview covers
 
@@ -70,31 +70,33 @@ class PolicyDialog(PlanForm):
         self.preview_button = button(
             _("Preview on last 24 h"), icon="history", small=True, on_click=self._start_preview
         )
-        self.preview_label = Label("", "body", "text2", wrap=True)
-        self._query_field = self.field("query", _("Query (must return a single number)"), self.query)
+        self.preview_label = Label("", "body", "text_secondary", wrap=True)
+        self._query_field = self.add_field("query", _("Query (must return a single number)"), self.query)
         hint = _("For example {example}").format(example=SCHEDULE_EXAMPLE)
         text = _(
             "A task without resource limits may use its whole node. "
             "Set limits on the service, or use low thresholds here."
         )
-        self._limits_hint = Label(text, "caption", "text3", wrap=True)
+        self._limits_hint = Label(text, "caption", "text_muted", wrap=True)
         self.build_form(
-            side_by_side(self.field("service", _("Service"), self.service), self.field("mode", _("Mode"), self.mode)),
-            col(self.field("metric", _("Metric"), self.metric_combo), self._limits_hint, gap=4),
+            side_by_side(
+                self.add_field("service", _("Service"), self.service), self.add_field("mode", _("Mode"), self.mode)
+            ),
+            col(self.add_field("metric", _("Metric"), self.metric_combo), self._limits_hint, gap=4),
             self._query_field,
             side_by_side(
-                self.field("low", _("Scale down below"), self.low),
-                self.field("high", _("Scale up above"), self.high),
-                self.field("seconds", _("Duration (s)"), self.seconds),
+                self.add_field("low", _("Scale down below"), self.low),
+                self.add_field("high", _("Scale up above"), self.high),
+                self.add_field("seconds", _("Duration (s)"), self.seconds),
             ),
             side_by_side(
-                self.field("minimum", _("Min replicas"), self.minimum),
-                self.field("maximum", _("Max replicas"), self.maximum),
-                self.field("step", _("Step"), self.step),
-                self.field("cooldown", _("Cooldown (s)"), self.cooldown),
+                self.add_field("minimum", _("Min replicas"), self.minimum),
+                self.add_field("maximum", _("Max replicas"), self.maximum),
+                self.add_field("step", _("Step"), self.step),
+                self.add_field("cooldown", _("Cooldown (s)"), self.cooldown),
             ),
-            self.field("hours", _("Scheduled replica limits, one per line"), self.hours, hint),
-            row(self.preview_button, (self.preview_label, 1), gap=12),
+            self.add_field("hours", _("Scheduled replica limits, one per line"), self.hours, hint),
+            row(self.preview_button, stretched(self.preview_label), gap=12),
         )
 
     def policy(self) -> ScalingPolicy:

@@ -25,7 +25,7 @@ from nasclustergui.ui.pages.embedded_page import EmbeddedPage
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Label, Panel, Separator, box, col, row
+from nasclustergui.ui.widgets.parts import Banner, Label, Panel, Separator, box, col, row, stretched
 
 _SIDE_BY_SIDE_WIDTH = 860
 
@@ -40,7 +40,7 @@ class _ActivityPane(QWidget):
 
     def __init__(self, decisions: QWidget, engines: QWidget) -> None:
         super().__init__()
-        self._box = row((decisions, 3), (engines, 2), gap=12)
+        self._box = row(stretched(decisions, factor=3), stretched(engines, factor=2), gap=12)
         self.setLayout(self._box)
 
     def resizeEvent(self, _event: QResizeEvent) -> None:
@@ -73,11 +73,11 @@ class ScalingPage(EmbeddedPage):
         self._banner_row = box(col(self.banner, margins=(12, 12, 12, 0)))
         heading = row(Label(_("Decisions"), "heading"), margins=(12, 11, 12, 11))
         self._activity = _ActivityPane(
-            decisions=Panel(col(heading, Separator(), (self.decisions, 1), gap=0, margins=(1, 1, 1, 8))),
+            decisions=Panel(col(heading, Separator(), stretched(self.decisions), gap=0, margins=(1, 1, 1, 8))),
             engines=Panel(col(self.engines, margins=(1, 1, 1, 8))),
         )
         self.details_pane = self._activity
-        self.setLayout(col(self._banner_row, (self.policies, 1), gap=0))
+        self.setLayout(col(self._banner_row, stretched(self.policies), gap=0))
         self.setFocusProxy(self.policies)
         self._banner_row.hide()
         self._activity.setParent(self)  # Until the Docker Swarm page places it

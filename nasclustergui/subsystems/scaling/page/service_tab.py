@@ -19,7 +19,7 @@ from nasclustergui.ui.pages.embedded_page import ObjectTab
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, box, button, col, row
+from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, box, button, col, row, stretched
 
 
 class ServiceScalingTab(ObjectTab):
@@ -40,9 +40,9 @@ class ServiceScalingTab(ObjectTab):
         self.limits_card = SummaryCard(_("Replicas"))
         self.decisions = decisions_tree(_("No decisions yet."))
         heading = row(Label(_("Decisions"), "strong"), margins=(15, 11, 15, 0))
-        decisions_card = Panel(col(heading, (self.decisions, 1), margins=(1, 1, 1, 8)))
+        decisions_card = Panel(col(heading, stretched(self.decisions), margins=(1, 1, 1, 8)))
         summary = Summary([self.policy_card, self.limits_card], below=[decisions_card])
-        content = box(col(ActionBar([self.edit_button, self.delete_button]), (summary, 1), gap=0))
+        content = box(col(ActionBar([self.edit_button, self.delete_button]), stretched(summary), gap=0))
         self.stack = ContentStack(content, _("Loading policies…"))
         self.stack.retry.connect(policies.stack.retry)
         self.setLayout(col(self.stack))

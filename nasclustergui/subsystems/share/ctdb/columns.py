@@ -27,7 +27,7 @@ def node_columns(state: ShareState) -> list[Column[str]]:
         Column(_("Status"), partial(node_status, state), ColumnKind.STATE, width=160),
         Column(_("Floating addresses"), lambda name: ", ".join(state.addresses_on(name)) or None, width=200),
         Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
-        Column(_("Version"), lambda name: _node(state, name).samba_version or None, hide_below=900),
+        Column(_("Version"), lambda name: _node(state, name).samba_version or None, hide_below_width=900),
         Column(_("Details"), lambda name: _node(state, name).fault_text or None, width=STRETCH),
     ]
 

@@ -28,7 +28,7 @@ class MoveAddressDialog(FormDialog):
         self.target = combo((name, name) for name in targets)
         self.build_layout(
             side_by_side(
-                self.field("address", _("Address"), self.address), self.field("node", _("Move to"), self.target)
+                self.add_field("address", _("Address"), self.address), self.add_field("node", _("Move to"), self.target)
             )
         )
 

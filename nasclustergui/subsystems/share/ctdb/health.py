@@ -139,7 +139,7 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         todo=(_diagnosis_advice(),) if node.is_clustered or state.member(node.name) else (),
         action=action,
         subject=node.name,
-        explained_by=node.name,
+        hidden_if_unreachable=node.name,
         nodes=(node.name,),
         caused_by_problems=(OUTAGE_KEY,),
     )

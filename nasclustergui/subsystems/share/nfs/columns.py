@@ -69,8 +69,12 @@ def export_columns() -> list[Column[ExportRow]]:
         Column(_("Status"), lambda row: row.status, kind=ColumnKind.STATE, width=160),
         Column(_("Source"), lambda row: row.location, kind=ColumnKind.ELIDED, width=190),
         Column(_("Clients"), lambda row: row.clients or None, kind=ColumnKind.ELIDED, width=STRETCH),
-        Column(_("Squash"), lambda row: row.export and squash_labels()[row.export.squash], width=120, hide_below=900),
-        Column(_("Versions"), lambda row: row.export and ", ".join(map(str, row.export.versions)), hide_below=800),
+        Column(
+            _("Squash"), lambda row: row.export and squash_labels()[row.export.squash], width=120, hide_below_width=900
+        ),
+        Column(
+            _("Versions"), lambda row: row.export and ", ".join(map(str, row.export.versions)), hide_below_width=800
+        ),
     ]
 
 

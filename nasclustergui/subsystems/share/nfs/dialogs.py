@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, combo, side_by_side, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SETUP_SIZE = QSize(680, 0)
@@ -83,23 +83,23 @@ class NfsExportDialog(PlanForm):
         example = _("For example 192.168.1.0/24, or * for all clients.")
         rows = (
             side_by_side(
-                self.field("name", _("Name"), self.name),
-                self.field("volume", _("Volume"), self.volume),
-                self.field("directory", _("Directory"), self.directory),
+                self.add_field("name", _("Name"), self.name),
+                self.add_field("volume", _("Volume"), self.volume),
+                self.add_field("directory", _("Directory"), self.directory),
             ),
             side_by_side(
-                self.field("read_write", _("Clients that may write"), self.read_write, example),
-                self.field("read_only", _("Clients that may only read"), self.read_only),
+                self.add_field("read_write", _("Clients that may write"), self.read_write, example),
+                self.add_field("read_only", _("Clients that may only read"), self.read_only),
             ),
             side_by_side(
-                self.field("versions", _("Versions"), self.versions),
-                self.field("squash", _("Squash"), self.squash),
-                self.field("anonymous_uid", _("Anonymous UID"), self.anonymous_uid),
-                self.field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
+                self.add_field("versions", _("Versions"), self.versions),
+                self.add_field("squash", _("Squash"), self.squash),
+                self.add_field("anonymous_uid", _("Anonymous UID"), self.anonymous_uid),
+                self.add_field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
             ),
         )
-        form = box(col(*rows, self.consequences_panel, None, gap=12))
-        self.build_layout((FormScrollArea(form), 1))
+        form = box(col(*rows, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
+        self.build_layout(stretched(FormScrollArea(form)))
 
     def make_plan(self) -> Plan:
         export = NfsExport(

@@ -92,7 +92,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         text=text,
         action=action,
         subject=node,
-        explained_by=node,
+        hidden_if_unreachable=node,
         nodes=(node,),
     )
 

@@ -16,7 +16,7 @@ def session_columns() -> list[Column[SmbSession]]:
         Column(_("Node"), lambda session: session.node, width=110),
         Column(_("Shares"), lambda session: ", ".join(session.shares) or None, width=STRETCH),
         Column(_("Open files"), lambda session: len(session.files), ColumnKind.COUNT, width=120),
-        Column(_("Protocol"), _protocol, width=170, hide_below=900),
+        Column(_("Protocol"), _protocol, width=170, hide_below_width=900),
         Column(_("Since"), lambda session: session.connected_at, ColumnKind.TIME, width=120),
     ]
 
@@ -31,7 +31,7 @@ def file_columns() -> list[Column[FileHandle]]:
             _("Access"), lambda handle: _("read and write") if handle.file.is_writing else _("read-only"), width=140
         ),
         Column(_("Locks"), _locks, width=190),
-        Column(_("Since"), lambda handle: handle.file.opened_at, ColumnKind.TIME, width=110, hide_below=1000),
+        Column(_("Since"), lambda handle: handle.file.opened_at, ColumnKind.TIME, width=110, hide_below_width=1000),
     ]
 
 

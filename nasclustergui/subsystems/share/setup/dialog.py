@@ -16,7 +16,7 @@ from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
 from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import Label, box, col, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, col, side_by_side, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _NODE_COLUMNS = 4
@@ -45,19 +45,23 @@ class SmbSetupDialog(PlanForm):
 
     def _build(self) -> None:
         names = side_by_side(
-            self.field("volume", _("Volume for the cluster lock"), self.volume),
-            self.field("name", _("NetBIOS name"), self.name),
-            self.field("workgroup", _("Windows workgroup"), self.workgroup),
+            self.add_field("volume", _("Volume for the cluster lock"), self.volume),
+            self.add_field("name", _("NetBIOS name"), self.name),
+            self.add_field("workgroup", _("Windows workgroup"), self.workgroup),
         )
         hint = _("Unused addresses in the clients' network, separated by commas. One per node spreads the load.")
-        self._settings = box(col(self.field("addresses", _("Floating addresses"), self.addresses, hint), names, gap=12))
+        self._settings = box(
+            col(self.add_field("addresses", _("Floating addresses"), self.addresses, hint), names, gap=12)
+        )
         grid = QGridLayout()
         for index, choice in enumerate(self.nodes.values()):
             grid.addWidget(choice, *divmod(index, _NODE_COLUMNS))
-        self.watch(*self.nodes.values())
-        self._form = box(col(self._settings, Label(_("Nodes"), "strong"), grid, self.consequences_panel, None, gap=12))
+        self.revalidate_on_change(*self.nodes.values())
+        self._form = box(
+            col(self._settings, Label(_("Nodes"), "strong"), grid, self.consequences_panel, FLEXIBLE_SPACE, gap=12)
+        )
         self._form.setEnabled(False)
-        self.build_layout((FormScrollArea(self._form), 1))
+        self.build_layout(stretched(FormScrollArea(self._form)))
 
     def show_facts(self, facts: SmbSetupFacts) -> None:
         defaults = facts.defaults

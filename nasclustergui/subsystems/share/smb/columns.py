@@ -20,7 +20,7 @@ def share_columns(state: ShareState) -> list[Column[SmbShare]]:
         Column(_("Directory"), _location_text, ColumnKind.ELIDED, width=190),
         Column(_("Access"), _access_text, width=150),
         Column(_("Users"), _users_text, width=STRETCH),
-        Column(_("Networks"), lambda share: share.value("hosts allow") or _("all"), width=130, hide_below=950),
+        Column(_("Networks"), lambda share: share.value("hosts allow") or _("all"), width=130, hide_below_width=950),
         Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
     ]
 

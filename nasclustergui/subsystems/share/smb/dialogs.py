@@ -25,7 +25,7 @@ from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.fields import combo, side_by_side
 from nasclustergui.ui.widgets.list_fields import LinesEdit, SuggestionsField
-from nasclustergui.ui.widgets.parts import CopyLine, Field, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyLine, Field, Label, box, button, col, row
 
 
 class _ShareForm(FormDialog):
@@ -59,14 +59,14 @@ class _ShareForm(FormDialog):
         return field.lines
 
     def _build_form(self, *leading: QWidget) -> None:
-        self.watch(self.lists["users"], self.lists["readers"], *self.switches.values())
+        self.revalidate_on_change(self.lists["users"], self.lists["readers"], *self.switches.values())
         hint = _("One per line, such as 192.168.1.0/24. If empty, all.")
         self.build_layout(
             *leading,
-            self.field("comment", _("Comment"), self.comment),
+            self.add_field("comment", _("Comment"), self.comment),
             side_by_side(self.fields["users"], self.fields["readers"]),
             side_by_side(
-                self.field("networks", _("Allowed networks"), self.lists["networks"], hint),
+                self.add_field("networks", _("Allowed networks"), self.lists["networks"], hint),
                 box(col(*self.switches.values(), gap=6)),
             ),
         )
@@ -87,9 +87,9 @@ class CreateShareDialog(_ShareForm):
         self.directory = QLineEdit()
         self.name.textChanged.connect(self.directory.setPlaceholderText)
         location = side_by_side(
-            self.field("name", _("Name"), self.name),
-            self.field("volume", _("Volume"), self.volume),
-            self.field("directory", _("Directory"), self.directory, _("/ shares the whole volume.")),
+            self.add_field("name", _("Name"), self.name),
+            self.add_field("volume", _("Volume"), self.volume),
+            self.add_field("directory", _("Directory"), self.directory, _("/ shares the whole volume.")),
         )
         self._build_form(box(location))
         self.name.setFocus()
@@ -131,9 +131,9 @@ class ConnectDialog(DialogFrame):
         }
         self.lines = {system: CopyLine("") for system in instructions}
         hint = _("To spread the clients, give all floating addresses one DNS name.") if len(state.addresses) > 1 else ""
-        sections = (col(label(text, "body"), self.lines[system], gap=4) for system, text in instructions.items())
+        sections = (col(Label(text, "body"), self.lines[system], gap=4) for system, text in instructions.items())
         body = col(Field(_("Address"), self.address, hint), *sections, gap=14, margins=(24, 16, 24, 16))
-        self.compose(body, row(None, button(_("Close"), on_click=self.accept), margins=(24, 12, 24, 12)))
+        self.compose(body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.accept), margins=(24, 12, 24, 12)))
         self.address.currentTextChanged.connect(self._show_address)
         self._show_address(self.address.currentText())
 

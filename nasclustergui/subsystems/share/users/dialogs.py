@@ -35,8 +35,8 @@ class AddSmbUserDialog(FormDialog):
         self.password = NewPasswordFields(_("Password"), self.refresh)
         self.fields["password"] = self.password.field
         self.groups = _accounts_field(_("Groups"), smb_groups(context.state))
-        self.watch(self.groups.lines)
-        self.build_layout(self.field("name", _("Name"), self.name), self.password.widget, self.groups)
+        self.revalidate_on_change(self.groups.lines)
+        self.build_layout(self.add_field("name", _("Name"), self.name), self.password.widget, self.groups)
         self.name.setFocus()
 
     def make_plan(self) -> Plan:
@@ -75,8 +75,8 @@ class SmbGroupDialog(FormDialog):
         self.name.setEnabled(not name)
         self.members = _accounts_field(_("Members"), smb_users(context.state))
         self.members.lines.set_lines(self._group.memberships if self._group else ())
-        self.watch(self.members.lines)
-        self.build_layout(self.field("name", _("Name"), self.name), self.members)
+        self.revalidate_on_change(self.members.lines)
+        self.build_layout(self.add_field("name", _("Name"), self.name), self.members)
 
     def make_plan(self) -> Plan:
         members = tuple(self.members.lines.lines())

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.terminal.find import MAX_MATCHES, CellSpan, find_m
 from nasclustergui.subsystems.terminal.page.surface import TerminalSurface
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Background, Label, Separator, button, col, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Background, Label, Separator, button, col, row
 
 REFRESH_DELAY_MS = 700  # minimum interval between searches while output arrives
 
@@ -38,9 +38,9 @@ class FindBar(QWidget):
         self._searched_frame: TerminalFrame | None = None
         self.field = QLineEdit(placeholderText=_("Find in this terminal"), clearButtonEnabled=True)
         self.field.setAccessibleName(_("Find in this terminal"))
-        self.field.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
+        self.field.addAction(theme.icon("search", "text_muted"), QLineEdit.ActionPosition.LeadingPosition)
         self.field.installEventFilter(self)
-        self.count_label: Label = label("", "caption", "text3")
+        self.count_label: Label = Label("", "caption", "text_muted")
         previous_tip = _("Previous match (Enter)")
         next_tip = _("Next match (Shift+Enter)")
         self.previous_button = button(
@@ -53,7 +53,7 @@ class FindBar(QWidget):
             self.previous_button,
             self.next_button,
             self.count_label,
-            None,
+            FLEXIBLE_SPACE,
             close,
             gap=6,
             margins=(12, 6, 8, 6),

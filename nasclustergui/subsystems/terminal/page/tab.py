@@ -26,7 +26,7 @@ from nasclustergui.subsystems.terminal.page.find_bar import FindBar
 from nasclustergui.subsystems.terminal.page.view import TerminalView
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import box, col, row
+from nasclustergui.ui.widgets.parts import box, col, row, stretched
 
 NEW_SHELL_NOTICE_SECONDS = 20.0  # how long a reconnected terminal shows that it has a new shell
 IDLE_SECONDS = 60.0  # if its processes are unknown, a terminal that has been idle this long closes without confirmation
@@ -118,8 +118,8 @@ class TerminalTab(QWidget):
         self.brick_warning.hide()
         self._bars = box(col(self.status_bar, self.brick_warning, gap=8, margins=(8, 8, 8, 8)))
         self._bars.hide()
-        body = row((self.view, 1), self.scroll_bar, gap=0)
-        self.setLayout(col(self._bars, (body, 1), self.find_bar, gap=0))
+        body = row(stretched(self.view), self.scroll_bar, gap=0)
+        self.setLayout(col(self._bars, stretched(body), self.find_bar, gap=0))
         self._shown: tuple[object, ...] = ()
         self._connect_signals()
         # updates the times in the banners and hides the new shell notice
@@ -324,8 +324,8 @@ class TerminalTab(QWidget):
 def _phase_appearance(phase: TerminalPhase) -> tuple[str, str, str]:
     """Return the icon, colour role and short label of a phase."""
     return {
-        TerminalPhase.CONNECTING: ("hourglass", "text3", _("connecting")),
-        TerminalPhase.OPEN: ("terminal", "text2", _("open")),
+        TerminalPhase.CONNECTING: ("hourglass", "text_muted", _("connecting")),
+        TerminalPhase.OPEN: ("terminal", "text_secondary", _("open")),
         TerminalPhase.UNRESPONSIVE: ("clock-alert", "unknown", _("not responding")),
         TerminalPhase.LOST: ("unplug", "warn", _("connection lost")),
         TerminalPhase.ENDED: ("circle-stop", "unknown", _("exited")),

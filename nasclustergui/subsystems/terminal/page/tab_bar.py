@@ -106,7 +106,7 @@ class TerminalTabBar(QTabBar):
                 )
         painter.fillRect(QRect(rect.right(), rect.top() + 8, 1, rect.height() - 16), role_color("line"))
         icon_size = theme.size("icon")
-        icon, role = self.tabData(index) or ("terminal", "text2")
+        icon, role = self.tabData(index) or ("terminal", "text_secondary")
         theme.draw_icon(
             painter,
             name=icon,
@@ -121,5 +121,5 @@ class TerminalTabBar(QTabBar):
             rect.width() - icon_size - theme.size("hit") - 28,
             rect.height(),
         )
-        style, color = ("strong", "text") if current else ("medium", "text2")
+        style, color = ("strong", "text") if current else ("medium", "text_secondary")
         theme.draw_text(painter, rect=text, text=self.tabText(index), style=style, role=color, elide=True)

@@ -23,7 +23,7 @@ from nasclustergui.ui.focus import FocusRegions
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_tag
-from nasclustergui.ui.widgets.parts import Background, ElidedLabel, Separator, button, col, row
+from nasclustergui.ui.widgets.parts import Background, ElidedLabel, Separator, button, col, row, stretched
 
 INITIAL_COLUMNS = 110
 INITIAL_LINES = 34
@@ -52,10 +52,12 @@ class TerminalWindow(QWidget):
         for node in nodes:
             self.new_menu.addAction(node, partial(self.open, node))
         tag = environment_tag(profile.environment, profile.colour)
-        name = ElidedLabel(profile.name, "medium", "text2")
-        head = row((self.tab_bar, 1), self.new_button, tag, name, gap=10, margins=(0, 0, 14, 0))
+        name = ElidedLabel(profile.name, "medium", "text_secondary")
+        head = row(stretched(self.tab_bar), self.new_button, tag, name, gap=10, margins=(0, 0, 14, 0))
         self.environment_stripe = EnvironmentStripe(profile.environment, profile.colour)
-        self.setLayout(col(self.environment_stripe, Background("sidebar", head), Separator(), (self.stack, 1), gap=0))
+        self.setLayout(
+            col(self.environment_stripe, Background("sidebar", head), Separator(), stretched(self.stack), gap=0)
+        )
         self.setMinimumSize(theme.px(480), theme.px(280))
         self._has_initial_size = False
         self.tab_bar.currentChanged.connect(self._on_current_changed)

@@ -18,7 +18,7 @@ from nasclustergui.core.plan_json import stored_undo
 from nasclustergui.local.audit import AuditEntry, AuditLog
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Background, col, label
+from nasclustergui.ui.widgets.parts import Background, Label, col, stretched
 from tests.gui.page_pictures import save_screenshot
 
 TOUCHES = ("gluster/data/settings",)
@@ -165,8 +165,10 @@ def test_long_log_shows_newest_changes_first_and_limits_rows(qtbot: QtBot, page:
 
 
 def with_header(page: AuditPage, qtbot: QtBot, size: QSize) -> QWidget:
-    head = col(label("Audit log", "title"), label(page.subtitle, "caption", "text3"), gap=1, margins=(24, 12, 24, 10))
-    out = Background("canvas", col(head, (page, 1), gap=0))
+    head = col(
+        Label("Audit log", "title"), Label(page.subtitle, "caption", "text_muted"), gap=1, margins=(24, 12, 24, 10)
+    )
+    out = Background("canvas", col(head, stretched(page), gap=0))
     qtbot.addWidget(out)
     out.resize(size)
     out.show()

@@ -330,7 +330,7 @@ def test_only_valid_values_can_be_saved(make: Callable[..., KeysTabHarness]) -> 
     world.select_key(CONFIG + b"nfs/version")
     world.select_key(CONFIG + b"smb/workgroup")
     row = world.section.model.tree.row_of(world.entry(CONFIG + b"smb/workgroup"))
-    assert world.section.model.cell(world.section.model.index(row, 0)).sub == "unsaved"
+    assert world.section.model.cell(world.section.model.index(row, 0)).secondary_text == "unsaved"
     assert exact_text(panel.value_editor.text_area) == "HOME"  # the draft survives selecting other keys
     world.put(CONFIG + b"smb/workgroup", b"HOME")
     assert not world.section.key_editor.drafts

@@ -113,7 +113,7 @@ def test_service_rows_show_task_counts_and_errors(page: DockerPage) -> None:
         "critical",
     ]
     assert find_row(body, "shop_worker").cells[1].tip.startswith("The node does not have image")
-    assert find_row(body, "media").cells[1].sub == "updating"
+    assert find_row(body, "media").cells[1].secondary_text == "updating"
     assert find_row(body, "agent").cells[2].text == "global"
     worker = find_row(body, "shop_worker").children
     # replaced tasks are not highlighted
@@ -177,7 +177,7 @@ def test_rows_of_unchanged_services_are_reused(page: DockerPage) -> None:
     assert find_row(page.body, "media") is not before["media"]
     silent = tuple(replace(each, status="down") if each.name == "node1" else each for each in state.members)
     page.set_state(replace(newer, members=silent))
-    assert find_row(page.body, "shop_web").children[0].cells[1].sub == "node1 is unreachable"
+    assert find_row(page.body, "shop_web").children[0].cells[1].secondary_text == "node1 is unreachable"
 
 
 def test_buttons_match_selected_row_and_explain_when_disabled(page: DockerPage, proposed: list[Plan]) -> None:

@@ -294,7 +294,7 @@ def test_severity_cell_has_icon_and_label(page: LogsPage) -> None:
     error = page.model.rows[0]
     shown = entry_cell(error, SEVERITY, error.at)
     assert (shown.text, shown.icon, shown.state) == ("Error", "circle-x", "critical")
-    assert entry_cell(error._replace(text="a\nb\nc"), MESSAGE, 0).sub == "+2"
+    assert entry_cell(error._replace(text="a\nb\nc"), MESSAGE, 0).secondary_text == "+2"
     assert format_time(error.at - 40 * 86400 * 10**6).count(" ") >= 1
     index = page.model.index(0, 0)
     assert str(page.model.data(index, 11)).startswith("Error, node1")

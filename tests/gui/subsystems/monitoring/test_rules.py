@@ -247,7 +247,7 @@ def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> 
     asked: list[str] = []
     qtbot.addWidget(page)
     page.command.connect(asked.append)
-    quiet = replace(BUSY, key="monitoring/cpu/node3", severity=Severity.INFO, quiet="Silenced")
+    quiet = replace(BUSY, key="monitoring/cpu/node3", severity=Severity.INFO, silence_reason="Silenced")
     page.show()
     page.set_verdict(compute_verdict(cluster_scenes.healthy(), (BUSY, quiet)))
     page.tree.select_key(BUSY.key)

@@ -395,7 +395,7 @@ def test_bell_marks_a_background_tab(scene: TerminalScene) -> None:
     scene.until(lambda: scene.tab.has_unseen_bell)
     assert scene.window.tab_bar.tabData(0) == ("bell", "warn")
     scene.window.tab_bar.setCurrentIndex(0)
-    assert scene.window.tab_bar.tabData(0) == ("terminal", "text2")
+    assert scene.window.tab_bar.tabData(0) == ("terminal", "text_secondary")
 
 
 def test_window_title_names_cluster_node_and_user(scene: TerminalScene) -> None:

@@ -11,7 +11,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.ui.jobs.dock import JobsDock
 from nasclustergui.ui.jobs.runner import Jobs, is_finished
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import col, fixed_space
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def dock(jobs: Jobs, monkeypatch: pytest.MonkeyPatch) -> Iterator[JobsDock]:
     monkeypatch.setattr("nasclustergui.ui.jobs.dock.AUTO_HIDE_MS", 1)
     window = QWidget()
     dock = JobsDock(jobs)
-    window.setLayout(col(300, dock))
+    window.setLayout(col(fixed_space(300), dock))
     dock.hide()
     window.show()
     yield dock

@@ -38,7 +38,7 @@ def volume(name: str, *children: Row) -> Row:
 
 def volume_tree(parent: MainWindow | None = None, width: int = 900) -> Tree:
     headers = [(_("Volume"), -1), (_("Type"), 200), (_("Status"), 90), (_("Size"), 80)]
-    tree = Tree(headers, right_aligned=(SIZE,), hide_below={TYPE: 1200}, name=_("Volumes"), parent=parent)
+    tree = Tree(headers, right_aligned=(SIZE,), hide_below_width={TYPE: 1200}, name=_("Volumes"), parent=parent)
     tree.resize(width, 300)
     tree.show()
     tree.update_rows([volume("data", volume("brick1"), volume("brick2")), volume("=media")])

@@ -187,7 +187,7 @@ def test_screen_readers_get_a_sentence_per_row(qtbot: Any) -> None:
             Row(
                 "node3",
                 (
-                    Cell("node3", CellKind.NAME, sub="manager"),
+                    Cell("node3", CellKind.NAME, secondary_text="manager"),
                     Cell("Disk failed", CellKind.STATE, state="critical"),
                     stale,
                 ),

@@ -19,7 +19,7 @@ HEADS = [("Node", -1), ("Address", 112), ("Status", 140), ("CPU", 128), ("Networ
 
 def node(name: str, cpu: float = 0.3, state: str = "ok", *children: Row, stale: bool = False) -> Row:
     cells = (
-        Cell(name, CellKind.NAME, "server", sub="manager", strong=True, stale=stale),
+        Cell(name, CellKind.NAME, "server", secondary_text="manager", strong=True, stale=stale),
         Cell("10.20.0.11", CellKind.MONO, stale=stale),
         Cell("Online" if state == "ok" else "Disk failed", CellKind.STATE, state=state),
         Cell(f"{cpu:.0%}", CellKind.METER, value=cpu, state="warn" if cpu > 0.8 else "accent", stale=stale),
@@ -30,7 +30,7 @@ def node(name: str, cpu: float = 0.3, state: str = "ok", *children: Row, stale: 
 
 @pytest.fixture
 def tree(qtbot: QtBot) -> Tree:
-    out = Tree(HEADS, right_aligned=(4,), hide_below={1: 600, 4: 500}, name="Nodes")
+    out = Tree(HEADS, right_aligned=(4,), hide_below_width={1: 600, 4: 500}, name="Nodes")
     qtbot.addWidget(out)
     out.resize(900, 300)
     out.show()
@@ -196,7 +196,7 @@ def test_every_cell_kind_is_painted_and_stale_values_are_grey(qtbot: QtBot, tree
     image = tree.viewport().grab().toImage()
     seen = {image.pixelColor(x, y).name() for x in range(image.width()) for y in range(30)}
     assert theme.role_color("text").name() not in seen
-    assert {theme.role_color(role).name() for role in ("text3", "unknown", "unknown_bg")} <= seen
+    assert {theme.role_color(role).name() for role in ("text_muted", "unknown", "unknown_bg")} <= seen
 
 
 def test_state_column_fits_its_longest_text() -> None:
@@ -206,7 +206,7 @@ def test_state_column_fits_its_longest_text() -> None:
 
 def test_text_cell_paints_its_secondary_text(tree: Tree) -> None:
     def painted(sub: str) -> QImage:
-        tree.update_rows([Row("node1", (Cell("node1", sub=sub), *node("node1").cells[1:]))])
+        tree.update_rows([Row("node1", (Cell("node1", secondary_text=sub), *node("node1").cells[1:]))])
         return tree.viewport().grab().toImage()
 
     assert painted("") == painted("")

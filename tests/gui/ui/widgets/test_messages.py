@@ -13,7 +13,7 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, error_r
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets import banner
 from nasclustergui.ui.widgets.fields import Field, SearchField, TextArea
-from nasclustergui.ui.widgets.layout import col
+from nasclustergui.ui.widgets.layout import col, fixed_space, stretched
 from nasclustergui.ui.widgets.parts import (
     Banner,
     Button,
@@ -23,7 +23,6 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     LoadingPlaceholder,
     button,
-    label,
 )
 from nasclustergui.ui.widgets.toast import Toast, ToastManager
 
@@ -98,7 +97,7 @@ def test_toast_takes_the_empty_header_of_a_full_page(qtbot: QtBot) -> None:
     window = QWidget()
     qtbot.addWidget(window)
     chart = QWidget()
-    window.setLayout(col(100, (chart, 1)))
+    window.setLayout(col(fixed_space(100), stretched(chart)))
     window.resize(900, 600)
     window.show()
     toast = ToastManager(window).show("ok", "Volume projects was created in 3.1 s")
@@ -195,7 +194,7 @@ def test_loading_shows_blank_then_skeleton_then_waiting_text(qtbot: QtBot) -> No
 
 
 def test_stale_content_stays_below_error_banner(qtbot: QtBot) -> None:
-    content = label("61.4 TiB")
+    content = Label("61.4 TiB")
     stack = ContentStack(content, "Reading volumes…")
     qtbot.addWidget(stack)
     stack.show()
@@ -215,7 +214,7 @@ def test_stale_content_stays_below_error_banner(qtbot: QtBot) -> None:
 
 
 def test_error_placeholder_is_shown_without_content(qtbot: QtBot) -> None:
-    stack = ContentStack(label("content"), "Reading volumes…")
+    stack = ContentStack(Label("content"), "Reading volumes…")
     qtbot.addWidget(stack)
     stack.show()
     stack.show_failed(FAILED)
@@ -231,7 +230,7 @@ def test_error_placeholder_is_shown_without_content(qtbot: QtBot) -> None:
 
 
 def test_empty_placeholder_updates_texts_and_keeps_buttons(qtbot: QtBot) -> None:
-    stack = ContentStack(label("content"), "Reading volumes…")
+    stack = ContentStack(Label("content"), "Reading volumes…")
     qtbot.addWidget(stack)
     stack.show_empty("database", "No volumes yet", "9 disks are free.", [button("Create volume…", "primary")])
     stack.show_empty("database", "No volumes yet", "8 disks are free.")

@@ -10,6 +10,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Button,
     CopyLine,
@@ -25,8 +26,9 @@ from nasclustergui.ui.widgets.parts import (
     button,
     clear_layout,
     col,
-    label,
+    fixed_space,
     row,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import PageStack
 
@@ -39,9 +41,9 @@ def show(qtbot: QtBot, widget: QWidget, width: int = 0) -> None:
 
 
 def test_row_and_column_take_widgets_layouts_gaps_and_stretch(qtbot: QtBot) -> None:
-    a = label("a")
-    b = label("b")
-    layout = row(a, 12, (col(b), 1), None, gap=4, margins=(1, 2, 3, 4))
+    a = Label("a")
+    b = Label("b")
+    layout = row(a, fixed_space(12), stretched(col(b)), FLEXIBLE_SPACE, gap=4, margins=(1, 2, 3, 4))
     widget = box(layout)
     qtbot.addWidget(widget)
     assert layout.count() == 4
@@ -52,7 +54,7 @@ def test_row_and_column_take_widgets_layouts_gaps_and_stretch(qtbot: QtBot) -> N
 
 
 def test_label_keeps_colour_role_across_themes(qtbot: QtBot) -> None:
-    text = Label("61.4", "caption", "text3")
+    text = Label("61.4", "caption", "text_muted")
     qtbot.addWidget(text)
     text.set_role("critical")
     theme.apply_theme("dark")
@@ -62,7 +64,7 @@ def test_label_keeps_colour_role_across_themes(qtbot: QtBot) -> None:
 
 def test_wrapped_text_never_gets_wider_than_ninety_characters(qtbot: QtBot) -> None:
     words = "Full heal remain readable and writable. " * 12
-    text = label(words, wrap=True)
+    text = Label(words, wrap=True)
     show(qtbot, text, 2400)
     limit = theme.font_metrics("body").averageCharWidth() * 90
     assert text.contentsRect().width() <= limit
@@ -70,7 +72,7 @@ def test_wrapped_text_never_gets_wider_than_ninety_characters(qtbot: QtBot) -> N
 
 
 def test_centred_text_has_balanced_lines(qtbot: QtBot) -> None:
-    text = label("No client currently has the volume mounted. Machines that are powered off are not listed.", wrap=True)
+    text = Label("No client currently has the volume mounted. Machines that are powered off are not listed.", wrap=True)
     text.setAlignment(Qt.AlignmentFlag.AlignHCenter)
     text.set_line_length(52)
     show(qtbot, text, 900)
@@ -82,11 +84,11 @@ def test_centred_text_has_balanced_lines(qtbot: QtBot) -> None:
 
 def test_page_stack_is_sized_for_visible_page_only(qtbot: QtBot) -> None:
     inner = PageStack()
-    inner.addWidget(label("small"))
-    high = box(col(label("wrapped text " * 9, wrap=True)))
+    inner.addWidget(Label("small"))
+    high = box(col(Label("wrapped text " * 9, wrap=True)))
     high.setMinimumHeight(500)
     inner.addWidget(high)
-    page = box(col((inner, 1)))
+    page = box(col(stretched(inner)))
     show(qtbot, page, 300)
     assert page.minimumSizeHint().height() < 100
     inner.setCurrentWidget(high)
@@ -123,7 +125,7 @@ def test_setting_the_same_again_repaints_nothing(qtbot: QtBot, monkeypatch: pyte
     badge.set_state("ok", "UP")
     meter.set_value(0.5)
     tag.set_text("x")
-    icon.set_icon("x", "text2")
+    icon.set_icon("x", "text_secondary")
     panel.set_colors(fill="surface")
 
 

@@ -132,7 +132,7 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
 def test_lost_manager_warns_of_next_failure() -> None:
     (problem,) = DOCKER.problems(TROUBLES["a manager is lost"], ())
     assert "If one more manager fails, the swarm loses quorum." in problem.text
-    assert problem.explained_by == "node3"
+    assert problem.hidden_if_unreachable == "node3"
     five = replace(TROUBLES["a manager is lost"], manager_count=5, reachable_managers=4)
     assert "one more" not in DOCKER.problems(five, ())[0].text
 
@@ -191,7 +191,7 @@ def test_lost_node_problem_describes_its_tasks() -> None:
     assert DOCKER.problems(moved, ())[0].text == "Its tasks are running on other nodes."
     stuck = service("web", task(1, 1), task(2, 0, "pending", error=NO_NODE), task(2, 4, "shutdown"), desired_tasks=2)
     gone, few = DOCKER.problems(with_member(4, healthy(stuck), status="down"), ())
-    assert (few.explained_by, few.title) == ("node4", "Service web: 1 of 2 tasks running")
+    assert (few.hidden_if_unreachable, few.title) == ("node4", "Service web: 1 of 2 tasks running")
     assert gone.text == "Services with missing tasks: web."
 
 

@@ -91,7 +91,7 @@ STATE = MonitoringState(
 class FakeSession:
     """Stands in for the session, the manager and the audit log, as far as the handlers need them."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self) -> None:
         self.profile = PROFILE

@@ -26,7 +26,7 @@ from tests.support.scaling_states import active_scaling
 class FakeSession:
     """Stands in for the session, the manager and the drivers, as far as the handlers need them."""
 
-    runs_locally = True
+    runs_on_workstation = True
 
     def __init__(self) -> None:
         self.profile = replace(PROFILE, environment=Environment.LAB)

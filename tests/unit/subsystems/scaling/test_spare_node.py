@@ -25,9 +25,9 @@ def spare_nodes(cluster_state: ClusterState) -> list[str]:
 def with_weekly_usage(**week: Any) -> ClusterState:
     """Return the sample cluster with these weekly measurements on each node."""
     cluster_state = spare()
-    engines = cluster_state.of(SCALING).engines  # type: ignore[union-attr]
+    engines = cluster_state.state_of(SCALING).engines  # type: ignore[union-attr]
     weeks = tuple(each._replace(peak_usage=each.peak_usage._replace(**week)) for each in engines)
-    return having(cluster_state, scaling=replace(cluster_state.of(SCALING), engines=weeks))  # type: ignore[type-var]
+    return having(cluster_state, scaling=replace(cluster_state.state_of(SCALING), engines=weeks))  # type: ignore[type-var]
 
 
 def spare_nodes_in_swarm(cluster_state: DockerState) -> list[str]:

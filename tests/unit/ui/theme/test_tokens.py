@@ -27,5 +27,5 @@ def test_series_differ_from_each_other() -> None:
 
 
 def test_insufficient_contrast_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(THEMES["light"], "text3", "#C0C0C0")
-    assert any("light: text3 on surface" in line for line in contrast_failures())
+    monkeypatch.setitem(THEMES["light"], "text_muted", "#C0C0C0")
+    assert any("light: text_muted on surface" in line for line in contrast_failures())

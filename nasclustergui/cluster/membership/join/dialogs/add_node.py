@@ -22,7 +22,18 @@ from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Field, box, button, col, combo, label, row, side_by_side
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Label,
+    box,
+    button,
+    col,
+    combo,
+    row,
+    side_by_side,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 CandidateInspector = Callable[[NodeProfile, Job, FindingsCallback], JoinReport]
@@ -59,9 +70,11 @@ class AddNodeDialog(InspectionDialog):
         self.form.host.setFocus()
 
     def _build(self) -> None:
-        left = FormScrollArea(box(col(self.form, None, margins=(2, 2, 12, 2))))
+        left = FormScrollArea(box(col(self.form, FLEXIBLE_SPACE, margins=(2, 2, 12, 2))))
         left.setFixedWidth(theme.px(500))
-        body = row(left, (self.check_list.wrap_in_panel(_("Preflight checks")), 1), gap=14, margins=(24, 16, 24, 16))
+        body = row(
+            left, stretched(self.check_list.wrap_in_panel(_("Preflight checks"))), gap=14, margins=(24, 16, 24, 16)
+        )
         self.stop_button = button(_("Stop"), icon="circle-stop", on_click=self.runner.stop)
         self.check_button = button(_("Check machine"), "primary", "stethoscope", on_click=self.start)
         self.host_key_button = button(
@@ -178,10 +191,10 @@ class NodeForm(QWidget):
             "role": Field(_("Role"), self.role),
         }
         fields = self.fields
-        self._role_description = label("", "caption", "text3", wrap=True)
+        self._role_description = Label("", "caption", "text_muted", wrap=True)
         pairs = (("host", "name"), ("user", "port"), ("jump", "rack"))
         lines = (side_by_side(fields[left], fields[right]) for left, right in pairs)
-        self.setLayout(col(*lines, col(fields["role"], self._role_description, gap=4), None, gap=12))
+        self.setLayout(col(*lines, col(fields["role"], self._role_description, gap=4), FLEXIBLE_SPACE, gap=12))
         self._update_role_description()
 
     def _set_up_fields(self, profile: Profile) -> None:

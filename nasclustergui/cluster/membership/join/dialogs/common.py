@@ -35,6 +35,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATES, DisplayState
 from nasclustergui.ui.widgets.list_fields import PathField
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Field,
     Icon,
@@ -44,9 +45,9 @@ from nasclustergui.ui.widgets.parts import (
     box,
     clear_layout,
     col,
-    label,
     row,
     side_by_side,
+    stretched,
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
@@ -134,14 +135,14 @@ class InspectionDialog(DialogFrame):
         self._jobs = jobs
         self.report: JoinReport | None = None
         self.runner = InspectionRunner(jobs, self)
-        self._icon = Icon("info", "text3")
-        self._note = label("", self.note_style, "text2", wrap=True)
+        self._icon = Icon("info", "text_muted")
+        self._note = Label("", self.note_style, "text_secondary", wrap=True)
         self.runner.ended.connect(self._on_ended)
         self.runner.failed.connect(self._on_failed)
 
     def lay_out(self, body: QLayout, *buttons: QWidget) -> None:
         """Lay out the dialog with `buttons` in the footer. Call once."""
-        self.compose(body, row(self._icon, (self._note, 1), *buttons, margins=(24, 12, 24, 12)))
+        self.compose(body, row(self._icon, stretched(self._note), *buttons, margins=(24, 12, 24, 12)))
 
     def start_inspection(self, inspect: InspectFunction) -> None:
         self.report = None
@@ -153,7 +154,7 @@ class InspectionDialog(DialogFrame):
 
     def _show_status(self, state: str, text: str) -> None:
         """Show a message in the footer. `state` is a theme state, or "" for a neutral note."""
-        self._icon.set_icon(*STATES.get(state, ("info", "text3")))
+        self._icon.set_icon(*STATES.get(state, ("info", "text_muted")))
         self._note.set_text(text)
 
     def reject(self) -> None:
@@ -239,10 +240,10 @@ class CheckRow(QWidget):
         super().__init__()
         self.findings: tuple[JoinFinding, ...] = ()
         self.badge = Badge(DisplayState.UNKNOWN, _("Not checked"), tint=False)
-        title = label(check_title(check, store), "strong")
+        title = Label(check_title(check, store), "strong")
         title.setFixedWidth(max(theme.text_width(check_title(item, store), "strong") for item in JoinCheck) + 4)
         self._lines = col(gap=4)
-        line = row(title, (box(col(self._lines, None, gap=0)), 1), self.badge, gap=10)
+        line = row(title, stretched(box(col(self._lines, FLEXIBLE_SPACE, gap=0))), self.badge, gap=10)
         for part in (title, self.badge):
             line.setAlignment(part, Qt.AlignmentFlag.AlignTop)
         self.setLayout(col(line, Separator(), margins=(0, 8, 0, 0)))
@@ -271,11 +272,11 @@ class CheckRow(QWidget):
 
 
 def _finding_widget(finding: JoinFinding) -> QWidget:
-    role = "text" if finding.severity >= Severity.WARN or finding.planned_fix else "text2"
+    role = "text" if finding.severity >= Severity.WARN or finding.planned_fix else "text_secondary"
     texts: list[QWidget] = [Label(finding.text, "body", role, wrap=True)]
     hint = finding.planned_fix or finding.hint
     if hint:
-        texts.append(Label(hint, "caption", "accent_text" if finding.planned_fix else "text2", wrap=True))
+        texts.append(Label(hint, "caption", "accent_text" if finding.planned_fix else "text_secondary", wrap=True))
     return box(col(*texts, gap=1))
 
 
@@ -284,7 +285,7 @@ class CheckList(QWidget):
         super().__init__()
         self.rows = {check: CheckRow(check, store) for check in JoinCheck}
         self._list = col(*self.rows.values(), gap=0)
-        self.setLayout(col(self._list, None, gap=0, margins=(14, 0, 14, 8)))
+        self.setLayout(col(self._list, FLEXIBLE_SPACE, gap=0, margins=(14, 0, 14, 8)))
 
     def reset(self, busy: bool = True) -> None:
         """Reset all checks and restore their original order."""
@@ -296,8 +297,8 @@ class CheckList(QWidget):
         self.rows[check].show_findings(findings)
 
     def wrap_in_panel(self, title: str) -> Panel:
-        head = box(row(label(title, "heading"), None, margins=(14, 10, 14, 8)))
-        return Panel(col(head, Separator(), (FormScrollArea(self), 1), gap=0, margins=(1, 1, 1, 6)))
+        head = box(row(Label(title, "heading"), FLEXIBLE_SPACE, margins=(14, 10, 14, 8)))
+        return Panel(col(head, Separator(), stretched(FormScrollArea(self)), gap=0, margins=(1, 1, 1, 6)))
 
     def finish(self, report: JoinReport | None = None) -> None:
         """Mark the outstanding checks as not checked, and move those that need attention to the top."""
@@ -346,7 +347,7 @@ class HeartbeatLoginForm(QWidget):
         self.dedicated_user_box = QCheckBox(_("Create a dedicated etcd user that can only write the nodes' keys"))
         self.dedicated_user_box.hide()
         self.dedicated_user_box.toggled.connect(self._on_dedicated_user)
-        self.status_label = label("", "caption", "text2", wrap=True)
+        self.status_label = Label("", "caption", "text_secondary", wrap=True)
         self.user_field = Field(_("etcd user"), self.user, _("Leave empty to use only the certificate."))
         self.password_field = Field(
             _("Password"), self.password, _("Sent once and stored on the node, readable by root only.")
@@ -371,7 +372,7 @@ class HeartbeatLoginForm(QWidget):
         passphrase = Field(_("Passphrase"), self.passphrase_edit)
         self._authority = box(side_by_side(self.ca_certificate, self.ca_key, passphrase, gap=10))
         self._authority.hide()
-        head = label(_("etcd login for the heartbeat"), "heading")
+        head = Label(_("etcd login for the heartbeat"), "heading")
         self.setLayout(
             col(
                 head,

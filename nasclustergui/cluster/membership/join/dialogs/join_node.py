@@ -33,7 +33,20 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import Badge, Banner, ContentStack, OutputView, Panel, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    Banner,
+    ContentStack,
+    Label,
+    OutputView,
+    Panel,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 
 class JoinDialog(JoinPlanningDialog):
@@ -69,7 +82,7 @@ class JoinDialog(JoinPlanningDialog):
 
     def _build(self) -> None:
         results = self.check_list.wrap_in_panel(_("Check results"))
-        body = col(self.banner, (results, 1), self._login_box, gap=12, margins=(24, 16, 24, 16))
+        body = col(self.banner, stretched(results), self._login_box, gap=12, margins=(24, 16, 24, 16))
         self.stop_button = button(_("Stop"), icon="circle-stop", on_click=self.runner.stop)
         self.recheck_button = button(_("Check again"), icon="refresh-cw", on_click=self.start)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
@@ -191,16 +204,16 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.close_button = button(_("Close"), on_click=self.reject)
         self.install_button = button(_("Install…"), "primary", "heart-pulse", on_click=self.accept)
         buttons = (self.remove_button, self.refresh_button, self.close_button, self.install_button)
-        self.lay_out(col((self.stack, 1), margins=(24, 16, 24, 16)), *buttons)
+        self.lay_out(col(stretched(self.stack), margins=(24, 16, 24, 16)), *buttons)
         self.stack.retry.connect(self.start)
         self.start()
 
     def _content(self) -> QWidget:
-        head = row(label(_("Service"), "heading"), self.badge, None, gap=10)
+        head = row(Label(_("Service"), "heading"), self.badge, FLEXIBLE_SPACE, gap=10)
         state = Panel(col(head, self.facts, margins=(14, 10, 14, 12)))
-        log_area = col(label(_("Service log"), "label", "text3"), (self.log_view, 1), gap=4)
+        log_area = col(Label(_("Service log"), "label", "text_muted"), stretched(self.log_view), gap=4)
         login = Panel(col(self.login_form, margins=(14, 10, 14, 12)))
-        return box(col(state, (box(log_area), 1), login, gap=12))
+        return box(col(state, stretched(box(log_area)), login, gap=12))
 
     def start(self) -> None:
         self.stack.show_loading()

@@ -10,7 +10,7 @@ from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
-from nasclustergui.ui.widgets.parts import Field, Label, col, label
+from nasclustergui.ui.widgets.parts import Field, Label, col
 
 
 class HeartbeatTokenForm(QWidget):
@@ -19,12 +19,12 @@ class HeartbeatTokenForm(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._is_required = False
-        self.status_label = Label("", "body", "text2", wrap=True)
+        self.status_label = Label("", "body", "text_secondary", wrap=True)
         self.token = QLineEdit()
         self.token.setEchoMode(QLineEdit.EchoMode.Password)
         self.token.textChanged.connect(self._on_edited)
         self.token_field = Field(_("Existing token to use instead"), self.token)
-        self.setLayout(col(label(_("Consul login for the heartbeat"), "heading"), self.status_label, self.token_field))
+        self.setLayout(col(Label(_("Consul login for the heartbeat"), "heading"), self.status_label, self.token_field))
 
     def show_facts(self, facts: JoinFacts) -> None:
         if (consul := facts.consul_store) is None:

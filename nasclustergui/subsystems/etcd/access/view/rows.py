@@ -60,7 +60,9 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
             return model.kind_text(entry.permission.kind)
         n = len(_permission_rows(access, entry))
         summary = ngettext("{n} permission", "{n} permissions", n).format(n=n) if n else _("nothing")
-        return Cell(_("do everything, including etcd administration") if entry.role == ROOT else summary, role="text2")
+        return Cell(
+            _("do everything, including etcd administration") if entry.role == ROOT else summary, role="text_secondary"
+        )
 
     def users(entry: RoleRow) -> str | Cell | None:
         if entry.permission is not None:
@@ -146,7 +148,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
             value=lambda entry: entry.certificate and entry.certificate.subject,
             kind=ColumnKind.TEXT,
             width=160,
-            hide_below=900,
+            hide_below_width=900,
             tip=tip,
         ),
         Column(
@@ -154,7 +156,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
             value=lambda entry: entry.certificate and (", ".join(entry.certificate.names) or None),
             kind=ColumnKind.TEXT,
             width=220,
-            hide_below=1100,
+            hide_below_width=1100,
         ),
         Column(_("Days left"), days, ColumnKind.COUNT, width=88, tip=tip),
         Column(_("Client certificate"), lambda entry: entry.client_certificate, width=132),

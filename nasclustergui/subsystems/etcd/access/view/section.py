@@ -28,6 +28,7 @@ from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Badge,
     Banner,
     ContentStack,
@@ -38,8 +39,8 @@ from nasclustergui.ui.widgets.parts import (
     box,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 from nasclustergui.ui.widgets.password_fields import password_edit
 
@@ -54,7 +55,9 @@ class AccessSection(EtcdSection):
         super().__init__(reader, parent)
         self.header = AccessHeader(self)
         self._make_views()
-        self.stack = ContentStack(box(col(self.header, Separator(), (self._switcher, 1), gap=0)), _("Reading etcd…"))
+        self.stack = ContentStack(
+            box(col(self.header, Separator(), stretched(self._switcher), gap=0)), _("Reading etcd…")
+        )
         self.setLayout(col(self.stack, gap=0))
         self.access_query = self.add_query(read_access, self._show, self.stack, REFRESH_INTERVAL_MS)
         self.stack.show_loading(_("Waiting for etcd"))
@@ -271,12 +274,19 @@ class AdminLoginDialog(DialogFrame):
         hint = _("Kept in memory only, until you log out or close the cluster.")
         user = Field(_("User"), self.user)
         password = Field(_("Password"), self.password, hint)
-        self._note = ElidedLabel("", "body", "text2")
+        self._note = ElidedLabel("", "body", "text_secondary")
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.login_button = button(_("Log in"), "primary", "log-in", on_click=self.accept)
         self.login_button.setDefault(True)
-        body = col(self.banner, user, password, None, gap=12, margins=(24, 16, 24, 16))
-        footer = row((self._note, 100), None, self.cancel_button, self.login_button, gap=8, margins=(24, 12, 24, 12))
+        body = col(self.banner, user, password, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 16))
+        footer = row(
+            stretched(self._note, factor=100),
+            FLEXIBLE_SPACE,
+            self.cancel_button,
+            self.login_button,
+            gap=8,
+            margins=(24, 12, 24, 12),
+        )
         self.compose(body, footer)
         for edit in (self.user, self.password):
             edit.textChanged.connect(self._refresh)
@@ -321,15 +331,15 @@ class AccessHeader(QWidget):
 
     def __init__(self, section: AccessSection) -> None:
         super().__init__()
-        self.login_label: Label = label("", wrap=True)
+        self.login_label: Label = Label("", wrap=True)
         self.badge = Badge(DisplayState.STALE, _("Unknown"))
-        self.auth_label: Label = label("", "body", "text2", wrap=True)
+        self.auth_label: Label = Label("", "body", "text_secondary", wrap=True)
         self.login_button = button(_("Log in as…"), "normal", "log-in", small=True, on_click=section.log_in)
         self.logout_button = button(_("Log out"), icon="log-out", small=True, on_click=section.log_out)
         self.toggle_button = button(_("Enable…"), icon="shield", small=True, on_click=section.toggle_auth)
         self.logout_button.hide()
-        login_row = row((self.login_label, 1), self.logout_button, self.login_button, gap=8)
-        auth_row = row(self.badge, (self.auth_label, 1), self.toggle_button, gap=8)
+        login_row = row(stretched(self.login_label), self.logout_button, self.login_button, gap=8)
+        auth_row = row(self.badge, stretched(self.auth_label), self.toggle_button, gap=8)
         self.setLayout(col(auth_row, login_row, gap=8, margins=(16, 8, 12, 8)))
 
     def show_access(self, access: AccessState, error: str = "") -> None:

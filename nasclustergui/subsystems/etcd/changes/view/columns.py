@@ -37,10 +37,10 @@ def version_columns(current: KeyVersion | None) -> list[Column[KeyVersion]]:
         return change_kind_cell(change_kind_of(version), _("now") if version is current else "")
 
     def value(version: KeyVersion) -> Cell:
-        return Cell(summarize_value(version.value, max_length=120), CellKind.MONO, role="text2")
+        return Cell(summarize_value(version.value, max_length=120), CellKind.MONO, role="text_secondary")
 
     def length(version: KeyVersion) -> Cell:
-        return Cell(size(None if version.value is None else len(version.value)), CellKind.NUMBER, role="text2")
+        return Cell(size(None if version.value is None else len(version.value)), CellKind.NUMBER, role="text_secondary")
 
     kind_width = state_column_width([_("Created"), _("Changed"), _("Deleted")], _("now"))
     return [
@@ -60,7 +60,7 @@ def difference_columns() -> list[Column[KeyDifference]]:
     width = state_column_width(labels.values())
 
     def value(kv: KeyValue | None) -> Cell:
-        return Cell(summarize_value(kv.value if kv else None), CellKind.MONO, role="text2")
+        return Cell(summarize_value(kv.value if kv else None), CellKind.MONO, role="text_secondary")
 
     return [
         Column(

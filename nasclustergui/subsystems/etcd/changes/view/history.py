@@ -24,7 +24,7 @@ from nasclustergui.ui.pages.section import build_splitter, build_table, tool_but
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.fields import set_invalid
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Tree, button, col, label
+from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Label, Tree, button, col, stretched
 
 
 class KeyHistoryView(EtcdSection):
@@ -40,7 +40,7 @@ class KeyHistoryView(EtcdSection):
         self._restore_at = 0  # once the history is read, propose restoring this revision
         self.key_edit = input_field(_("Key"), 320, self._on_key)
         self.key_edit.setPlaceholderText("/cluster/config/smb/workgroup")
-        self.status_label = ElidedLabel("", "caption", "text2")
+        self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.older_versions_button = button(
             _("Older versions"), "quiet", small=True, on_click=self._load_older_versions
         )
@@ -56,7 +56,7 @@ class KeyHistoryView(EtcdSection):
             build_splitter({self.tree: 3, self.diff: 4}, horizontal=True), _("Reading the history…")
         )
         self.stack.retry.connect(self.read)
-        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.key_edit)
         self._show()
 
@@ -213,7 +213,7 @@ class CompareView(EtcdSection):
         self.to_edit = self._revision_field(_("Later revision"))
         self.to_edit.setPlaceholderText(_("now"))
         self.compare_button = tool_button(_("Compare"), "git-compare", self._on_compare)
-        self.status_label = ElidedLabel("", "caption", "text2")
+        self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.restore_button = tool_button(_("Restore selected keys…"), "undo-2", self.restore)
         self.history_button = tool_button(_("History…"), "history", self._on_history)
         columns = difference_columns()
@@ -221,15 +221,15 @@ class CompareView(EtcdSection):
         self.tree.selectionModel().selectionChanged.connect(lambda *_selections: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
         self.diff = DiffView(with_title=True)
-        since = label(_("from revision"), "body", "text2")
-        until = label(_("to"), "body", "text2")
+        since = Label(_("from revision"), "body", "text_secondary")
+        until = Label(_("to"), "body", "text_secondary")
         inputs = [self.prefix_edit, since, self.from_edit, until, self.to_edit, self.compare_button, self.status_label]
         row_buttons = [self.history_button, self.restore_button]
         self.action_bar = ActionBar(row_buttons, leading=inputs)
         self.tree.set_menu(lambda _row: self.row_menu(row_buttons))
         self.stack = ContentStack(build_splitter({self.tree: 3, self.diff: 1}), _("Comparing…"))
         self.stack.retry.connect(self.read)
-        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.from_edit)
         text = _("Enter the revision to compare with. You can find revisions on the Changes and History tabs.")
         self.stack.show_empty("git-compare", _("Compare two revisions"), text)

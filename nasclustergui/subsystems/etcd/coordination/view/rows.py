@@ -40,7 +40,7 @@ def queue_tree() -> Tree:
     state = state_column_width((_("Held here"), _("Leader here"), _("Unknown"), _("Waiting")))
     headers = [(_("Name"), STRETCH), (_("Type"), 96), (_("Status"), state), (_("Waiting"), 80), (_("Value"), 200)]
     headers.append((_("Lease remaining"), 160))
-    return Tree(headers, right_aligned=(3, 5), hide_below={1: 760, 4: 640}, name=_("Locks and elections"))
+    return Tree(headers, right_aligned=(3, 5), hide_below_width={1: 760, 4: 640}, name=_("Locks and elections"))
 
 
 def queue_rows(coordination: model.CoordinationState, holdings: Sequence[Holding]) -> list[Row]:
@@ -127,7 +127,7 @@ def lease_columns(holdings: Sequence[Holding] = ()) -> list[Column[LeaseInfo]]:
     """Return the lease columns, marking the leases that this window renews."""
     held_leases = {holding.lease for holding in holdings if not holding.lost}
     renewed_here = Cell(_("By this window"), CellKind.STATE, state=DisplayState.OK)
-    renewed_by_owner = Cell(_("By its owner"), role="text2")
+    renewed_by_owner = Cell(_("By its owner"), role="text_secondary")
     return [
         Column(_("Lease"), lambda lease: f"{lease.id:x}", ColumnKind.NAME, width=300, icon="hourglass", strong=_always),
         Column(
@@ -206,13 +206,13 @@ def heartbeat_columns(
             width=112,
         ),
         Column(_("Reported status"), lambda entry: entry.heartbeat.status or None, width=136),
-        Column(_("Role"), lambda entry: entry.heartbeat.role or None, width=96, hide_below=860),
+        Column(_("Role"), lambda entry: entry.heartbeat.role or None, width=96, hide_below_width=860),
         Column(
             title=_("Timestamp"),
             value=lambda entry: entry.heartbeat.timestamp or None,
             kind=ColumnKind.MONO,
             width=STRETCH,
-            hide_below=1000,
+            hide_below_width=1000,
         ),
     ]
 
@@ -279,7 +279,9 @@ def _heartbeat_age_cell(entry: HeartbeatRow) -> Cell | None:
 
 def _clock_offset_cell(clock_offset: float | None) -> Cell:
     if clock_offset is None:
-        return Cell(DASH, CellKind.NUMBER, role="text3", tip=_("Measured when this window sees the heartbeat change."))
+        return Cell(
+            DASH, CellKind.NUMBER, role="text_muted", tip=_("Measured when this window sees the heartbeat change.")
+        )
     too_large = abs(clock_offset) > MAX_CLOCK_OFFSET
     tip = _("The node's clock differs from this workstation's. One of them is wrong.") if too_large else ""
     return Cell(clock_offset_text(clock_offset), CellKind.NUMBER, role="warn" if too_large else "", tip=tip)
@@ -303,8 +305,8 @@ def service_columns() -> list[Column[model.ServiceRegistration]]:
         shown = ("", "replicas", "version")
         return ", ".join(f"{name} = {value}" for name, value in service.fields.items() if name not in shown) or None
 
-    while_up = Cell(_("While running"), role="text2")
-    permanent = Cell(_("Permanently"), role="text2")
+    while_up = Cell(_("While running"), role="text_secondary")
+    permanent = Cell(_("Permanently"), role="text_secondary")
     return [
         Column(_("Service"), lambda service: service.name, ColumnKind.NAME, width=240, icon="boxes", strong=_always),
         Column(_("Replicas"), lambda service: service.fields.get("replicas"), ColumnKind.NUMBER, width=88),
@@ -339,4 +341,4 @@ def _ttl_cell(entry: LeaseInfo | model.Contender | model.NodeHeartbeat) -> Cell:
 
 
 def _dash_cell(kind: CellKind = CellKind.TEXT) -> Cell:
-    return Cell(DASH, kind, role="text3")
+    return Cell(DASH, kind, role="text_muted")

@@ -34,6 +34,7 @@ from nasclustergui.ui.widgets.parts import (
     box,
     col,
     row,
+    stretched,
 )
 
 REFRESH_INTERVAL_MS = 2000
@@ -51,11 +52,11 @@ class CoordinationSection(EtcdSection):
         self._notified_leases: set[int] = set()
         self.lock_status = ClusterLockStatus(lambda: self.command.emit("operation.break"))
         self._make_views()
-        self._holdings_label = Label("", "caption", "text2", wrap=True)
+        self._holdings_label = Label("", "caption", "text_secondary", wrap=True)
         self._holdings_label.hide()
-        holdings_row = row((self._holdings_label, 1), margins=(16, 4, 16, 0))
-        self.stack = ContentStack(box(col((self._switcher, 1), holdings_row, gap=0)), _("Reading etcd…"))
-        self.setLayout(col(self.lock_status, Separator(), (self.stack, 1), gap=0))
+        holdings_row = row(stretched(self._holdings_label), margins=(16, 4, 16, 0))
+        self.stack = ContentStack(box(col(stretched(self._switcher), holdings_row, gap=0)), _("Reading etcd…"))
+        self.setLayout(col(self.lock_status, Separator(), stretched(self.stack), gap=0))
         self.reading = self.add_query(read_with_holdings, self._show, self.stack, REFRESH_INTERVAL_MS)
         reader.lock_changed.connect(lambda: self.lock_status.set_view(reader.lock_status))
         self.lock_status.set_view(reader.lock_status)

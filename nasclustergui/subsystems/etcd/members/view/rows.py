@@ -49,14 +49,14 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
     return [
         Column(_("Member"), name, width=180),
         Column(_("Status"), status_cell, ColumnKind.STATE, width=state_column_width(labels)),
-        Column(_("Version"), lambda member: member.version or None, width=72, hide_below=900),
+        Column(_("Version"), lambda member: member.version or None, width=72, hide_below_width=900),
         Column(_("Database"), lambda member: member.db_size if member.healthy else None, ColumnKind.SIZE, width=88),
         Column(
             title=_("Unused"),
             value=unused,
             kind=ColumnKind.PERCENT,
             width=72,
-            hide_below=800,
+            hide_below_width=800,
             sort_by=reclaimable_bytes,
         ),
         Column(_("Lag"), lambda member: raft_lag(member, state.leader), ColumnKind.COUNT, width=72),

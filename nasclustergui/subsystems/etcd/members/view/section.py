@@ -32,6 +32,7 @@ from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, too
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Banner,
     Button,
     ContentStack,
@@ -40,6 +41,7 @@ from nasclustergui.ui.widgets.parts import (
     button,
     col,
     row,
+    stretched,
 )
 
 _REVISIONS_TO_KEEP = 0  # When freeing up space: even a few revisions can fill the database
@@ -74,9 +76,9 @@ class MembersSection(EtcdSection):
             [self.add_button, self.snapshot_button, self.card.make_leader_button],
             menu=lambda: [self.card.applicable_buttons, self.buttons],
         )
-        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
-        content = box(col(self.action_bar, self._banner_row, (self.tree, 1), gap=0))
+        content = box(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
         self.stack = ContentStack(content, _("Reading etcd…"))
         self.setLayout(col(self.stack, gap=0))
         self.stack.retry.connect(lambda: self.command.emit("etcd.read"))
@@ -231,7 +233,7 @@ class MemberCard(DetailsPane):
     action_requested = Signal(MemberAction)
 
     def __init__(self, parent: QWidget | None = None) -> None:
-        self.note = Label("", "body", "text2", wrap=True)
+        self.note = Label("", "body", "text_secondary", wrap=True)
         self.make_leader_button = self._button(_("Make leader…"), MemberAction.MAKE_LEADER, "crown")
         self.promote_button = self._button(_("Promote learner…"), MemberAction.PROMOTE, "check")
         self.defragment_button = self._button(_("Defragment…"), MemberAction.DEFRAGMENT, "combine")
@@ -242,7 +244,7 @@ class MemberCard(DetailsPane):
         self.remove_button = self._button(_("Remove…"), MemberAction.REMOVE, "unplug", "danger-quiet")
         self.applicable_buttons: tuple[Button, ...] = ()
         self._facts = FactGrid()
-        super().__init__(col(self.note, self._facts, None, gap=8))
+        super().__init__(col(self.note, self._facts, FLEXIBLE_SPACE, gap=8))
         self.setParent(parent)
 
     def _button(self, text: str, action: MemberAction, icon: str, variant: str = "normal") -> Button:

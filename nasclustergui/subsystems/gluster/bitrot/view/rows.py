@@ -34,7 +34,7 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
             value=lambda node: node.skipped if node.last_run_at is not None else None,
             kind=ColumnKind.COUNT,
             width=96,
-            hide_below=760,
+            hide_below_width=760,
         ),
         Column(_("Last run ended"), lambda node: node.last_run_at, ColumnKind.TIME, width=150),
         Column(
@@ -42,7 +42,7 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
             value=lambda node: round(node.seconds) if node.last_run_at is not None else None,
             kind=ColumnKind.DURATION,
             width=110,
-            hide_below=900,
+            hide_below_width=900,
         ),
     )
 
@@ -81,5 +81,5 @@ def _corrupted_badge(n: int) -> StatusBadge:
 
 def _file_row(file: CorruptedFile) -> Row:
     state = Cell(_("Corrupted"), CellKind.STATE, state=DisplayState.CRITICAL)
-    cells = (Cell(file.display_name, CellKind.NAME, "file-text", sub=file.brick), state, *[EMPTY_CELL] * 4)
+    cells = (Cell(file.display_name, CellKind.NAME, "file-text", secondary_text=file.brick), state, *[EMPTY_CELL] * 4)
     return Row(f"f/{file.gfid}/{file.brick}", cells, data=file)

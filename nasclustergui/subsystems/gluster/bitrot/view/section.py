@@ -26,7 +26,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
-from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, box, col
+from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, box, col, stretched
 
 CopiesByFile = Mapping[str, Sequence[FileCopy]]
 
@@ -60,7 +60,7 @@ class BitrotSection(StorageSection):
             menu=lambda: [self.card.relevant_buttons(), self.action_buttons.values()],
             leading=[self._badge],
         )
-        self.stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Querying the scrubbers…"))
+        self.stack = ContentStack(box(col(self.action_bar, stretched(self.tree), gap=0)), _("Querying the scrubbers…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.set_menu(

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, ReplicaD
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.layout import LayoutItem
-from nasclustergui.ui.widgets.parts import Field, col, combo, row, set_invalid
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, col, combo, fixed_space, row, set_invalid, stretched
 
 MAX_ADDED_REPLICAS = 3  # the largest number of additional replicas that is offered
 
@@ -29,9 +29,10 @@ class _AddBricksBase(BrickLayoutDialog):
         return Field(_("Directory on each disk"), self.field)
 
     def _build_layout(self, heading: str, *form: LayoutItem) -> None:
-        body = row(self._disk_card(), (self._sets_column(heading), 1), gap=16)
+        body = row(self._disk_card(), stretched(self._sets_column(heading)), gap=16)
         self.compose(
-            col(row(*form, None), (body, 1), gap=12, margins=(24, 14, 24, 14)), self.create_footer(self.discard_button)
+            col(row(*form, FLEXIBLE_SPACE), stretched(body), gap=12, margins=(24, 14, 24, 14)),
+            self.create_footer(self.discard_button),
         )
         self.refresh()
         self.disks.setFocus()
@@ -70,7 +71,7 @@ class AddBricksDialog(_AddBricksBase):
         self.rebalance_box.setChecked(started)
         self.rebalance_box.setEnabled(started)
         heading = _("New bricks") if volume.type is VolumeType.DISTRIBUTE else _("New sets")
-        checks = col(None, self.rebalance_box, self.set_aside_box, self.force_box, gap=4)
+        checks = col(FLEXIBLE_SPACE, self.rebalance_box, self.set_aside_box, self.force_box, gap=4)
         self._build_layout(heading, self._directory_field(volume.name), 16, checks)
 
 
@@ -101,7 +102,9 @@ class IncreaseReplicasDialog(_AddBricksBase):
         self.layout_box.currentIndexChanged.connect(self._on_layout_changed)
         kind_field = Field(_("Instead of {kind}").format(kind=replication_text(volume)), self.layout_box)
         field = self._directory_field(volume.name)
-        self._build_layout(_("Volume sets"), kind_field, 16, field, 16, col(None, self.set_aside_box, 6))
+        self._build_layout(
+            _("Volume sets"), kind_field, 16, field, 16, col(FLEXIBLE_SPACE, self.set_aside_box, fixed_space(6))
+        )
 
     def selected_spec(self) -> ReplicaSpec:
         spec = self.layout_box.currentData()

@@ -27,7 +27,18 @@ from nasclustergui.subsystems.gluster.dialogs.layout_summary import NoteList, Su
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.safety import Availability, worst_availability
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, ElidedLabel, Panel, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Badge,
+    ElidedLabel,
+    Label,
+    Panel,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 MARGINS = (12, 8, 12, 8)
 SIZE = QSize(860, 680)
@@ -46,23 +57,26 @@ class SetRow(Panel):
         """Create the row, with one check box per brick if `per_brick` is set and otherwise one for the set."""
         brick_set = volume.sets[set_index]
         title = _("Set {n}").format(n=set_index + 1)
-        self._space = label("", "caption", "text2")
+        self._space = Label("", "caption", "text_secondary")
         self._badge = Badge(DisplayState.OK, label="")
         if per_brick:
             self.check_boxes: dict[tuple[str, ...], QCheckBox] = {
                 (brick.name,): _create_check_box(_brick_label(brick), brick.name) for brick in brick_set
             }
-            head = row(label(title, "strong"), self._badge, None, self._space, gap=8)
-            body = col(head, row(*self.check_boxes.values(), None, gap=12), gap=4, margins=MARGINS)
+            head = row(Label(title, "strong"), self._badge, FLEXIBLE_SPACE, self._space, gap=8)
+            body = col(head, row(*self.check_boxes.values(), FLEXIBLE_SPACE, gap=12), gap=4, margins=MARGINS)
         else:
             names = tuple(brick.name for brick in brick_set)
             set_check = _create_check_box(title, ", ".join(names))
-            brick_labels = ElidedLabel(", ".join(map(_brick_label, brick_set)), "caption", "text2")
+            brick_labels = ElidedLabel(", ".join(map(_brick_label, brick_set)), "caption", "text_secondary")
             if volume.set_size == 1:
                 set_check = _create_check_box(_brick_label(brick_set[0]), brick_set[0].name)
-                brick_labels = ElidedLabel(brick_set[0].path, "mono", "text3", middle=True)
+                brick_labels = ElidedLabel(brick_set[0].path, "mono", "text_muted", middle=True)
             self.check_boxes = {names: set_check}
-            body = col(row(set_check, self._badge, (brick_labels, 100), None, self._space, gap=8), margins=MARGINS)
+            body = col(
+                row(set_check, self._badge, stretched(brick_labels, factor=100), FLEXIBLE_SPACE, self._space, gap=8),
+                margins=MARGINS,
+            )
         super().__init__(body, fill="inset", radius=8)
         for check in self.check_boxes.values():
             check.toggled.connect(self.toggled)
@@ -117,7 +131,7 @@ class SetSelector(QScrollArea):
             self.rows = [SetRow(volume, n, per_brick) for n in range(len(volume.sets))]
             for set_row in self.rows:
                 set_row.toggled.connect(self.changed)
-            self.setWidget(box(col(*self.rows, None, gap=6)))
+            self.setWidget(box(col(*self.rows, FLEXIBLE_SPACE, gap=6)))
             self.viewport().setAutoFillBackground(False)
         for set_index, set_row in enumerate(self.rows):
             set_row.show_volume(volume, set_index)
@@ -215,11 +229,11 @@ class RemoveBricksDialog(FooterPlanDialog):
         self.migration_tile = SummaryTile(_("To migrate"))
         self.tolerance_tile = SummaryTile(_("Tolerates 1 node failure"))
         self.notes = NoteList()
-        self._refusal_label = label("", "body", "critical", wrap=True)
-        heading = row((label(_("Bricks to remove"), "heading"), 1), self.suggest_button)
-        tiles = row((self.usable_tile, 1), (self.migration_tile, 1), (self.tolerance_tile, 1), gap=10)
+        self._refusal_label = Label("", "body", "critical", wrap=True)
+        heading = row(stretched(Label(_("Bricks to remove"), "heading")), self.suggest_button)
+        tiles = row(stretched(self.usable_tile), stretched(self.migration_tile), stretched(self.tolerance_tile), gap=10)
         radios = col(self.sets_radio, self.replicas_radio, gap=6)
-        parts = (radios, heading, (self.set_selector, 1), tiles, self.notes, self._refusal_label, self.force_box)
+        parts = (radios, heading, stretched(self.set_selector), tiles, self.notes, self._refusal_label, self.force_box)
         self.compose(col(*parts, gap=12, margins=(24, 14, 24, 14)), self.create_footer())
         self.set_selector.changed.connect(self._on_selection_changed)
         self.suggest_button.clicked.connect(

@@ -8,6 +8,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, size
 from nasclustergui.subsystems.gluster.clients.model import ClientKind, ClientList, VolumeClient
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -15,7 +16,10 @@ from nasclustergui.ui.theme.states import DisplayState
 def clients_tree() -> Tree:
     columns = (_("Type"), 230), (_("Bricks"), 110), (_("Sent"), 110), (_("Received"), 110), (_("Op-version"), 150)
     return Tree(
-        [(_("Host / client"), -1), *columns], right_aligned=(3, 4), hide_below={5: 900}, name=_("Clients of the volume")
+        [(_("Host / client"), STRETCH), *columns],
+        right_aligned=(3, 4),
+        hide_below_width={5: 900},
+        name=_("Clients of the volume"),
     )
 
 
@@ -63,8 +67,8 @@ def _host_row(host: str, host_clients: list[VolumeClient], listing: ClientList) 
     received = sum(client.received for client in host_clients)
     address = next((client.address for client in host_clients if client.address != host), "")
     cells = (
-        Cell(host, CellKind.NAME, "server", sub=address, strong=bool(n)),
-        Cell(text, role="" if n else "text3"),
+        Cell(host, CellKind.NAME, "server", secondary_text=address, strong=bool(n)),
+        Cell(text, role="" if n else "text_muted"),
         Cell(),
         Cell(size(sent), CellKind.NUMBER),
         Cell(size(received), CellKind.NUMBER),
@@ -81,7 +85,9 @@ def _client_row(client: VolumeClient, number: int, listing: ClientList) -> Row:
     tip = _("Not connected to {bricks}").format(bricks=", ".join(missing)) if missing else ", ".join(client.bricks)
     pid = _("PID {pid}").format(pid=client.pid) if client.pid is not None else ""
     cells = (
-        Cell(client.mount_point or kind_label(client), CellKind.NAME, "link" if real else "settings", sub=pid),
+        Cell(
+            client.mount_point or kind_label(client), CellKind.NAME, "link" if real else "settings", secondary_text=pid
+        ),
         Cell(kind_label(client)),
         Cell(bricks, CellKind.STATE, state=DisplayState.WARNING, tip=tip)
         if missing and real

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, col, row
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, col, row, stretched
 
 MAX_AGE_SECONDS = 20.0  # seconds after which opening the section reads the clients again, which takes the volume lock
 
@@ -41,9 +41,9 @@ class ClientsSection(StorageSection):
         self.banner = Banner(DisplayState.WARNING, title="")
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
         self.stack.retry.connect(self.read)
-        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
-        self.setLayout(col(self.action_bar, self._banner_row, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, self._banner_row, stretched(self.stack), gap=0))
         self.setFocusProxy(self.tree)
         context.changed.connect(self._on_changed)
 

@@ -29,7 +29,18 @@ from nasclustergui.subsystems.gluster.disk_replacement.validation import require
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Icon, Label, Meter, OutputView, box, col, label, row, state_icon
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Icon,
+    Label,
+    Meter,
+    OutputView,
+    box,
+    col,
+    row,
+    state_icon,
+    stretched,
+)
 
 # faults for which kernel messages are relevant
 DISK_FAULTS = (BrickFault.DISK_ERRORS, BrickFault.READ_ONLY, BrickFault.NOT_MOUNTED)
@@ -109,13 +120,13 @@ class ReplacementStages(QWidget):
         self._lines: list[tuple[Icon, Label, Label, Meter]] = []
         rows = []
         for _stage in range(Stage.FINISHED):
-            icon = Icon("circle", "text3", 18)
-            title = label("", "strong")
-            text = label("", "caption", "text2", wrap=True)
+            icon = Icon("circle", "text_muted", 18)
+            title = Label("", "strong")
+            text = Label("", "caption", "text_secondary", wrap=True)
             meter = Meter(0.0, "busy", 6)
             self._lines.append((icon, title, text, meter))
-            rows.append(row(col(icon, None, gap=0), (col(title, text, meter, gap=3), 1), gap=10))
-        self.setLayout(col(*rows, None, gap=16))
+            rows.append(row(col(icon, FLEXIBLE_SPACE, gap=0), stretched(col(title, text, meter, gap=3)), gap=10))
+        self.setLayout(col(*rows, FLEXIBLE_SPACE, gap=16))
 
     def show_stages(
         self,
@@ -142,7 +153,7 @@ class ReplacementStages(QWidget):
         titles = (_("Diagnose"), _("Select location"), _("Replace"), _("Heal"), _("Verify"))
         done = ("circle-check", "ok", _("done"))
         current = ("circle-dot", "accent", _("now"))
-        upcoming = ("circle", "text3", _("not started"))
+        upcoming = ("circle", "text_muted", _("not started"))
         descriptions = []
         for stage, (title, text, (icon, head, line, meter)) in enumerate(zip(titles, texts, self._lines, strict=True)):
             if stage < reached:
@@ -153,7 +164,7 @@ class ReplacementStages(QWidget):
                 icon_name, colour, status = upcoming
             icon.set_icon(icon_name, colour)
             head.set_text(f"{stage + 1}  {title}")
-            head.set_role("text3" if stage > reached else "text")
+            head.set_role("text_muted" if stage > reached else "text")
             line.set_text(text if stage <= reached or stage == Stage.VERIFY else "")
             line.setVisible(bool(line.text()))
             meter.setVisible(stage == Stage.HEAL and fraction is not None)
@@ -255,8 +266,8 @@ class BrickDiagnosisPanel(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._icon = state_icon(DisplayState.INFO, 18)
-        roles = ("warn", "text2", "critical")  # for the warning, the advice and the only-copy note
-        self.message_labels = [label("", "strong", wrap=True), *(label("", "body", role, wrap=True) for role in roles)]
+        roles = ("warn", "text_secondary", "critical")  # for the warning, the advice and the only-copy note
+        self.message_labels = [Label("", "strong", wrap=True), *(Label("", "body", role, wrap=True) for role in roles)]
         grid = QGridLayout()
         grid.setContentsMargins(0, 0, 0, 0)
         grid.setHorizontalSpacing(12)
@@ -264,16 +275,16 @@ class BrickDiagnosisPanel(QWidget):
         grid.setColumnMinimumWidth(0, theme.px(84))
         grid.setColumnStretch(1, 1)
         names = (_("Directory"), _("Mount"), _("Disk space"), _("Old content"))
-        self._values = [label("", wrap=True) for _name in names]
+        self._values = [Label("", wrap=True) for _name in names]
         for n, name in enumerate(names):
-            grid.addWidget(label(name, "label", "text2"), n, 0, Qt.AlignmentFlag.AlignTop)
+            grid.addWidget(Label(name, "label", "text_secondary"), n, 0, Qt.AlignmentFlag.AlignTop)
             grid.addWidget(self._values[n], n, 1)
         title = _("Kernel messages about the disk")
         self.kernel_log = OutputView(title, wrap=True)
         self.kernel_log.setFixedHeight(theme.px(92))
-        self._kernel_box = box(col(label(title, "label", "text2"), self.kernel_log, gap=4))
-        head = row(col(self._icon, None, gap=0), (col(*self.message_labels, gap=6), 1))
-        self.setLayout(col(head, grid, self._kernel_box, None, gap=14))
+        self._kernel_box = box(col(Label(title, "label", "text_secondary"), self.kernel_log, gap=4))
+        head = row(col(self._icon, FLEXIBLE_SPACE, gap=0), stretched(col(*self.message_labels, gap=6)))
+        self.setLayout(col(head, grid, self._kernel_box, FLEXIBLE_SPACE, gap=14))
 
     def show_brick(self, diagnosis: BrickDiagnosis, volume_id: str, only_copy_reason: str) -> None:
         """Show a brick. `only_copy_reason` is why it must not be removed, or ""."""

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import Des
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy, remedy_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 from nasclustergui.subsystems.gluster.names import check_brick_path
-from nasclustergui.ui.widgets.parts import Field, Label, box, col, label, row, set_invalid
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, row, set_invalid, stretched
 
 REMEDIES = (BrickRemedy.RESTART, BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE, BrickRemedy.HEAL_AND_VERIFY)
 
@@ -43,7 +43,7 @@ class RemedyChoice(QWidget):
         for radio in self.radios.values():
             self._group.addButton(radio)
         self.reason_labels: dict[BrickRemedy, Label] = {
-            remedy: label("", "caption", "text3", wrap=True) for remedy in REMEDIES
+            remedy: Label("", "caption", "text_muted", wrap=True) for remedy in REMEDIES
         }
         self._all_disks: tuple[Disk, ...] = ()
         self.disk_slot = DiskSlot()
@@ -64,19 +64,19 @@ class RemedyChoice(QWidget):
             options = [self._blank_disk_field] if remedy is BrickRemedy.SAME_PATH else []
             details = col(self.reason_labels[remedy], *options, margins=(24, 0, 0, 0))
             self._lines[remedy] = box(col(radio, details, gap=2))
-        caption = label(_("Directory on the disk"), "label", "text2")
+        caption = Label(_("Directory on the disk"), "label", "text_secondary")
         caption.setBuddy(self.directory_edit)
-        place = row(caption, (self.directory_edit, 1), gap=8)
-        self._elsewhere = box(col(self.disk_slot, place, (self.disks, 1), gap=8, margins=(24, 4, 0, 0)))
+        place = row(caption, stretched(self.directory_edit), gap=8)
+        self._elsewhere = box(col(self.disk_slot, place, stretched(self.disks), gap=8, margins=(24, 4, 0, 0)))
         checks = col(
             self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox, gap=4
         )
-        self._spacer = box(col(None))
+        self._spacer = box(col(FLEXIBLE_SPACE))
         self.setLayout(
             col(
                 *self._lines.values(),
-                (self._elsewhere, 1),
-                (self._spacer, 1),
+                stretched(self._elsewhere),
+                stretched(self._spacer),
                 self.notes,
                 checks,
                 gap=8,

@@ -38,9 +38,23 @@ from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Cell, ContentStack, Panel, Row, Separator, Tree, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    Cell,
+    ContentStack,
+    Label,
+    Panel,
+    Row,
+    Separator,
+    Tree,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 SIZE = QSize(1120, 780)
@@ -97,7 +111,7 @@ class DiskWizard(FooterPlanDialog):
         self._diagnosis_error = ""
         self._disks: tuple[Disk, ...] = ()
         self._host_of: Callable[[str], str] = lambda node: node
-        headers = [(_("Brick"), -1), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
+        headers = [(_("Brick"), STRETCH), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
         self.tree = Tree(headers, right_aligned=(3,), name=_("Bricks of the volume"), flat=True, severity_first=False)
         self._fit_tree(MAX_VISIBLE_ROWS)
         self.diagnosis_panel = BrickDiagnosisPanel()
@@ -115,21 +129,24 @@ class DiskWizard(FooterPlanDialog):
         self.tree.setFixedHeight(theme.size("row") * (min(rows, MAX_VISIBLE_ROWS) + 1) + theme.px(8))
 
     def _body(self) -> QLayout:
-        left = Panel(col((box(col(self.stages, margins=(14, 14, 14, 14))), 1), gap=0))
+        left = Panel(col(stretched(box(col(self.stages, margins=(14, 14, 14, 14)))), gap=0))
         left.setFixedWidth(theme.px(STAGES_WIDTH))
-        head = row((label(_("Bricks"), "heading"), 1), self.refresh_button, margins=(14, 8, 10, 6))
+        head = row(stretched(Label(_("Bricks"), "heading")), self.refresh_button, margins=(14, 8, 10, 6))
         bricks = Panel(col(head, Separator(), self.tree, gap=0, margins=(1, 1, 1, 6)))
         facts = Panel(
-            col((FormScrollArea(box(col(self.diagnosis_panel, margins=(14, 4, 14, 4)))), 1), margins=(1, 8, 1, 8))
+            col(stretched(FormScrollArea(box(col(self.diagnosis_panel, margins=(14, 4, 14, 4))))), margins=(1, 8, 1, 8))
         )
         choice_layout = col(
-            label(_("What to do"), "heading"), (FormScrollArea(self.remedy_choice), 1), gap=8, margins=(14, 10, 14, 12)
+            Label(_("What to do"), "heading"),
+            stretched(FormScrollArea(self.remedy_choice)),
+            gap=8,
+            margins=(14, 10, 14, 12),
         )
         choice = Panel(choice_layout, fill="surface")
-        content = box(col(bricks, (row((facts, 1), (choice, 1), gap=14), 1), gap=14))
+        content = box(col(bricks, stretched(row(stretched(facts), stretched(choice), gap=14)), gap=14))
         self.stack = ContentStack(content, _("Checking the disks…"))
         self.stack.retry.connect(self.refresh_diagnosis)
-        return row(left, (self.stack, 1), gap=14, margins=(24, 16, 24, 16))
+        return row(left, stretched(self.stack), gap=14, margins=(24, 16, 24, 16))
 
     # ---- Called by the page
 
@@ -408,7 +425,7 @@ def _brick_row(diagnosis: BrickDiagnosis) -> Row:
     }[diagnosis.online]
     disk_state, disk_label = disk_badge(diagnosis)
     cells = (
-        Cell(host, CellKind.NAME, "hard-drive", sub="/" + path, strong=diagnosis.failed),
+        Cell(host, CellKind.NAME, "hard-drive", secondary_text="/" + path, strong=diagnosis.failed),
         Cell(process_label, CellKind.STATE, state=process_state),
         Cell(disk_label, CellKind.STATE, state=disk_state),
         Cell(count(diagnosis.pending_entries), CellKind.NUMBER) if diagnosis.pending_entries else Cell(""),

@@ -8,6 +8,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, GeoWorker, WorkerStatus
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -15,7 +16,7 @@ from nasclustergui.ui.theme.status_badge import StatusBadge
 def geo_tree() -> Tree:
     return Tree(
         [
-            (_("Secondary volume / brick"), -1),
+            (_("Secondary volume / brick"), STRETCH),
             (_("Status"), 150),
             (_("Activity"), 190),
             (_("Last synced"), 160),
@@ -23,7 +24,7 @@ def geo_tree() -> Tree:
             (_("Failures"), 90),
         ],
         right_aligned=(4, 5),
-        hide_below={2: 900, 4: 760},
+        hide_below_width={2: 900, 4: 760},
         name=_("Geo-replication sessions and their workers"),
     )
 
@@ -112,7 +113,7 @@ def _cells(
     failures = [worker.failures for worker in workers if worker.failures is not None]
     return (
         name,
-        Cell(badge.label, CellKind.STATE, sub=badge.detail, state=badge.state, stale=stale),
+        Cell(badge.label, CellKind.STATE, secondary_text=badge.detail, state=badge.state, stale=stale),
         Cell(crawl, stale=stale),
         Cell(synced or DASH, stale=stale),
         Cell(count(pending_operations(workers)), CellKind.NUMBER, stale=stale),

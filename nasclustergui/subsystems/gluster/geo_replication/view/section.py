@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col
+from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, stretched
 
 PLANNERS = {
     "start": plans.plan_start,
@@ -69,7 +69,9 @@ class GeoReplicationSection(StorageSection):
             [self.read_button(), self.new_button, self.card.buttons["settings"]],
             menu=lambda: [[self.new_button], self.card.relevant_buttons()],
         )
-        self.content_stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Loading sessions…"))
+        self.content_stack = ContentStack(
+            box(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading sessions…")
+        )
         self.setLayout(col(self.content_stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self.act("delete"))

@@ -15,7 +15,7 @@ from nasclustergui.ui.charts.axis import ENTRIES
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import ElidedLabel, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, col, row, stretched
 
 CHART_SECONDS = 900.0  # the time span that the chart shows
 # Seconds without a value that interrupt the line. Values are up to 15 s apart, or more if GlusterFS is slow.
@@ -30,14 +30,14 @@ class KeyFigure(QWidget):
         super().__init__()
         self.caption = caption
         self._value = ElidedLabel(DASH, "strong")
-        self._detail = ElidedLabel("", "caption", "text3")
-        head = row(ElidedLabel(caption, "caption", "text3"), None, gap=0)
-        self.setLayout(col(head, row(self._value, self._detail, None, gap=6), gap=2))
+        self._detail = ElidedLabel("", "caption", "text_muted")
+        head = row(ElidedLabel(caption, "caption", "text_muted"), FLEXIBLE_SPACE, gap=0)
+        self.setLayout(col(head, row(self._value, self._detail, FLEXIBLE_SPACE, gap=6), gap=2))
 
     def set_value(self, text: str, detail: str = "", stale: bool = False) -> None:
         """Show a value, with `detail` as secondary text beside it."""
         self._value.set_text(text)
-        self._value.set_role("text3" if stale else "text")
+        self._value.set_role("text_muted" if stale else "text")
         self._detail.set_text(detail)
         self.setAccessibleName(f"{self.caption}: {text} {detail}".strip())
 
@@ -54,8 +54,14 @@ class HealSummaryBar(QWidget):
         self.time_left = KeyFigure(_("Time left"))
         self.crawl_interval = KeyFigure(_("Crawl interval"))
         self.granular = KeyFigure(_("Granular entry heal"))
-        first = ((self.backlog, 4), (self.peak, 5), (self.speed, 4), (self.time_left, 6), (self.crawl_interval, 4))
-        self.setLayout(row(*first, (self.granular, 4), gap=16))
+        first = (
+            stretched(self.backlog, factor=4),
+            stretched(self.peak, factor=5),
+            stretched(self.speed, factor=4),
+            stretched(self.time_left, factor=6),
+            stretched(self.crawl_interval, factor=4),
+        )
+        self.setLayout(row(*first, stretched(self.granular, factor=4), gap=16))
 
     def show_volume(self, volume: Volume, history: VolumeHealHistory, stale: str) -> None:
         """Show the volume's figures. `stale` is the "Last seen …" note if the values are outdated."""

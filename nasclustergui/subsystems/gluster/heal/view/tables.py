@@ -104,11 +104,11 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
             value=lambda line: line.brick.split_brain,
             kind=ColumnKind.COUNT,
             width=104,
-            hide_below=1000,
+            hide_below_width=1000,
             tip=split_brain_tooltip,
         ),
         Column(_("Self-heal daemon"), lambda line: line.daemon, ColumnKind.STATE, width=132),
-        Column(_("Free"), lambda line: line.free, ColumnKind.SIZE, hide_below=820),
+        Column(_("Free"), lambda line: line.free, ColumnKind.SIZE, hide_below_width=820),
     )
 
 
@@ -133,7 +133,10 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
     grouped = []
     for number, brick_set in enumerate(volume.sets, 1):
         title = _("Set {number}").format(number=number)
-        cells = (Cell(title, CellKind.NAME, icon="layers", sub=set_type_label(volume), strong=True), *[Cell()] * 6)
+        cells = (
+            Cell(title, CellKind.NAME, icon="layers", secondary_text=set_type_label(volume), strong=True),
+            *[Cell()] * 6,
+        )
         set_rows = table_rows[: len(brick_set)]
         table_rows = table_rows[len(brick_set) :]
         grouped.append(Row(f"set/{number}", cells, tuple(set_rows), open=True))
@@ -188,8 +191,8 @@ def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:
         Column(_("Type"), lambda entry: None if entry.kind is EntryKind.UNKNOWN else entry_kind_label(entry.kind)),
         Column(_("Status"), status, ColumnKind.STATE, width=116, tip=status_tooltip),
         Column(_("Listed by"), lambda entry: ", ".join(names.get(name, name) for name in entry.bricks), width=230),
-        Column(title=_("Set"), value=lambda entry: entry.number, kind=ColumnKind.COUNT, width=52, hide_below=900),
-        Column(_("Size"), lambda entry: entry.size, ColumnKind.SIZE, hide_below=820),
+        Column(title=_("Set"), value=lambda entry: entry.number, kind=ColumnKind.COUNT, width=52, hide_below_width=900),
+        Column(_("Size"), lambda entry: entry.size, ColumnKind.SIZE, hide_below_width=820),
     )
 
 
@@ -210,9 +213,11 @@ def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
 
     return (
         Column(_("Brick"), lambda crawl: crawl.brick, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
-        Column(_("Crawl type"), lambda crawl: kinds.get(crawl.kind, crawl.kind) or None, width=170, hide_below=860),
+        Column(
+            _("Crawl type"), lambda crawl: kinds.get(crawl.kind, crawl.kind) or None, width=170, hide_below_width=860
+        ),
         Column(_("Start time"), lambda crawl: crawl.started or None, width=196),
-        Column(_("End time"), lambda crawl: crawl.ended or _("running"), width=196, hide_below=1040),
+        Column(_("End time"), lambda crawl: crawl.ended or _("running"), width=196, hide_below_width=1040),
         Column(_("Healed"), lambda crawl: crawl.healed, ColumnKind.COUNT, width=78),
         Column(
             _("Split-brain"),

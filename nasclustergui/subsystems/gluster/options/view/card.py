@@ -14,7 +14,18 @@ from nasclustergui.subsystems.gluster.options.plans import reason_not_resettable
 from nasclustergui.subsystems.gluster.options.risks import OptionChange, option_warnings
 from nasclustergui.subsystems.gluster.options.value_types import infer_value_type, input_hint, value_warning
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChange
-from nasclustergui.ui.widgets.parts import Field, Icon, Panel, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Field,
+    Icon,
+    Label,
+    Panel,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 SEVERITY_ICONS = {Severity.CRITICAL: ("octagon-x", "critical"), Severity.WARN: ("triangle-alert", "warn")}
@@ -42,29 +53,29 @@ class OptionCard(Panel):
         self.editable = False
         self._volume: Volume | None = None
         self._state = GlusterState()
-        self._name = label("", "strong", select=True)
-        self._help = label("", "body", "text2", wrap=True, select=True)
-        self._summary = label("", "caption", "text3", wrap=True)
-        self._locked_label = label("", "body", "text2", wrap=True)
+        self._name = Label("", "strong", select=True)
+        self._help = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._summary = Label("", "caption", "text_muted", wrap=True)
+        self._locked_label = Label("", "body", "text_secondary", wrap=True)
         self.editor = QComboBox()
         self.editor.setEditable(True)
         self.editor.setInsertPolicy(QComboBox.InsertPolicy.NoInsert)
         self.editor.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToMinimumContentsLengthWithIcon)
         self.editor.setMinimumContentsLength(12)
         self.field = Field(_("New value"), self.editor)
-        self._hint = label("", "caption", "text3", wrap=True)
+        self._hint = Label("", "caption", "text_muted", wrap=True)
         self.change_button = button(_("Change…"), "primary", small=True, on_click=self.change)
         self.stage_button = button(
             _("Stage change"), small=True, tip=_("Collect several changes for one plan"), on_click=self.stage
         )
         self.reset_button = button(_("Default"), "quiet", "undo-2", small=True, on_click=self.reset)
         self._icon = Icon("triangle-alert", "warn", 16)
-        self._warning_label = label("", "body", "text", wrap=True)
-        warning = row(self._icon, (self._warning_label, 1), gap=8)
+        self._warning_label = Label("", "body", "text", wrap=True)
+        warning = row(self._icon, stretched(self._warning_label), gap=8)
         warning.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
-        buttons = row(self.change_button, self.stage_button, self.reset_button, None, gap=4)
+        buttons = row(self.change_button, self.stage_button, self.reset_button, FLEXIBLE_SPACE, gap=4)
         texts = (self._name, self._help, self._summary, self._locked_label)
-        inner = box(col(*texts, self.field, self._hint, warning, buttons, None, gap=8))
+        inner = box(col(*texts, self.field, self._hint, warning, buttons, FLEXIBLE_SPACE, gap=8))
         super().__init__(col(FormScrollArea(inner), margins=(14, 12, 8, 12)))
         line = self.editor.lineEdit()
         assert line is not None
@@ -163,7 +174,7 @@ class OptionCard(Panel):
         self._warning_label.setVisible(warning is not None)
         if warning is not None:
             severity, text = warning
-            icon, role = SEVERITY_ICONS.get(severity, ("info", "text2"))
+            icon, role = SEVERITY_ICONS.get(severity, ("info", "text_secondary"))
             self._icon.set_icon(icon, role)
             self._warning_label.set_text(text)
         same = self.text() == option.value and (option.is_set or option.name == OP_VERSION)

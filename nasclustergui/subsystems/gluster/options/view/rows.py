@@ -10,21 +10,22 @@ from nasclustergui.subsystems.gluster.options.model import VolumeOption
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChange, StagedChanges
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 
 GROUP_KEY_PREFIX = "group:"  # prefix of the row keys of groups
 
 
 def option_tree() -> Tree:
-    columns = [(_("Option"), -1), (_("Value"), 170), (_("Default"), 110), ("", 88)]
-    tree = Tree(columns, hide_below={2: 620, 3: 500}, name=_("Options"), severity_first=False)
+    columns = [(_("Option"), STRETCH), (_("Value"), 170), (_("Default"), 110), ("", 88)]
+    tree = Tree(columns, hide_below_width={2: 620, 3: 500}, name=_("Options"), severity_first=False)
     tree.columns.stretch_share = 0.5  # option names often differ only at the end
     tree.columns.protects_secondary_text = True
     return tree
 
 
 def change_tree() -> Tree:
-    return Tree([(_("Option"), -1), (_("Change"), 168)], flat=True, name=_("Changes"), severity_first=False)
+    return Tree([(_("Option"), STRETCH), (_("Change"), 168)], flat=True, name=_("Changes"), severity_first=False)
 
 
 def group_descriptions() -> Mapping[str, str]:
@@ -81,14 +82,14 @@ def option_rows(
 def _group_row(name: str, description: str, members: list[VolumeOption], edits: StagedChanges, expanded: bool) -> Row:
     n = sum(1 for option in members if option.is_set)
     set_count = ngettext("{n} set", "{n} set", n).format(n=count(n)) if n else ""
-    cells = (Cell(name, CellKind.NAME, sub=description, strong=True), Cell(set_count), Cell(), Cell())
+    cells = (Cell(name, CellKind.NAME, secondary_text=description, strong=True), Cell(set_count), Cell(), Cell())
     children = tuple(_option_row(option, edits.get(option.name)) for option in members)
     return Row(f"{GROUP_KEY_PREFIX}{name}", cells, children, open=expanded)
 
 
 def _option_row(option: VolumeOption, edit: StagedChange | None) -> Row:
-    value = Cell(option.value or DASH, CellKind.MONO, role="" if option.value else "text3")
-    state = Cell(_("set"), role="text2") if option.is_set else Cell()
+    value = Cell(option.value or DASH, CellKind.MONO, role="" if option.value else "text_muted")
+    state = Cell(_("set"), role="text_secondary") if option.is_set else Cell()
     if edit is not None:
         value = Cell(_("{old} → {new}").format(old=option.value or DASH, new=value_text(edit.new_value)), CellKind.MONO)
         state = Cell(_("staged"), role="accent_text")

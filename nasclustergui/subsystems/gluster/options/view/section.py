@@ -25,15 +25,17 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     ContentStack,
     ElidedLabel,
+    Label,
     Panel,
     Separator,
     box,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 
 
@@ -67,11 +69,11 @@ class OptionsSection(StorageSection):
         self._make_list()
         self.card = OptionCard()
         self._make_changes()
-        side = col((self.card, 3), (self.changes_card, 2), gap=12)
-        option_list = Panel(col((self.list_stack, 1), margins=(1, 1, 1, 8)))
-        content = row((option_list, 3), (box(side), 2), gap=12, margins=(12, 12, 12, 4))
+        side = col(stretched(self.card, factor=3), stretched(self.changes_card, factor=2), gap=12)
+        option_list = Panel(col(stretched(self.list_stack), margins=(1, 1, 1, 8)))
+        content = row(stretched(option_list, factor=3), stretched(box(side), factor=2), gap=12, margins=(12, 12, 12, 4))
         self.content_stack = ContentStack(
-            box(col(self.action_bar, (content, 1), gap=0)), _("Loading options…"), self._on_stop
+            box(col(self.action_bar, stretched(content), gap=0)), _("Loading options…"), self._on_stop
         )
         self.setLayout(col(self.content_stack, gap=0))
         self.reading = self.add_query(self._read, self._on_read, self.content_stack)
@@ -99,18 +101,20 @@ class OptionsSection(StorageSection):
 
     def _make_changes(self) -> None:
         self.changes_tree = rows.change_tree()
-        self._count = label(_("No pending changes"), "strong")
-        self._note = label("", "caption", "warn", wrap=True)
-        self._source = ElidedLabel("", "caption", "text3", middle=True)
+        self._count = Label(_("No pending changes"), "strong")
+        self._note = Label("", "caption", "warn", wrap=True)
+        self._source = ElidedLabel("", "caption", "text_muted", middle=True)
         self.unstage_button = tool_button(
             _("Unstage"), "x", lambda: self._unstage(self.changes_tree.current_key()), "quiet"
         )
         self.discard_button = button(_("Discard all"), "quiet", small=True, on_click=self._on_discard)
         self.review_button = tool_button(_("Review plan…"), "list-checks", self.review)
-        foot = row(self.unstage_button, self.discard_button, None, self.review_button, gap=4, margins=(8, 6, 10, 6))
+        foot = row(
+            self.unstage_button, self.discard_button, FLEXIBLE_SPACE, self.review_button, gap=4, margins=(8, 6, 10, 6)
+        )
         head = col(self._count, self._source, self._note, gap=2, margins=(14, 10, 14, 6))
         self.changes_card = Panel(
-            col(head, Separator(), (self.changes_tree, 1), Separator(), foot, gap=0, margins=(1, 1, 1, 1))
+            col(head, Separator(), stretched(self.changes_tree), Separator(), foot, gap=0, margins=(1, 1, 1, 1))
         )
 
     def _connect(self) -> None:

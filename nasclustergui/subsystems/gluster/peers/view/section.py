@@ -36,7 +36,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Row, box, col, row
+from nasclustergui.ui.widgets.parts import Banner, Row, box, col, row, stretched
 
 # refresh intervals while visible: normally, and when there is a problem
 REFRESH_MS = 60_000
@@ -61,9 +61,9 @@ class PeersSection(StorageSection):
             [refresh_button, self.add_button, self.card.buttons[PeerAction.REPAIR]],
             menu=lambda: [[self.add_button], self.card.relevant_buttons()],
         )
-        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
-        self.setLayout(col(self.action_bar, self._banner_row, (self.tree, 1), gap=0))
+        self.setLayout(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self._run_action(PeerAction.DETACH))
         self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))

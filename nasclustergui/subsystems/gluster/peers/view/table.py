@@ -17,6 +17,7 @@ from nasclustergui.subsystems.gluster.peers.plans import bricks_on, detach_block
 from nasclustergui.subsystems.gluster.peers.preflight import known_by_address_only
 from nasclustergui.subsystems.gluster.versions import format_versions
 from nasclustergui.ui.tables.cell import CellKind, natural_sort_key
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -46,11 +47,11 @@ def create_peer_table() -> Tree:
             (_("Version"), 84),
             (_("Bricks"), 72),
             (_("Status"), 160),
-            (_("Details"), -1),
+            (_("Details"), STRETCH),
         ],
         right_aligned=(3,),
         flat=True,
-        hide_below={2: 1080, 1: 900},
+        hide_below_width={2: 1080, 1: 900},
         name=_("Peers of the trusted storage pool"),
     )
 
@@ -137,7 +138,7 @@ def _peer_row(peer: Peer, state: GlusterState, survey: PoolSurvey, diagnosis: Pe
     if not peer.node and not explanation:
         explanation = _("The application cannot log in to this peer. Add it to the cluster's profile.")
     cells = (
-        Cell(peer.name, CellKind.NAME, "server", sub=subtitle, strong=True),
+        Cell(peer.name, CellKind.NAME, "server", secondary_text=subtitle, strong=True),
         Cell(", ".join(peer.hostnames), CellKind.MONO),
         _version_cell(survey.configs.get(peer.node)),
         Cell(count(bricks), CellKind.NUMBER),
@@ -159,10 +160,10 @@ def _non_member_row(node: str, survey: PoolSurvey) -> Row:
     elif config is not None:
         explanation = _("This node can be added to the pool.")
     cells = (
-        Cell(node, CellKind.NAME, "server", sub=_("only in the profile")),
-        Cell(DASH, role="text3"),
+        Cell(node, CellKind.NAME, "server", secondary_text=_("only in the profile")),
+        Cell(DASH, role="text_muted"),
         _version_cell(config),
-        Cell(DASH, CellKind.NUMBER, role="text3"),
+        Cell(DASH, CellKind.NUMBER, role="text_muted"),
         Cell(_("Not in the pool"), CellKind.STATE, state=DisplayState.UNKNOWN if reason else DisplayState.STOPPED),
         Cell(explanation, tip=explanation),
     )
@@ -171,7 +172,7 @@ def _non_member_row(node: str, survey: PoolSurvey) -> Row:
 
 def _version_cell(config: NodeConfig | None) -> Cell:
     version = config.version if config is not None else ""
-    return Cell(version or DASH, role="" if version else "text3")
+    return Cell(version or DASH, role="" if version else "text_muted")
 
 
 class PeerCard(SelectionCard):
@@ -181,8 +182,8 @@ class PeerCard(SelectionCard):
         name = CardAction(PeerAction.ADD_HOST_NAME, _("Add host name…"), "pencil")
         detach = CardAction(PeerAction.DETACH, _("Remove from pool…"), "unplug", "danger-quiet")
         force = CardAction(PeerAction.FORCE_DETACH, _("Force removal…"), "trash-2", "danger-quiet")
-        self._bricks = Label("", "caption", "text2", wrap=True)
-        headers = [(_("Volume and setting"), -1), (_("Majority"), 150), (_("This node"), 150)]
+        self._bricks = Label("", "caption", "text_secondary", wrap=True)
+        headers = [(_("Volume and setting"), STRETCH), (_("Majority"), 150), (_("This node"), 150)]
         self.differences = Tree(headers, severity_first=False, name=_("Differing settings"))
         super().__init__((add, repair, name, detach, force), parent, below=[self._bricks, self.differences])
 

@@ -21,9 +21,21 @@ from nasclustergui.subsystems.gluster.performance.model import (
 from nasclustergui.subsystems.gluster.performance.text import fop_columns, metric_labels
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import CellKind
-from nasclustergui.ui.tables.columns import build_rows
+from nasclustergui.ui.tables.columns import STRETCH, build_rows
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Cell, ContentStack, ElidedLabel, Row, Tree, col, combo, label, row
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    Cell,
+    ContentStack,
+    ElidedLabel,
+    Label,
+    Row,
+    Tree,
+    col,
+    combo,
+    row,
+    stretched,
+)
 
 ALL_BRICKS = ""
 CHART_WIDTH = 300
@@ -47,16 +59,23 @@ class ProfilePanel(QWidget):
         self.brick = combo((), _("Brick"))
         periods = (_("Since profiling started"), False), (_("Between the last two readings"), True)
         self.period_combo = combo(periods, _("Period"))
-        self.summary = ElidedLabel("", "caption", "text2")
+        self.summary = ElidedLabel("", "caption", "text_secondary")
         self.tree = build_table(_("Brick operations"), fop_columns(()), flat=True, severity_first=False)
         self.chart = BlockSizeChart()
         self.brick.currentIndexChanged.connect(lambda _index: self._show())
         self.period_combo.currentIndexChanged.connect(lambda _index: self._show())
-        tools = row(self.brick, self.period_combo, (self.summary, 100), None, gap=8, margins=(14, 4, 14, 8))
+        tools = row(
+            self.brick,
+            self.period_combo,
+            stretched(self.summary, factor=100),
+            FLEXIBLE_SPACE,
+            gap=8,
+            margins=(14, 4, 14, 8),
+        )
         self.chart.setFixedWidth(theme.px(CHART_WIDTH))
-        chart = col(label(_("Read and write sizes"), "label", "text2"), self.chart, None, gap=4)
+        chart = col(Label(_("Read and write sizes"), "label", "text_secondary"), self.chart, FLEXIBLE_SPACE, gap=4)
         chart.setContentsMargins(16, 8, 16, 8)
-        self.setLayout(col(tools, (row((self.tree, 1), chart, gap=0), 1), gap=0))
+        self.setLayout(col(tools, stretched(row(stretched(self.tree), chart, gap=0)), gap=0))
 
     def reset(self) -> None:
         """Discard all readings, because the volume changed or the counters were reset."""
@@ -145,7 +164,7 @@ class BlockSizeChart(QWidget):
         painter = QPainter(self)
         self._paint_legend(painter)
         if not self._blocks:
-            painter.setPen(theme.role_color("text3"))
+            painter.setPen(theme.role_color("text_muted"))
             painter.setFont(theme.font("caption"))
             painter.drawText(self.rect(), _CENTER, _("No reads or writes recorded"))
             return
@@ -159,7 +178,7 @@ class BlockSizeChart(QWidget):
             for x, n, color_index in ((middle - bar_width - 1, block.reads, 0), (middle + 1, block.writes, 1)):
                 height = max(plot_height * n / maximum, 2 if n else 0)
                 painter.fillRect(QRectF(x, bottom - height, bar_width, height), theme.series_color(color_index))
-            painter.setPen(theme.role_color("text3"))
+            painter.setPen(theme.role_color("text_muted"))
             painter.setFont(theme.font("tick"))
             painter.drawText(QRectF(slot.x(), bottom, slot.width(), theme.px(AXIS_HEIGHT)), _CENTER, size(block.size))
 
@@ -168,7 +187,7 @@ class BlockSizeChart(QWidget):
         painter.setFont(theme.font("caption"))
         for n, text in ((0, _("Reads")), (1, _("Writes"))):
             painter.fillRect(QRectF(x, theme.px(6), theme.px(10), theme.px(10)), theme.series_color(n))
-            painter.setPen(theme.role_color("text2"))
+            painter.setPen(theme.role_color("text_secondary"))
             x += theme.px(16)
             painter.drawText(QRectF(x, 0, 200, theme.px(22)), _LEFT, text)
             x += theme.text_width(text, "caption") + theme.px(16)
@@ -217,12 +236,12 @@ class TopPanel(QWidget):
             )
         self.read_button = tool_button(_("Read"), "refresh-cw", self.read_requested.emit)
         self.reset_button = tool_button(_("Reset counters…"), icon="", callback=self.clear_requested.emit)
-        self._read_at = ElidedLabel("", "caption", "text3")
+        self._read_at = ElidedLabel("", "caption", "text_muted")
         self.tree = Tree(
-            [(_("Brick / file"), -1), (_("Count"), 150), (_("Time"), 250)],
+            [(_("Brick / file"), STRETCH), (_("Count"), 150), (_("Time"), 250)],
             right_aligned=(1,),
             severity_first=False,
-            hide_below={2: 700},
+            hide_below_width={2: 700},
             name=_("Most used files"),
         )
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
@@ -232,13 +251,13 @@ class TopPanel(QWidget):
             self.list_size,
             self.measurement_combo,
             self.read_button,
-            None,
+            FLEXIBLE_SPACE,
             self._read_at,
             self.reset_button,
             gap=8,
         )
         tools.setContentsMargins(14, 4, 14, 8)
-        self.setLayout(col(tools, (self.stack, 1), gap=0))
+        self.setLayout(col(tools, stretched(self.stack), gap=0))
         self.metric_combo.currentIndexChanged.connect(lambda _index: self._on_metric())
         self._on_metric()
 

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.performance.view.panels import ProfilePane
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, button, col, row
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, button, col, row, stretched
 
 REFRESH_INTERVAL_MS = 6_000  # each reading takes the volume lock
 
@@ -41,9 +41,9 @@ class PerformanceSection(StorageSection):
         switcher = ViewSwitcher(_("Performance views"), views)
         self.view_selector = switcher.selector
         self._shows_operations = True  # also read by the worker thread
-        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 0)))
+        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 0)))
         self._banner_row.hide()
-        self.setLayout(col(self._banner_row, (switcher, 1), gap=0))
+        self.setLayout(col(self._banner_row, stretched(switcher), gap=0))
         self.view_selector.currentIndexChanged.connect(self._on_view_selected)
         self.top_panel.read_requested.connect(self.read_top)
         self.top_panel.clear_requested.connect(lambda: self.propose_with_state(plan_top_clear, self.volume))

@@ -37,7 +37,7 @@ from nasclustergui.ui.charts.axis import RATE, Quantity
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.pages.section import build_table, tool_button
-from nasclustergui.ui.widgets.parts import Button, EmptyPlaceholder, Meter, box, col, row
+from nasclustergui.ui.widgets.parts import Button, EmptyPlaceholder, Meter, box, col, row, stretched
 
 SURVEY_INTERVAL_MS = 10_000  # interval for querying the nodes while visible and no rebalance is running; takes no lock
 NODES_VIEW = 0
@@ -56,8 +56,14 @@ class RebalanceSummaryBar(QWidget):
         self.speed = KeyFigure(_("Speed"))
         self.not_migrated = KeyFigure(_("Not migrated"))
         self.run_time = KeyFigure(_("Run time"))
-        widths = ((self.percent_done, 2), (self.time_left, 8), (self.migrated, 5), (self.scanned, 3), (self.speed, 3))
-        counters = row(*widths, (self.not_migrated, 5), (self.run_time, 3), gap=16)
+        widths = (
+            stretched(self.percent_done, factor=2),
+            stretched(self.time_left, factor=8),
+            stretched(self.migrated, factor=5),
+            stretched(self.scanned, factor=3),
+            stretched(self.speed, factor=3),
+        )
+        counters = row(*widths, stretched(self.not_migrated, factor=5), stretched(self.run_time, factor=3), gap=16)
         self.setLayout(col(counters, self.bar, gap=6))
 
     def show_running(self, progress: TaskProgress, stale_note: str) -> None:
@@ -144,7 +150,7 @@ class RebalanceSection(TaskSection):
         self.findings_view.action_requested.connect(self.run_action)
         text = _("The volume has only one set of bricks. Add another set to spread its files.")
         self.not_applicable_placeholder = EmptyPlaceholder("arrow-left-right", _("Nothing to rebalance"), text)
-        charts = box(row((self.files_chart, 1), (self.bytes_chart, 1), gap=12))
+        charts = box(row(stretched(self.files_chart), stretched(self.bytes_chart), gap=12))
         details = {_("Nodes"): self.nodes, _("Not migrated"): self.file_list}
         buttons = (self.monitor_button, self.start, self.fix_layout_button, self.stop)
         self.compose(self.summary, self.findings_view, charts, details, _("Rebalance details"), *buttons)

@@ -54,8 +54,8 @@ def node_columns() -> tuple[Column[NodeProgressRow], ...]:
         Column(_("Status"), lambda node: node.badge, ColumnKind.STATE, width=116, tip=lambda node: node.tooltip),
         Column(_("Progress"), progress_cell, width=220, sort_by=lambda node: node.bar and node.bar.value),
         Column(_("Migrated"), lambda node: node.counts and node.counts.files, ColumnKind.COUNT, width=84),
-        Column(_("Size"), lambda node: node.counts and node.counts.bytes, ColumnKind.SIZE, hide_below=900),
-        Column(_("Scanned"), lambda node: node.counts and node.counts.lookups, ColumnKind.COUNT, hide_below=980),
+        Column(_("Size"), lambda node: node.counts and node.counts.bytes, ColumnKind.SIZE, hide_below_width=900),
+        Column(_("Scanned"), lambda node: node.counts and node.counts.lookups, ColumnKind.COUNT, hide_below_width=980),
         Column(pgettext("files", "Failed"), failures_cell, ColumnKind.COUNT, width=76, sort_by=failures),
         Column(_("Skipped"), lambda node: node.counts and node.counts.skipped, ColumnKind.COUNT, width=84),
         Column(
@@ -63,7 +63,7 @@ def node_columns() -> tuple[Column[NodeProgressRow], ...]:
             value=lambda node: format_rate(node.rate) if node.rate else None,
             kind=ColumnKind.NUMBER,
             width=76,
-            hide_below=1060,
+            hide_below_width=1060,
             sort_by=lambda node: node.rate,
         ),
         Column(_("Run time"), lambda node: node.seconds, ColumnKind.DURATION, width=100),
@@ -141,7 +141,7 @@ def file_columns() -> tuple[Column[NotMovedFile], ...]:
         Column(_("Result"), lambda file: badges[file.status], ColumnKind.STATE, width=130),
         Column(_("Reason"), lambda file: reason_text(file.reason), width=380, tip=lambda file: file.reason),
         Column(_("Node"), lambda file: file.node, width=100),
-        Column(_("Time (UTC)"), lambda file: Cell(file.time, role="text3"), width=150, hide_below=1000),
+        Column(_("Time (UTC)"), lambda file: Cell(file.time, role="text_muted"), width=150, hide_below_width=1000),
     )
 
 

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, Ru
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import translate_message
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.states import SEVERITY
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -49,14 +50,14 @@ class SnapshotNodeInfo:
 def snapshot_tree() -> Tree:
     return Tree(
         [
-            (_("Volume / schedule / snapshot"), -1),
+            (_("Volume / schedule / snapshot"), STRETCH),
             (_("Status"), 150),
             (_("Created"), 116),
             (_("Snapshots"), 108),
             (_("Description"), 290),
         ],
         right_aligned=(3,),
-        hide_below={4: 900, 3: 700},
+        hide_below_width={4: 900, 3: 700},
         name=_("Volumes and their snapshots"),
     )
 
@@ -229,7 +230,7 @@ def _cells(
         Cell(badge.label, CellKind.STATE, state=badge.state, stale=stale),
         Cell(short_time(created_at), stale=stale),
         Cell(count_text, CellKind.NUMBER, stale=stale),
-        Cell(details, role="text2"),
+        Cell(details, role="text_secondary"),
     )
 
 

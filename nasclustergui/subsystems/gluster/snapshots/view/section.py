@@ -39,7 +39,7 @@ from nasclustergui.subsystems.gluster.snapshots.view.rows import (
 )
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import PolledQuery, tool_button
-from nasclustergui.ui.widgets.parts import ContentStack, Row, box, col
+from nasclustergui.ui.widgets.parts import ContentStack, Row, box, col, stretched
 
 # the inventory is one query without a lock; node info queries every node
 INVENTORY_INTERVAL_MS = 5_000
@@ -70,7 +70,7 @@ class SnapshotsSection(StorageSection):
             [self.take_button, self.card.buttons["schedule"]],
             menu=lambda: [[self.take_button, *self.card.relevant_buttons()], [self.pool_limits_button]],
         )
-        self.stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Loading snapshots…"))
+        self.stack = ContentStack(box(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading snapshots…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy
 from nasclustergui.subsystems.gluster.split_brain.view.rows import copy_header, copy_rows
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
     Button,
     ElidedLabel,
     Label,
@@ -33,8 +34,8 @@ from nasclustergui.ui.widgets.parts import (
     Tree,
     button,
     col,
-    label,
     row,
+    stretched,
 )
 
 
@@ -65,14 +66,14 @@ class CopiesPanel(QWidget):
         self._compare_blocker = ""  # why the contents can't be compared
         self._size_warned_item = ""  # the large item whose size was shown; the next click reads it
         self._title = ElidedLabel("", "strong", middle=True)
-        self._description = Label("", "caption", "text2", wrap=True)
+        self._description = Label("", "caption", "text_secondary", wrap=True)
         self.checksums_button = button(_("Compare contents"), small=True, on_click=self._on_checksums)
         self.stop_button = button(_("Stop reading"), small=True, on_click=self.stop_requested.emit)
         self.difference_button = button(_("Show difference…"), small=True, on_click=self.difference_requested.emit)
         self._buttons = OverflowButtonRow([])
         self._tree_layout = col(gap=0)
-        head = row((col(self._title, self._description, gap=2), 1), self._buttons, gap=12, margins=(12, 8, 12, 8))
-        self.setLayout(col(head, Separator(), (self._tree_layout, 1), gap=0))
+        head = row(stretched(col(self._title, self._description, gap=2)), self._buttons, gap=12, margins=(12, 8, 12, 8))
+        self.setLayout(col(head, Separator(), stretched(self._tree_layout), gap=0))
         self.set_reading(False)
 
     def show_entry(self, entry: SplitBrainEntry, checksums: Mapping[str, str] | None, unreadable: str = "") -> None:
@@ -160,17 +161,17 @@ class DifferenceDialog(DialogFrame):
         super().__init__(
             _("Difference between two copies"), entry.display_path, profile, QSize(900, 620), parent=parent
         )
-        self.summary = label(difference_summary(diff), "body", wrap=True)
+        self.summary = Label(difference_summary(diff), "body", wrap=True)
         self.diff_view = OutputView(_("Difference"))
         self.diff_view.set_text("\n".join(printable(line) for line in diff.lines))
         self.diff_view.setVisible(bool(diff.lines))
-        legend = label(_("− {first}   + {second}").format(first=left, second=right), "caption", "text3")
+        legend = Label(_("− {first}   + {second}").format(first=left, second=right), "caption", "text_muted")
         legend.setVisible(bool(diff.lines))
-        body = col(self.summary, legend, (self.diff_view, 1), gap=8, margins=(24, 16, 24, 16))
+        body = col(self.summary, legend, stretched(self.diff_view), gap=8, margins=(24, 16, 24, 16))
         if not diff.lines:
             body.addStretch(1)
         close = button(_("Close"), on_click=self.accept)
-        self.compose(body, row(None, close, margins=(24, 12, 24, 12)))
+        self.compose(body, row(FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12)))
 
 
 def difference_summary(diff: ContentDiff) -> str:

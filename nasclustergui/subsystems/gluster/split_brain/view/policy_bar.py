@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.split_brain.plans import MAX_ENTRIES_PER_PLAN
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy
-from nasclustergui.ui.widgets.parts import button, combo, label, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, button, combo, row
 
 
 class PolicyBar(QWidget):
@@ -42,7 +42,7 @@ class PolicyBar(QWidget):
         self.backup_checkbox.setToolTip(
             _("Before they are overwritten, they are copied to a directory outside the bricks on their nodes.")
         )
-        caption = label(_("Copy to keep"), "label", "text2")
+        caption = Label(_("Copy to keep"), "label", "text_secondary")
         caption.setBuddy(self.policy_combo)
         quiet = partial(button, kind="danger-quiet", small=True)
         self.resolve_selected_button = quiet(
@@ -50,7 +50,9 @@ class PolicyBar(QWidget):
         )
         self.resolve_all_button = quiet(_("Resolve all…"), on_click=lambda: self.resolve_requested.emit(True))
         buttons = (self.backup_checkbox, self.resolve_selected_button, self.resolve_all_button)
-        self.setLayout(row(caption, self.policy_combo, self.bricks, None, *buttons, gap=8, margins=(12, 4, 12, 8)))
+        self.setLayout(
+            row(caption, self.policy_combo, self.bricks, FLEXIBLE_SPACE, *buttons, gap=8, margins=(12, 4, 12, 8))
+        )
         self.policy_combo.currentIndexChanged.connect(self._on_policy)
         self.bricks.currentIndexChanged.connect(lambda _index: self.changed.emit())
 

@@ -41,7 +41,9 @@ def entry_columns(decisions: Mapping[str, Resolution], show_sets: bool) -> tuple
     return (
         Column(_("Entry"), name, ColumnKind.NAME, width=STRETCH, icon=icon, sort_by=lambda entry: entry.path),
         Column(_("Split-brain"), kind, ColumnKind.STATE, width=176),
-        Column(_("Differs in"), lambda entry: ", ".join(differing_labels(entry)) or None, width=190, hide_below=960),
+        Column(
+            _("Differs in"), lambda entry: ", ".join(differing_labels(entry)) or None, width=190, hide_below_width=960
+        ),
         Column(_("Resolution"), lambda entry: decision_cell(decisions.get(entry.heal_id)), width=400),
     )
 
@@ -59,14 +61,18 @@ def decision_cell(decision: Resolution | None) -> Cell | None:
             _("Unresolved"),
             CellKind.STATE,
             state=DisplayState.WARNING,
-            sub=decision.unresolved_reason,
+            secondary_text=decision.unresolved_reason,
             tip=decision.unresolved_reason,
         )
     if decision.merges_entries:
         return Cell(_("Entries are merged"), CellKind.STATE, state=DisplayState.INFO)
     text = _("{node} wins").format(node=decision.winner.node or decision.winner.brick)
     return Cell(
-        text, CellKind.STATE, state=DisplayState.INFO, sub=_overwrite_text(decision), tip=_overwrite_text(decision)
+        text,
+        CellKind.STATE,
+        state=DisplayState.INFO,
+        secondary_text=_overwrite_text(decision),
+        tip=_overwrite_text(decision),
     )
 
 
@@ -87,11 +93,11 @@ def copy_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None) -> li
 def _copy_row(line: ComparisonRow) -> Row:
     mark = Cell(_("differs"), CellKind.STATE, state=DisplayState.WARNING) if line.differs else Cell()
     values = tuple(_value_cell(line, value) for value in line.values)
-    return Row(line.key, (Cell(line.label, role="" if line.differs else "text3"), *values, mark), rank=0)
+    return Row(line.key, (Cell(line.label, role="" if line.differs else "text_muted"), *values, mark), rank=0)
 
 
 def _value_cell(line: ComparisonRow, value: str) -> Cell:
-    role = "" if line.differs or line.key == "blames" else "text2"
+    role = "" if line.differs or line.key == "blames" else "text_secondary"
     if line.key == "sha256" and len(value) == 64:
         return Cell(value[:CHECKSUM_DISPLAY_LENGTH] + "…", CellKind.MONO, role=role, tip=value)
     return Cell(value, CellKind.MONO if line.key in ("gfid", "mode") else CellKind.TEXT, role=role)

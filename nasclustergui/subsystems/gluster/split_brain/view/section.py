@@ -31,7 +31,17 @@ from nasclustergui.subsystems.gluster.split_brain.view.rows import entry_columns
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.section import build_splitter, build_table
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Separator, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    ContentStack,
+    ElidedLabel,
+    Label,
+    Separator,
+    box,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 T = TypeVar("T")
 REFRESH_MS = 60_000  # minimum interval, since `heal info` is slow and scans the bricks
@@ -63,8 +73,8 @@ class SplitBrainSection(StorageSection):
         context.changed.connect(self._on_changed)
 
     def _make_widgets(self) -> None:
-        self.summary = label("", "strong")
-        self.status_label = ElidedLabel("", "caption", "text3")
+        self.summary = Label("", "strong")
+        self.status_label = ElidedLabel("", "caption", "text_muted")
         self.refresh_button = button(_("Refresh"), "quiet", "refresh-cw", small=True, on_click=self.read)
         self.policy_bar = PolicyBar()
         self.copies_panel = CopiesPanel()
@@ -74,8 +84,8 @@ class SplitBrainSection(StorageSection):
         )
         self.copies_panel.hide()
         self.split = build_splitter({self.tree: 2, self.copies_panel: 3})
-        head = row(self.summary, (self.status_label, 1), self.refresh_button, gap=10, margins=(12, 8, 12, 4))
-        content = box(col(head, self.policy_bar, Separator(), (self.split, 1), gap=0))
+        head = row(self.summary, stretched(self.status_label), self.refresh_button, gap=10, margins=(12, 8, 12, 4))
+        content = box(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
         self.stack = ContentStack(content, _("Checking for split-brain…"), self._stop_reading_list)
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_copies())

@@ -372,10 +372,10 @@ def test_sidebar_badge_counts_unhealthy_volumes(page: StoragePage) -> None:
     page.set_state(scenes.pool(at=scenes.AT + 5))
     assert told[-1][0] == 1
     assert told[-1][1] in ("warn", "critical")
-    known = Problem("gluster/data/set/1", Severity.INFO, "", subject="data", quiet="Silenced")
+    known = Problem("gluster/data/set/1", Severity.INFO, "", subject="data", silence_reason="Silenced")
     page.set_problems([known])
     assert told[-1] == (0, "ok")
-    page.set_problems([known, replace(known, severity=Severity.WARN, quiet="")])
+    page.set_problems([known, replace(known, severity=Severity.WARN, silence_reason="")])
     assert told[-1][0] == 1
     page.set_state(scenes.pool(scenes.healthy(), scenes.archive(), scenes.scratch()))
     assert told[-1] == (0, "ok")

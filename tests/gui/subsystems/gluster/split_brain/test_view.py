@@ -134,7 +134,7 @@ def collect_plans(page: StoragePage) -> list[Plan]:
 def resolution_cells(section: SplitBrainSection) -> list[tuple[str, str]]:
     model = section.tree.rows
     rows = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
-    return [(row.cells[3].text, row.cells[3].sub) for row in rows if row is not None]
+    return [(row.cells[3].text, row.cells[3].secondary_text) for row in rows if row is not None]
 
 
 def test_copies_of_first_entry_are_shown_side_by_side(page: StoragePage, desk: FakeReader) -> None:

@@ -201,7 +201,7 @@ def test_delete_in_disk_list_unassigns_disk(dialog: CreateVolumeDialog) -> None:
     put_by_enter(dialog, "node1:/bricks/sde")
     row = dialog.disks.current_row()
     assert row is not None
-    assert row.cells[0].sub == "assigned"
+    assert row.cells[0].secondary_text == "assigned"
     QTest.keyClick(dialog.disks, Key.Key_Delete)
     assert not list(dialog.draft.assigned())
 
@@ -253,7 +253,7 @@ def test_disks_of_nodes_outside_pool_are_unavailable(page: StoragePage, dialog: 
     dialog.disks.select_key("node6:/bricks/sdc")
     row = dialog.disks.current_row()
     assert row is not None
-    assert row.cells[0].sub == "its node is not in the pool"
+    assert row.cells[0].secondary_text == "its node is not in the pool"
 
 
 def test_filter_narrows_disk_list(dialog: CreateVolumeDialog) -> None:
