@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from PySide6.QtCore import QCoreApplication, QEvent, QSize
+from PySide6.QtCore import QEvent, QSize
 from PySide6.QtWidgets import QLayout, QWidget
 
 from nasclustergui.core.events import Severity
@@ -59,7 +59,8 @@ class PlanForm(FormDialog):
         self._unscrolled_form = None
         self._form_holder.addWidget(FormScrollArea(form))
         self._preferred_size = QSize(self._preferred_size.width(), screen_height)
-        QCoreApplication.sendPostedEvents(None, QEvent.Type.LayoutRequest)  # Lowers the dialog's minimum height
+        layout.setSizeConstraint(QLayout.SizeConstraint.SetNoConstraint)  # Its minimum height is now outdated
+        self.setMinimumHeight(screen_height // 2)
         self.resize(self.width(), screen_height)
         if focused is not None:
             focused.setFocus()
