@@ -109,7 +109,7 @@ class StoredAuthority:
         """Store an existing CA, encrypting its key if necessary. Another stored CA is never replaced."""
         certificate = read_file(certificate_file, field="ca")
         key = read_file(key_file, field="ca_key")
-        if self.exists() and self.certificate().public_key != certificates.read_certificate(certificate).public_key:
+        if self._holds_another_key(certificate, credentials):
             text = _("{folder} already contains another CA.").format(folder=self.folder)
             raise InvalidInput(text, hint=_("Move that folder elsewhere first."))
         passphrase = passphrase_if_encrypted(str(key_file), credentials)
@@ -130,6 +130,17 @@ class StoredAuthority:
             authority.certificate, authority.key, seconds=AUTHORITY_LIFETIME, passphrase=authority.passphrase
         )
         save_pem(self.certificate_file, renewed)
+
+    def _holds_another_key(self, certificate: bytes, credentials: Credentials) -> bool:
+        """Return whether a key is stored that does not belong to this certificate."""
+        if not os.path.exists(self.key_file):
+            return False
+        if self.exists():
+            public_key = self.certificate().public_key
+        else:
+            passphrase = passphrase_if_encrypted(str(self.key_file), credentials)
+            public_key = certificates.public_key(read_file(self.key_file), passphrase)
+        return public_key != certificates.read_certificate(certificate).public_key
 
     def _choose_passphrase(self, credentials: Credentials) -> Secret:
         passphrase = _passphrase_from_environment() or credentials.new_ca_passphrase(

@@ -82,3 +82,18 @@ def test_other_cas_stay_in_a_bundle() -> None:
 def test_renamed_profile_keeps_its_folder() -> None:
     folder = workstation_folder(Profile("old", ()))
     assert workstation_folder(Profile("new", (), etcd=with_client_files(EtcdProfile(), folder))) == folder
+
+
+def test_import_never_replaces_a_key_whose_certificate_is_missing(stored: StoredAuthority, tmp_path: Path) -> None:
+    backup = tmp_path / "both.pem"
+    backup.write_bytes(example_authority().certificate + example_authority().key)
+    other = tmp_path / "other.pem"
+    other.write_bytes(example_authority("other").certificate + example_authority("other").key)
+    stored.import_files(backup, backup, typing(PASSPHRASE))
+    stored.certificate_file.unlink()
+    key = stored.key_file.read_bytes()
+    with pytest.raises(InvalidInput, match="another CA"):
+        stored.import_files(other, other, typing(PASSPHRASE, PASSPHRASE))
+    assert stored.key_file.read_bytes() == key
+    stored.import_files(backup, backup, typing(PASSPHRASE, PASSPHRASE))
+    assert stored.certificate().pem == example_authority().certificate
