@@ -87,7 +87,7 @@ def _require_copyable(comparison: StoreComparison) -> None:
     if comparison.is_source_retired:
         raise moved_error(comparison.source)
     if preview.leased_keys:
-        raise InvalidInput(preview.held_keys_text())
+        raise InvalidInput(preview.leased_keys_text())
     for kv in preview.archive.keys:
         if reason := preview.store.rejection_reason(kv.key, kv.value):
             raise InvalidInput(_("{key} cannot be copied.").format(key=kv.name), hint=reason)

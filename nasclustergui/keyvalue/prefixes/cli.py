@@ -68,7 +68,7 @@ def import_file(command: KeyCommand, options: Namespace) -> Exit:
         text = ngettext(
             "{store} already contains the key in the file.", "{store} already contains all {n} keys in the file.", n
         )
-        reason = preview.held_keys_text() or text.format(n=count(n), store=command.store.label)
+        reason = preview.leased_keys_text() or text.format(n=count(n), store=command.store.label)
         return print_unchanged(options, reason, same=n, only_in_store=extra)
     name = Path(options.file).name
     backup = _backup_path(command, options, archive.prefix)

@@ -78,7 +78,7 @@ class ImportPreview:
     def entries_of_kind(self, kind: DifferenceKind) -> tuple[KeyDifference, ...]:
         return tuple(entry for entry in self.entries if entry.kind is kind)
 
-    def held_keys_text(self) -> str:
+    def leased_keys_text(self) -> str:
         """Name the keys that differ from the file but cannot be imported, or return ""."""
         if not self.leased_keys:
             return ""

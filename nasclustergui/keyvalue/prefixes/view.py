@@ -359,7 +359,7 @@ class ImportPreviewView(KeySection):
         reason = (
             ""
             if any(preview.edits(delete_extra))
-            else preview.held_keys_text()
+            else preview.leased_keys_text()
             or _("{store} already contains everything in the file.").format(store=self.location.label)
         )
         if invalid:

@@ -19,9 +19,9 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.quorum_rules import (
     Access,
+    brick_set_access,
     has_server_quorum_enabled,
     peers_needed,
-    set_access,
     volume_access,
 )
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
@@ -199,7 +199,7 @@ def _set_problem(
     brick_set = volume.sets[number - 1]
     key = f"set/{number}"
     up = [brick.online is not False for brick in brick_set]
-    access = set_access(volume, up)
+    access = brick_set_access(volume, up)
     if access is not Access.FULL:
         title = _lost_access_title(volume, access)
         text = _lost_access_text(number, up, offline_bricks)

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.model import Brick, Volume
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 
 DEFAULT_RESERVE_PERCENT = 1  # default of storage.reserve
 
@@ -30,7 +30,7 @@ def is_full(volume: Volume, brick: Brick) -> bool:
 
 
 def _is_writable(volume: Volume, brick_set: tuple[Brick, ...], online: list[Brick], full: list[Brick]) -> bool:
-    return set_access(volume, [brick in online and brick not in full for brick in brick_set]) is Access.FULL
+    return brick_set_access(volume, [brick in online and brick not in full for brick in brick_set]) is Access.FULL
 
 
 def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Effect]:

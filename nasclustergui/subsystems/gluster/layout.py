@@ -267,7 +267,7 @@ def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
     """Return the weaknesses of the layout, most severe first. The spec must have passed `check_shape`."""
     findings: list[LayoutFinding] = []
     for number, brick_set in enumerate(spec.sets, 1):
-        findings += _set_findings(spec, number, brick_set)
+        findings += _brick_set_findings(spec, number, brick_set)
     for brick in spec.bricks:
         findings += _location_findings(brick)
     if spec.type is VolumeType.REPLICATE and spec.set_size == 2 and not spec.thin_arbiter:
@@ -276,7 +276,7 @@ def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
     return tuple(sorted(findings, key=lambda f: -f.severity))
 
 
-def _set_findings(spec: VolumeSpec, number: int, brick_set: Sequence[BrickSpec]) -> list[LayoutFinding]:
+def _brick_set_findings(spec: VolumeSpec, number: int, brick_set: Sequence[BrickSpec]) -> list[LayoutFinding]:
     if spec.type is VolumeType.DISTRIBUTE:
         return []
     findings = []

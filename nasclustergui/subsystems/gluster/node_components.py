@@ -11,7 +11,7 @@ from nasclustergui.core.units import size_parts
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
 
 HostedBrick = tuple[Volume, Brick]
@@ -73,17 +73,19 @@ def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, 
     """Return the volumes that depend on this node because other bricks of the same set are already offline."""
     volumes = {volume.name: volume for volume, _brick in started}.values()
     return tuple(
-        volume.name for volume in volumes if any(_set_depends_on(volume, brick_set, node) for brick_set in volume.sets)
+        volume.name
+        for volume in volumes
+        if any(_brick_set_depends_on(volume, brick_set, node) for brick_set in volume.sets)
     )
 
 
-def _set_depends_on(volume: Volume, brick_set: Collection[Brick], node: str) -> bool:
+def _brick_set_depends_on(volume: Volume, brick_set: Collection[Brick], node: str) -> bool:
     """Return whether the set is degraded, has an online brick on the node, and lacks full access without that node."""
     up = [brick.online is True for brick in brick_set]
     online_without_node = [online and brick.node_or_host != node for online, brick in zip(up, brick_set, strict=True)]
     if online_without_node == up or all(up) or volume.type is VolumeType.DISTRIBUTE:
         return False
-    return set_access(volume, online_without_node) is not Access.FULL
+    return brick_set_access(volume, online_without_node) is not Access.FULL
 
 
 def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: bool) -> NodeComponent:

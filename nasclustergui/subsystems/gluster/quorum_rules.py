@@ -27,10 +27,10 @@ class Access(IntEnum):
 
 def volume_access(volume: Volume) -> list[Access]:
     """Return the current client access to each set. A brick with unknown status counts as online."""
-    return [set_access(volume, [brick.online is not False for brick in brick_set]) for brick_set in volume.sets]
+    return [brick_set_access(volume, [brick.online is not False for brick in brick_set]) for brick_set in volume.sets]
 
 
-def set_access(volume: Volume, up: Sequence[bool]) -> Access:
+def brick_set_access(volume: Volume, up: Sequence[bool]) -> Access:
     """Return the client access to one set. `up` says for each of its bricks, in order, whether it is online."""
     online = sum(up)
     match volume.type:

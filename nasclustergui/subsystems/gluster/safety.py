@@ -21,7 +21,12 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.quorum_rules import Access, has_server_quorum_enabled, peers_needed, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import (
+    Access,
+    brick_set_access,
+    has_server_quorum_enabled,
+    peers_needed,
+)
 
 
 class Availability(StrEnum):
@@ -119,7 +124,7 @@ def worst_availability(volume: Volume, losses: int) -> Availability:
         brick_nodes = node_ids(brick_set)
         nodes = sorted(set(brick_nodes))
         for failed in combinations(nodes, min(losses, len(nodes))):
-            access = set_access(volume, [node not in failed for node in brick_nodes])
+            access = brick_set_access(volume, [node not in failed for node in brick_nodes])
             if access is Access.NONE:
                 return Availability.NONE if len(volume.sets) == 1 else Availability.PARTIAL
             if access is Access.READ:
@@ -138,7 +143,7 @@ def tolerated_failures(volume: Volume, set_index: int, peers: Sequence[Peer] = (
     brick_nodes = node_ids(brick_set)
     up = [brick.online is not False for brick in brick_set]
     losses = -1
-    while any(up) and set_access(volume, up) is Access.FULL:
+    while any(up) and brick_set_access(volume, up) is Access.FULL:
         losses += 1
         remaining = [node for node, is_up in zip(brick_nodes, up, strict=True) if is_up]
         worst = max(remaining, key=remaining.count)
@@ -236,7 +241,7 @@ def _set_impact(
         number=number,
         up=sum(up),
         bricks=len(brick_set),
-        access=set_access(volume, up),
+        access=brick_set_access(volume, up),
         unhealed_access=_unhealed_access(volume, brick_set, up),
         pending=max(counts) if counts else None,
     )
@@ -251,7 +256,7 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     online_and_current = [
         is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, brick_set), strict=True)
     ]
-    access = set_access(volume, online_and_current)
+    access = brick_set_access(volume, online_and_current)
     bricks_missing_entries = sum(
         is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, brick_set, strict=True)
     )
@@ -271,12 +276,15 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     has_good_data = any(
         is_current and not brick.arbiter for is_current, brick in zip(online_and_current, brick_set, strict=True)
     )
-    return set_access(volume, up) if has_changelog and has_good_data else access
+    return brick_set_access(volume, up) if has_changelog and has_good_data else access
 
 
 def _has_auto_quorum(volume: Volume, online_and_current: Sequence[bool]) -> bool:
     """Return whether the online, up-to-date bricks have quorum under the "auto" quorum type."""
-    return set_access(replace(volume, options={"cluster.quorum-type": "auto"}), online_and_current) is not Access.NONE
+    return (
+        brick_set_access(replace(volume, options={"cluster.quorum-type": "auto"}), online_and_current)
+        is not Access.NONE
+    )
 
 
 def up_to_date_bricks(volume: Volume, brick_set: Sequence[Brick]) -> list[bool]:

@@ -63,7 +63,7 @@ def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureS
             row_state = "critical"
             status_text = _("Partly inaccessible") if is_partial else _("Inaccessible")
         else:
-            row_state, status_text = _set_status(volume, bricks, impact.sets[index] if impact else None)
+            row_state, status_text = _brick_set_status(volume, bricks, impact.sets[index] if impact else None)
         yield TopologyRow(
             key=f"gluster/{volume.name}/{index + 1}",
             layer=Layer.STORAGE,
@@ -89,7 +89,7 @@ def _layout_text(volume: Volume) -> str:
     return f"replica {volume.replica}"
 
 
-def _set_status(volume: Volume, bricks: Sequence[Brick], impact: SetImpact | None) -> tuple[str, str]:
+def _brick_set_status(volume: Volume, bricks: Sequence[Brick], impact: SetImpact | None) -> tuple[str, str]:
     """Return the state and status text of a set of a started volume."""
     if impact is not None and impact.access is not Access.FULL:
         return "critical", _("Read-only") if impact.access is Access.READ else _("Inaccessible")

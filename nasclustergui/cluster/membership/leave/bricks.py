@@ -41,7 +41,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeType,
 )
 from nasclustergui.subsystems.gluster.placement import brick_on_disk
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.volumes import plans
 
 # a directory named after the volume may already exist, left over or used by another set
@@ -143,7 +143,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
     others = [brick for brick in brick_set if brick is not hosted.brick]
     down = [brick.name for brick in others if brick.online is False]
     online_after = [brick.online is True and brick is not hosted.brick for brick in brick_set]
-    if hosted.brick.online and down and set_access(volume, online_after) is not Access.FULL:
+    if hosted.brick.online and down and brick_set_access(volume, online_after) is not Access.FULL:
         text = _("Offline: {bricks}. Without {brick}, clients could not use {volume}.")
         message = text.format(bricks=", ".join(down), brick=name, volume=volume.name)
         return critical_finding(message, _("Bring the offline bricks back and wait for the heal first."), name)

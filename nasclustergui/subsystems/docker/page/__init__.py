@@ -134,7 +134,7 @@ class DockerPage(ServicePage):
         containers.empty_message = (_("No containers"), _("No node has reported a container."))
         objects = flat_table(_("Networks and data"), filtered_objects, actions.object_actions())
         objects.filter_controls = [self.type_filter]
-        objects.empty_message = (_("Nothing of this type"), _("Select another type, or create one."))
+        objects.empty_message = (_("Nothing of this type"), _("Select another type, or create an object of this type."))
         self.tables = {"services": self.body, "nodes": nodes, "containers": containers, "objects": objects}
         self.connect_sections(*self.tables.values())
         for table in self.tables.values():

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_removal
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 
 
 class RemovalAction(StrEnum):
@@ -278,7 +278,7 @@ def _require_bricks_online(volume: Volume, set_indices: Collection[int], state: 
     """Raise InvalidInput if a leaving brick is offline or a remaining set is inaccessible. GlusterFS fails on both."""
     for index, brick_set in enumerate(volume.sets):
         down = [brick for brick in brick_set if brick.online is False]
-        reachable = set_access(volume, [brick.online is not False for brick in brick_set]) is Access.FULL
+        reachable = brick_set_access(volume, [brick.online is not False for brick in brick_set]) is Access.FULL
         if not down or (index not in set_indices and reachable):
             continue
         text = _("Offline: {bricks}. Files cannot be migrated to that set now.")

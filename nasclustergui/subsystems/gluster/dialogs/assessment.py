@@ -13,7 +13,7 @@ from nasclustergui.core.impact import format_node_sets
 from nasclustergui.core.units import decimal, size
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape, SlotPosition
 from nasclustergui.subsystems.gluster.model import Brick, VolumeType
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import critical_combinations
 
 MAX_SIZE_RATIO = 1.10  # warn about unused space if disk sizes differ by more than this ratio
@@ -35,13 +35,13 @@ class LayoutNote:
     text: str
 
 
-def set_outcome(shape: SetShape, online_slots: list[int]) -> FailureOutcome:
+def brick_set_outcome(shape: SetShape, online_slots: list[int]) -> FailureOutcome:
     """Return what survives in a set if only the bricks in these slots are online."""
     data_slots = [slot for slot in online_slots if not shape.is_arbiter(slot)]
     if len(data_slots) < shape.data_bricks:
         return FailureOutcome.LOST
     # with the default quorum settings
-    access = set_access(shape.as_volume(), [slot in online_slots for slot in range(shape.size)])
+    access = brick_set_access(shape.as_volume(), [slot in online_slots for slot in range(shape.size)])
     return FailureOutcome.ACCESSIBLE if access is Access.FULL else FailureOutcome.INACCESSIBLE
 
 
@@ -55,7 +55,7 @@ def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> Fail
         domains = [getattr(disk, domain) for disk in draft.members(set_index)]
         names = sorted(set(domains))
         outcomes.extend(
-            set_outcome(draft.shape, [slot for slot, name in enumerate(domains) if name not in failed])
+            brick_set_outcome(draft.shape, [slot for slot, name in enumerate(domains) if name not in failed])
             for failed in combinations(names, min(losses, len(names)))
         )
     return min(outcomes, default=None)
@@ -82,7 +82,7 @@ def has_racks(disks: list[Disk]) -> bool:
     return "" not in racks and len(racks) > 1
 
 
-def set_badge(draft: LayoutDraft, set_index: int) -> LayoutNote:
+def brick_set_badge(draft: LayoutDraft, set_index: int) -> LayoutNote:
     """Return a set's badge: its fault tolerance, or how many disks it still needs."""
     shape = draft.shape
     members = draft.members(set_index)
@@ -96,7 +96,7 @@ def set_badge(draft: LayoutDraft, set_index: int) -> LayoutNote:
         return LayoutNote("warn", _("no redundancy"))
     nodes = [disk.node for disk in members]
     for node in dict.fromkeys(nodes):
-        outcome = set_outcome(shape, [slot for slot, name in enumerate(nodes) if name != node])
+        outcome = brick_set_outcome(shape, [slot for slot, name in enumerate(nodes) if name != node])
         if outcome is FailureOutcome.LOST:
             return LayoutNote("critical", _("data loss if {node} fails").format(node=node))
         if outcome is FailureOutcome.INACCESSIBLE:
@@ -140,7 +140,7 @@ def drop_hint(draft: LayoutDraft, disk: Disk, position: SlotPosition) -> LayoutN
 
 def layout_warnings(draft: LayoutDraft) -> list[LayoutNote]:
     """Return all warnings about the draft, most severe first."""
-    notes = [note for set_index in range(len(draft.sets)) for note in _set_warnings(draft, set_index)]
+    notes = [note for set_index in range(len(draft.sets)) for note in _brick_set_warnings(draft, set_index)]
     if draft.shape.risks_split_brain:
         text = _(
             "2 replicas can end up in split-brain if the nodes lose contact; an arbiter on a third node prevents this"
@@ -177,7 +177,7 @@ def needs_force(draft: LayoutDraft) -> bool:
     return draft.shape.size > 1 and any(len(set(names)) < len(names) for names in nodes)
 
 
-def _set_warnings(draft: LayoutDraft, set_index: int) -> Iterator[LayoutNote]:
+def _brick_set_warnings(draft: LayoutDraft, set_index: int) -> Iterator[LayoutNote]:
     if draft.shape.size == 1:
         return
     nodes = [disk.node for disk in draft.members(set_index)]

@@ -23,7 +23,7 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import size
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
-from nasclustergui.subsystems.gluster.dialogs.assessment import drop_hint, set_badge
+from nasclustergui.subsystems.gluster.dialogs.assessment import brick_set_badge, drop_hint
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SlotPosition
 from nasclustergui.subsystems.gluster.dialogs.slot_geometry import SetBox, SlotGeometry, lay_out
 from nasclustergui.ui.widgets.drag_and_drop import draw_drop_target
@@ -286,7 +286,7 @@ class SetEditor(QWidget):
 
     def _paint_box(self, painter: QPainter, box: SetBox) -> None:
         title = _("Set {n}").format(n=self.draft.first_set_number + box.number)
-        note = set_badge(self.draft, box.number)
+        note = brick_set_badge(self.draft, box.number)
         if self.draft.shape.size == 1:
             n = len(list(self.draft.assigned()))
             title = ngettext("{n} brick", "{n} bricks", n).format(n=n)

@@ -35,7 +35,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 from nasclustergui.subsystems.gluster.pool import change_command, shell_command
 from nasclustergui.subsystems.gluster.postconditions import brick_stopped, directory_exists, has_bricks, lacks_bricks
-from nasclustergui.subsystems.gluster.quorum_rules import set_access
+from nasclustergui.subsystems.gluster.quorum_rules import brick_set_access
 
 # $1: the path. $2: where a disk must be mounted. $3: new name for the existing directory, or "". The script refuses the
 # system disk, so that a missing mount can't fill it up, and finally verifies that the directory is empty and on that
@@ -365,7 +365,7 @@ def _quorum_loss(volume: Volume, brick: str, set_number: int) -> Consequence | N
     brick_set = volume.set_of(brick)
     online_now = [member.online is not False for member in brick_set]
     online_afterwards = [member.online is not False and member.name != brick for member in brick_set]
-    if len(brick_set) < 2 or set_access(volume, online_afterwards) >= set_access(volume, online_now):
+    if len(brick_set) < 2 or brick_set_access(volume, online_afterwards) >= brick_set_access(volume, online_now):
         return None
     return Consequence(
         Severity.CRITICAL,

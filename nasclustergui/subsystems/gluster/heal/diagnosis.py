@@ -134,7 +134,7 @@ def _unknown_finding(context: HealContext) -> HealFinding:
         severity=Severity.UNKNOWN,
         title=_("The heal progress is unknown"),
         text=text,
-        todo=context.hints,
+        todo=context.unknown_status_advice,
     )
 
 

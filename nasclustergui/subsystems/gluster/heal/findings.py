@@ -95,7 +95,7 @@ class HealContext:
         return self.probe.nodes if self.probe else {}
 
     @property
-    def hints(self) -> tuple[str, ...]:
+    def unknown_status_advice(self) -> tuple[str, ...]:
         """Advice for when the brick status can't be read."""
         return (self.state.status_hint,) if self.state.status_hint else ()
 

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.heal.findings import (
     join_brick_names,
 )
 from nasclustergui.subsystems.gluster.model import Brick
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES, daemon_option
 
 MIN_FREE_BYTES = 4 * 2**20  # below this, not even small entries heal and the brick's health check fails
@@ -24,7 +24,7 @@ def no_quorum(context: HealContext) -> HealFinding | None:
     inaccessible_sets = [
         (number, brick_set)
         for number, brick_set in enumerate(context.volume.sets, 1)
-        if set_access(context.volume, [brick.online is not False for brick in brick_set]) is Access.NONE
+        if brick_set_access(context.volume, [brick.online is not False for brick in brick_set]) is Access.NONE
     ]
     if not inaccessible_sets:
         return None
@@ -215,7 +215,7 @@ def glusterd_hangs(context: HealContext) -> HealFinding | None:
         severity=Severity.WARN,
         title=title,
         text=f"{text} {status_age}",
-        todo=context.hints,
+        todo=context.unknown_status_advice,
     )
 
 

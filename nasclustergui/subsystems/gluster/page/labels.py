@@ -10,7 +10,7 @@ from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.brick_health import online_replicas
 from nasclustergui.subsystems.gluster.heal.model import can_heal
 from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access, volume_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, volume_access
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
 from nasclustergui.subsystems.gluster.space import fullest_set
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -45,7 +45,7 @@ class SetHealth:
         return "warn" if self.tolerated_failures else "critical"
 
 
-def set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
+def brick_set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
     """Return the health of the set with this index. A brick with unknown status is not counted as failed.
 
     `peers` matters for volumes with server quorum.
@@ -57,7 +57,7 @@ def set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
         up=sum(brick.online is True for brick in bricks),
         total=len(bricks),
         unknown_count=sum(brick.online is None for brick in bricks),
-        accessible=set_access(volume, [brick.online is not False for brick in bricks]) is Access.FULL,
+        accessible=brick_set_access(volume, [brick.online is not False for brick in bricks]) is Access.FULL,
         tolerated_failures=tolerated_failures(volume, number, peers),
         pending=max(pending, default=None),
         offline_nodes=tuple(dict.fromkeys(brick.node_or_host for brick in bricks if brick.online is False)),
@@ -85,7 +85,7 @@ def volume_type_label(volume: Volume) -> str:
     return text.format(n=sets, copies=copies, data=volume.data_brick_count, parity=volume.redundancy)
 
 
-def set_type_label(volume: Volume) -> str:
+def brick_set_type_label(volume: Volume) -> str:
     """Return the type label of one set, such as "3 replicas", "2 replicas + arbiter" or "4 + 2 fragments"."""
     if volume.type is VolumeType.DISPERSE:
         return _("{data} + {parity} fragments").format(data=volume.data_brick_count, parity=volume.redundancy)
@@ -94,7 +94,7 @@ def set_type_label(volume: Volume) -> str:
     return ngettext("{n} replica", "{n} replicas", volume.replica).format(n=volume.replica)
 
 
-def set_tolerance_text(health: SetHealth) -> str:
+def brick_set_tolerance_text(health: SetHealth) -> str:
     """Describe a set's remaining fault tolerance, for display beside its name."""
     if health.tolerated_failures > 0:
         return ngettext("tolerates {n} failure", "tolerates {n} failures", health.tolerated_failures).format(
@@ -103,16 +103,16 @@ def set_tolerance_text(health: SetHealth) -> str:
     return _("no redundancy left") if health.accessible else _("files are inaccessible")
 
 
-def set_outlook_text(health: SetHealth) -> str:
+def brick_set_outlook_text(health: SetHealth) -> str:
     """Describe a set's remaining fault tolerance for the diagram, which has room for the consequence."""
     return (
         _("next failure may stop access")
         if health.accessible and health.tolerated_failures <= 0
-        else set_tolerance_text(health)
+        else brick_set_tolerance_text(health)
     )
 
 
-def set_badge(volume: Volume, health: SetHealth) -> StatusBadge:
+def brick_set_badge(volume: Volume, health: SetHealth) -> StatusBadge:
     if health.unknown_count:
         return StatusBadge("unknown", _("Unknown"))
     if health.offline_nodes:
@@ -169,7 +169,7 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if all(brick.online is None for brick in volume.bricks):
         return StatusBadge("unknown", _("Unknown"))
     down = [n for n, brick_set in enumerate(volume.sets) if any(brick.online is False for brick in brick_set)]
-    degraded = [set_health(volume, number, peers) for number in down]
+    degraded = [brick_set_health(volume, number, peers) for number in down]
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
         return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))

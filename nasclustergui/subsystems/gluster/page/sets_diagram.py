@@ -13,10 +13,10 @@ from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.labels import (
     brick_badge,
+    brick_set_badge,
+    brick_set_health,
+    brick_set_outlook_text,
     removal_badge,
-    set_badge,
-    set_health,
-    set_outlook_text,
 )
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -134,9 +134,9 @@ class SetsDiagram(QWidget):
         title = _("Set {n}").format(n=number + 1)
         if volume.status is not VolumeStatus.STARTED:
             return title, "", "ok"
-        health = set_health(volume, number, self._peers)
-        state = "ok" if self._stale else set_badge(volume, health).state
-        return title, self._stale or (set_outlook_text(health) if not health.unknown_count else ""), state
+        health = brick_set_health(volume, number, self._peers)
+        state = "ok" if self._stale else brick_set_badge(volume, health).state
+        return title, self._stale or (brick_set_outlook_text(health) if not health.unknown_count else ""), state
 
     def _paint_box(self, painter: QPainter, rect: QRectF, number: int) -> None:
         title, caption, state = self._box_labels(number)
@@ -164,7 +164,7 @@ class SetsDiagram(QWidget):
             return StatusBadge("stale", self._stale)
         if badge.state == "ok" and (removal := removal_badge(volume, brick)) is not None:
             return removal
-        is_heal_source = bool(brick.heal_pending) and bool(set_health(volume, number, self._peers).offline_nodes)
+        is_heal_source = bool(brick.heal_pending) and bool(brick_set_health(volume, number, self._peers).offline_nodes)
         return StatusBadge("ok", _("Source")) if badge.state == "ok" and is_heal_source else badge
 
     def _paint_slot(self, painter: QPainter, rect: QRectF, brick: Brick, badge: StatusBadge) -> None:

@@ -40,9 +40,9 @@ def _redundancy_fact(volume: Volume, peers: Sequence[Peer]) -> Fact:
         return Fact(name, _("any disk failure loses data"))
     if volume.status is not VolumeStatus.STARTED or any(brick.online is None for brick in volume.bricks):
         return Fact(name, "")
-    sets = (labels.set_health(volume, number, peers) for number in range(len(volume.sets)))
+    sets = (labels.brick_set_health(volume, number, peers) for number in range(len(volume.sets)))
     weakest = min(sets, key=lambda health: (health.accessible, health.tolerated_failures))
-    return Fact(name, labels.set_tolerance_text(weakest), weakest.severity if weakest.offline_nodes else "")
+    return Fact(name, labels.brick_set_tolerance_text(weakest), weakest.severity if weakest.offline_nodes else "")
 
 
 def capacity_facts(volume: Volume) -> list[Fact]:

@@ -90,7 +90,7 @@ def volume_row(volume: Volume, context: RowContext) -> Row:
     if volume.set_size == 1:
         children = tuple(_brick_row(volume, brick, health=None, context=context) for brick in volume.bricks)
     else:
-        children = tuple(_set_row(volume, number, context) for number in range(len(volume.sets)))
+        children = tuple(_brick_set_row(volume, number, context) for number in range(len(volume.sets)))
     sort = _sort_keys(volume.name, cells, capacity, volume.available)
     return Row(
         key=volume.name,
@@ -134,13 +134,15 @@ def _status_cell(badge: StatusBadge) -> Cell:
     return Cell(badge.label, CellKind.STATE, state=badge.state, secondary_text=badge.detail)
 
 
-def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
-    health = labels.set_health(volume, number, context.peers)
+def _brick_set_row(volume: Volume, number: int, context: RowContext) -> Row:
+    health = labels.brick_set_health(volume, number, context.peers)
     bricks = volume.sets[number]
     started = volume.status is VolumeStatus.STARTED
     state = EMPTY_CELL
     if started:
-        badge = StatusBadge("stale", context.stale_label) if context.stale_label else labels.set_badge(volume, health)
+        badge = (
+            StatusBadge("stale", context.stale_label) if context.stale_label else labels.brick_set_badge(volume, health)
+        )
         state = Cell(badge.label, CellKind.STATE, state=badge.state)
     fresh = started and not context.stale_label and not health.unknown_count
     known = [brick.size for brick in bricks if brick.size is not None and not brick.arbiter]
@@ -149,9 +151,9 @@ def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
             _("Set {n}").format(n=number + 1),
             CellKind.NAME,
             "layers",
-            secondary_text=labels.set_tolerance_text(health) if fresh else "",
+            secondary_text=labels.brick_set_tolerance_text(health) if fresh else "",
         ),
-        Cell(labels.set_type_label(volume)),
+        Cell(labels.brick_set_type_label(volume)),
         state,
         _backlog_cell(health, bool(context.stale_label)) if started else EMPTY_CELL,
         _online_count_cell(bricks, started, context.stale_label),

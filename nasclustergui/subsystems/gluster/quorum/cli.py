@@ -61,8 +61,8 @@ def _print_status(volume: Volume, status: QuorumStatus) -> None:
         print_line(
             _("Set {n}: {status}. {count}.").format(
                 n=set_quorum.number,
-                status=quorum_text.set_label(set_quorum),
-                count=quorum_text.set_count_text(set_quorum),
+                status=quorum_text.brick_set_label(set_quorum),
+                count=quorum_text.brick_set_count_text(set_quorum),
             )
         )
         print_line("  " + describe_rule(volume, set_quorum.bricks))
@@ -93,7 +93,7 @@ def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
         "client_quorum": effective_quorum_type(volume) if replicated else None,
         "server_quorum": pick_fields(status.server, "enforced peers connected needed"),
         "now": status.current.availability,
-        "sets": [_set_json(set_quorum) for set_quorum in status.sets],
+        "sets": [_brick_set_json(set_quorum) for set_quorum in status.sets],
         "losses": [
             {"what": loss.name, "brick_of": loss.parent_node or None, "gone_already": loss.already_down}
             | pick_fields(loss.impact, "reach lost_share server_quorum_lost")
@@ -103,7 +103,7 @@ def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
     }
 
 
-def _set_json(set_quorum: SetQuorum) -> dict[str, Any]:
+def _brick_set_json(set_quorum: SetQuorum) -> dict[str, Any]:
     return {
         "number": set_quorum.number,
         "bricks": [brick.name for brick in set_quorum.bricks],

@@ -7,7 +7,12 @@ from dataclasses import dataclass, replace
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.quorum_rules import Access, has_server_quorum_enabled, peers_needed, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import (
+    Access,
+    brick_set_access,
+    has_server_quorum_enabled,
+    peers_needed,
+)
 from nasclustergui.subsystems.gluster.safety import SetImpact, VolumeImpact, node_ids, node_loss_impact
 
 QUORUM_TYPE_OPTION = "cluster.quorum-type"
@@ -102,7 +107,7 @@ def quorum_status(volume: Volume, state: GlusterState) -> QuorumStatus:
         volume = replace(volume, status=VolumeStatus.STARTED, bricks=bricks)
     single_volume_state = replace(state, volumes=(volume,))
     current = _volume_impact(single_volume_state)
-    sets = tuple(_set_quorum(volume, set_impact, is_started=is_started) for set_impact in current.sets)
+    sets = tuple(_brick_set_quorum(volume, set_impact, is_started=is_started) for set_impact in current.sets)
     return QuorumStatus(
         volume=volume.name,
         current=current,
@@ -193,9 +198,9 @@ def allows_split_brain(volume: Volume) -> bool:
     return kind == "none" or (kind == "fixed" and fixed_count(volume) <= volume.replica // 2)
 
 
-def _set_quorum(volume: Volume, set_impact: SetImpact, *, is_started: bool) -> SetQuorum:
+def _brick_set_quorum(volume: Volume, set_impact: SetImpact, *, is_started: bool) -> SetQuorum:
     brick_set = volume.sets[set_impact.number - 1]
-    confirmed_access = set_access(volume, [brick.online is True for brick in brick_set])
+    confirmed_access = brick_set_access(volume, [brick.online is True for brick in brick_set])
     return SetQuorum(
         number=set_impact.number,
         bricks=brick_set,
@@ -215,7 +220,7 @@ def _bricks_needed(volume: Volume, set_size: int, *, with_first: bool) -> int:
     first_online = 0 if with_first else 1
     for online_count in range(1, set_size + 1 - first_online):
         up = [first_online <= index < online_count + first_online for index in range(set_size)]
-        if set_access(volume, up) is Access.FULL:
+        if brick_set_access(volume, up) is Access.FULL:
             return online_count
     return set_size
 

@@ -61,7 +61,7 @@ def availability_text(impact: VolumeImpact) -> str:
     )
 
 
-def set_label(status: SetQuorum) -> str:
+def brick_set_label(status: SetQuorum) -> str:
     """Return a label of at most 16 characters for the status of a set."""
     if status.is_uncertain:
         return _("Unknown")
@@ -72,7 +72,7 @@ def set_label(status: SetQuorum) -> str:
     return _("Pending heal") if status.unhealed_access < status.access else _("Writable")
 
 
-def set_severity(status: SetQuorum) -> Severity:
+def brick_set_severity(status: SetQuorum) -> Severity:
     if status.is_uncertain:
         return Severity.UNKNOWN
     if status.access is Access.FULL:
@@ -80,7 +80,7 @@ def set_severity(status: SetQuorum) -> Severity:
     return Severity.WARN if status.access is Access.READ else Severity.CRITICAL
 
 
-def set_count_text(status: SetQuorum) -> str:
+def brick_set_count_text(status: SetQuorum) -> str:
     text = _("{up} of {n} online, {needed} required")
     if status.needed != status.needed_with_first:
         text = _("{up} of {n} online, {needed} required, or {with_first} with the first brick")

@@ -125,7 +125,7 @@ class QuorumSection(StorageSection):
             self._show_client(volume, status)
             self._show_server(status.server)
             self._show_note(volume, status, view)
-            rows = [_set_row(entry, volume, bool(view.stale)) for entry in status.sets]
+            rows = [_brick_set_row(entry, volume, bool(view.stale)) for entry in status.sets]
             rows += [_loss_row(loss, status, bool(view.stale)) for loss in status.losses if not loss.is_brick]
             self.tree.update_rows(rows)
 
@@ -245,8 +245,10 @@ def _client_details(volume: Volume) -> str:
     return _("With fewer bricks, clients can neither read nor write the set's files. The files remain on the bricks.")
 
 
-def _set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
-    state = "stopped" if volume.status is not VolumeStatus.STARTED else quorum_text.set_severity(status).name.lower()
+def _brick_set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
+    state = (
+        "stopped" if volume.status is not VolumeStatus.STARTED else quorum_text.brick_set_severity(status).name.lower()
+    )
     names = ", ".join(brick.node_or_host for brick in status.bricks)
     explanation = describe_rule(volume, status.bricks)
     if status.unhealed_access < status.access and status.pending:
@@ -257,9 +259,9 @@ def _set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
     )
     cells = _cells(
         name,
-        label_text=quorum_text.set_label(status),
+        label_text=quorum_text.brick_set_label(status),
         state=state,
-        up=quorum_text.set_count_text(status),
+        up=quorum_text.brick_set_count_text(status),
         explanation=explanation,
         stale=stale,
     )

@@ -12,9 +12,13 @@ from hypothesis import strategies as st
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.page.labels import set_health, set_outlook_text, set_tolerance_text
+from nasclustergui.subsystems.gluster.page.labels import (
+    brick_set_health,
+    brick_set_outlook_text,
+    brick_set_tolerance_text,
+)
 from nasclustergui.subsystems.gluster.quorum.model import quorum_status
-from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import (
     Availability,
     node_ids,
@@ -37,9 +41,13 @@ def describe_first_set(found: GlusterState) -> tuple[str, str, set[Availability]
     """Return how the health problem, the storage page and the quorum panel describe the first set."""
     (only,) = found.volumes
     (problem, *_others) = (p for p in find_problems(found) if p.key == f"gluster/{only.name}/set/1")
-    health = set_health(only, 0, found.peers)
+    health = brick_set_health(only, 0, found.peers)
     losses = (loss for loss in quorum_status(only, found).losses if not loss.parent_node and not loss.already_down)
-    return problem.text.split(" Offline:")[0], set_tolerance_text(health), {loss.impact.availability for loss in losses}
+    return (
+        problem.text.split(" Offline:")[0],
+        brick_set_tolerance_text(health),
+        {loss.impact.availability for loss in losses},
+    )
 
 
 def test_node_failure_takes_down_all_its_bricks_of_a_set() -> None:
@@ -49,7 +57,7 @@ def test_node_failure_takes_down_all_its_bricks_of_a_set() -> None:
     assert page == "no redundancy left"
     assert panel == {Availability.FULL, Availability.NONE}  # node1 may fail completely, but neither of the other nodes
     assert find_problems(found)[0].severity is Severity.CRITICAL
-    assert set_outlook_text(set_health(found.volumes[0], 0, found.peers)) == "next failure may stop access"
+    assert brick_set_outlook_text(brick_set_health(found.volumes[0], 0, found.peers)) == "next failure may stop access"
     assert tolerated_failures(backup(), 0) == 1, "with all six up any one node may go"
 
 
@@ -116,7 +124,7 @@ def test_fault_tolerance_matches_exhaustive_search(
     left = {node for node, on in bricks if on}
 
     def goes_on(gone: tuple[int, ...]) -> bool:
-        return set_access(found, [on and node not in gone for node, on in bricks]) is Access.FULL
+        return brick_set_access(found, [on and node not in gone for node, on in bricks]) is Access.FULL
 
     tolerated = [n for n in range(len(left) + 1) if all(goes_on(gone) for gone in combinations(left, n))]
     assert tolerated_failures(found, 0) == max(tolerated, default=0)

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.subsystems.gluster.model import PeerState, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.quorum_rules import Access, peers_needed, set_access
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, peers_needed
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact, worst_availability
 from tests.recorded.pools import peer, state, volume, with_bricks
 
@@ -38,7 +38,7 @@ NONE = Access.NONE
 )
 def test_replica_sets(copies: int, options: dict[str, str], up: list[int], expected: Access) -> None:
     found = volume(VolumeType.REPLICATE, range(1, copies + 1), options=options)
-    assert set_access(found, [bool(u) for u in up]) is expected
+    assert brick_set_access(found, [bool(u) for u in up]) is expected
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_replica_sets(copies: int, options: dict[str, str], up: list[int], expec
     ],
 )
 def test_arbiter_sets(options: dict[str, str], up: list[int], expected: Access) -> None:
-    assert set_access(volume(VolumeType.ARBITER, options=options), [bool(u) for u in up]) is expected
+    assert brick_set_access(volume(VolumeType.ARBITER, options=options), [bool(u) for u in up]) is expected
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_arbiter_sets(options: dict[str, str], up: list[int], expected: Access) 
 )
 def test_dispersed_sets(options: dict[str, str], up: int, expected: Access) -> None:
     found = volume(VolumeType.DISPERSE, (1, 2, 3, 4), options=options)
-    assert set_access(found, [i < up for i in range(4)]) is expected
+    assert brick_set_access(found, [i < up for i in range(4)]) is expected
 
 
 @pytest.mark.parametrize(("ratio", "needed"), [("", 3), ("50%", 2), ("51%", 3), ("75%", 3), ("90%", 4), ("x", 3)])

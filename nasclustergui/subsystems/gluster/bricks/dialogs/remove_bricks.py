@@ -105,7 +105,7 @@ class SetRow(Panel):
             part, total = size_parts(volume.data_brick_count * most_used, volume.data_brick_count * smallest)
             text = _("{used} of {total} used").format(used=part, total=total)
         self._space.set_text(text)
-        state, status_text = _set_badge(volume, brick_set)
+        state, status_text = _brick_set_badge(volume, brick_set)
         self._badge.set_state(state, status_text)
         self._badge.setVisible(bool(status_text))
 
@@ -161,7 +161,7 @@ def _brick_label(brick: Brick) -> str:
     return _("{brick} (arbiter)").format(brick=text) if brick.arbiter else text
 
 
-def _set_badge(volume: Volume, brick_set: tuple[Brick, ...]) -> tuple[str, str]:
+def _brick_set_badge(volume: Volume, brick_set: tuple[Brick, ...]) -> tuple[str, str]:
     if volume.status is not VolumeStatus.STARTED:
         return DisplayState.STOPPED, _("Stopped")
     if offline := sum(brick.online is False for brick in brick_set):

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.gluster.heal.read import read_crawl_statistics, re
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import brick_badge, set_type_label
+from nasclustergui.subsystems.gluster.page.labels import brick_badge, brick_set_type_label
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
@@ -134,7 +134,7 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
     for number, brick_set in enumerate(volume.sets, 1):
         title = _("Set {number}").format(number=number)
         cells = (
-            Cell(title, CellKind.NAME, icon="layers", secondary_text=set_type_label(volume), strong=True),
+            Cell(title, CellKind.NAME, icon="layers", secondary_text=brick_set_type_label(volume), strong=True),
             *[Cell()] * 6,
         )
         set_rows = table_rows[: len(brick_set)]

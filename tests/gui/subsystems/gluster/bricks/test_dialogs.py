@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import Environment, Profile
 from nasclustergui.subsystems.gluster.actions import REMOVAL_ACTIONS, VolumeAction, action_labels
 from nasclustergui.subsystems.gluster.bricks.dialogs.add_bricks import IncreaseReplicasDialog
-from nasclustergui.subsystems.gluster.bricks.dialogs.remove_bricks import RemoveBricksDialog, _set_badge
+from nasclustergui.subsystems.gluster.bricks.dialogs.remove_bricks import RemoveBricksDialog, _brick_set_badge
 from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -284,4 +284,4 @@ def test_screenshots(page: StoragePage, output: Path, name: str) -> None:
 def test_set_badge_counts_offline_bricks(offline: int, text: str) -> None:
     volume = replica2_volume()
     brick_set = tuple(replace(brick, online=index >= offline) for index, brick in enumerate(volume.bricks[:2]))
-    assert _set_badge(volume, brick_set) == ("critical", text)
+    assert _brick_set_badge(volume, brick_set) == ("critical", text)

@@ -6,12 +6,12 @@ import pytest
 
 from nasclustergui.subsystems.gluster.dialogs.assessment import (
     FailureOutcome,
+    brick_set_badge,
     critical_pairs,
     drop_hint,
     explain_shape,
     layout_warnings,
     needs_force,
-    set_badge,
     worst_outcome,
 )
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape, SlotPosition, describe_missing_disks
@@ -219,7 +219,7 @@ def test_arbiter_disk_does_not_count_towards_space() -> None:
     ],
 )
 def test_set_badge(names: tuple[str, ...], state: str, text: str) -> None:
-    note = set_badge(filled(REPLICA3, *names), 0)
+    note = brick_set_badge(filled(REPLICA3, *names), 0)
     assert (note.state, note.text) == (state, text)
 
 

@@ -22,9 +22,9 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeType,
 )
 from nasclustergui.subsystems.gluster.page.labels import (
-    set_badge,
-    set_health,
-    set_tolerance_text,
+    brick_set_badge,
+    brick_set_health,
+    brick_set_tolerance_text,
     volume_badge,
     volume_type_label,
 )
@@ -150,7 +150,7 @@ def test_set_without_quorum_shows_client_effect() -> None:
     found = rows(state)
     assert found["data"].cells[STATE].state == "critical"
     assert text_of(found["data"], STATE) == "Partly offline set 2: 0 of 3"
-    assert set_tolerance_text(set_health(state.volumes[0], 1, state.peers)) == "files are inaccessible"
+    assert brick_set_tolerance_text(brick_set_health(state.volumes[0], 1, state.peers)) == "files are inaccessible"
 
 
 def test_inaccessible_volume_is_offline_and_arbiter_is_not_a_replica() -> None:
@@ -373,5 +373,5 @@ def test_unreadable_heal_index_is_not_healthy() -> None:
     first, *others = scenes.data().bricks[:3]
     volume = replace(scenes.data(), bricks=(replace(first, heal_pending=None), *others))
     assert volume_badge(volume, ()).label == "Unknown"
-    assert set_badge(volume, set_health(volume, 0, ())).label == "Unknown"
+    assert brick_set_badge(volume, brick_set_health(volume, 0, ())).label == "Unknown"
     assert volume_badge(replace(volume, type=VolumeType.DISTRIBUTE, replica=1), ()).label == "Healthy"

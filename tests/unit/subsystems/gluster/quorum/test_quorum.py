@@ -18,10 +18,10 @@ from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, pl
 from nasclustergui.subsystems.gluster.quorum.text import (
     availability_label,
     availability_text,
+    brick_set_count_text,
+    brick_set_label,
     server_label,
     server_margin_text,
-    set_count_text,
-    set_label,
 )
 from nasclustergui.subsystems.gluster.safety import Availability
 from tests.recorded import pools
@@ -78,7 +78,7 @@ def test_offline_bricks_are_taken_into_account() -> None:
         "node2": (False, Availability.NONE),
         "node3": (False, Availability.NONE),
     }
-    assert set_count_text(found.sets[0]) == "2 of 3 online, 2 required"
+    assert brick_set_count_text(found.sets[0]) == "2 of 3 online, 2 required"
 
 
 def test_pending_heals_make_a_failure_unsafe() -> None:
@@ -123,8 +123,8 @@ def test_stopped_volume_is_evaluated_as_started() -> None:
     volume = pools.with_bricks(volume, *[{"online": False}] * 3)
     found = quorum_status(volume, pools.state(volume))
     assert found.current.availability is Availability.FULL
-    assert set_label(found.sets[0]) == "Writable"
-    assert "(3 unknown)" in set_count_text(found.sets[0])
+    assert brick_set_label(found.sets[0]) == "Writable"
+    assert "(3 unknown)" in brick_set_count_text(found.sets[0])
 
 
 # ---- Plans
@@ -228,4 +228,4 @@ def test_concurrent_rule_change_outdates_the_plan() -> None:
 def test_set_is_not_called_writable_on_the_strength_of_unknown_bricks() -> None:
     for unknown_count, label in ((1, "Writable"), (2, "Unknown")):
         data = with_bricks(volume(), *[{"online": None}] * unknown_count)
-        assert set_label(quorum_status(data, state(data)).sets[0]) == label
+        assert brick_set_label(quorum_status(data, state(data)).sets[0]) == label
