@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from nasclustergui.core.errors import InvalidInput, NotFound
@@ -198,8 +198,23 @@ def _required_prefix(condition: Sequence[str], acl_paths: Mapping[str, list[str]
 
 
 def _condition_paths(tests: Sequence[str], acl_paths: Mapping[str, list[str]]) -> list[str]:
-    inline = [path for index, word in enumerate(tests) if word == "{" for path in _tested_paths(tests[index + 1 :])]
-    return inline + [path for word in tests for path in acl_paths.get(word, ())]
+    """Return the paths that the named and inline ACLs test, ignoring negated ones."""
+    paths: list[str] = []
+    is_negated = False
+    words = iter(tests)
+    for word in words:
+        is_negated ^= word.startswith("!")
+        name = word.removeprefix("!")
+        if not name:
+            continue
+        if name == "{":
+            tested = _tested_paths(list(takewhile(lambda inner: inner != "}", words)))
+        else:
+            tested = acl_paths.get(name, [])
+        if not is_negated:
+            paths += tested
+        is_negated = False
+    return paths
 
 
 def _tested_paths(test: Sequence[str]) -> list[str]:
@@ -314,7 +329,7 @@ def config_errors(raw: bytes) -> tuple[str, ...]:
     """Return the errors that HAProxy would report, as far as the file alone shows them."""
     document = HaproxyConfig(raw)
     _check_template_limit(document.active_lines)
-    return tuple(_errors(document))
+    return tuple(dict.fromkeys(_errors(document)))
 
 
 def _errors(document: HaproxyConfig) -> Iterator[str]:

@@ -117,12 +117,28 @@ def test_malformed_files_are_parsed_without_loss(raw: bytes) -> None:
         ("listen a\n bind :1", "Line 2 has no line ending: the file may be truncated."),
         ("bind :1\nlisten a\n", "Line 1 is outside any section."),
         ("listen a\nfrontend a\n", "The name “a” is used twice."),
+        ("listen a\nlisten a\n", "The name “a” is used twice."),
         ("backend a\n server b :1\n server b :2\n", "a has two servers named “b”."),
         ("frontend a\n default_backend b\n", "a routes to “b”, which does not exist."),
     ],
 )
 def test_errors_that_haproxy_would_report_are_found(text: str, said: str) -> None:
     assert config_errors(text.encode()) == (said,)
+
+
+@pytest.mark.parametrize(
+    ("condition", "path"),
+    [
+        ("! is_api", ""),
+        ("!is_api", ""),
+        ("! { path_beg /api }", ""),
+        ("!{ path_beg /a } is_api", "/api"),
+        ("{ path_beg /downloads } { src -f /etc/lan }", "/downloads"),
+    ],
+)
+def test_route_path_ignores_negated_and_unrelated_acls(condition: str, path: str) -> None:
+    config = f"frontend a\n acl is_api path_beg /api\n use_backend b if {condition}\nbackend b\n"
+    assert balancers(config.encode())[0].path == path
 
 
 def test_valid_file_has_no_errors() -> None:
