@@ -1,4 +1,4 @@
-"""The modules that check, follow and verify Ceph's plan steps.
+"""The modules that check, wait for and verify Ceph's plan steps.
 
 The manager calls `CHECKS[step.check](manager, step, job)`, `FOLLOWS[step.follow](manager, step, job)` and
 `VERIFIERS[condition.verifier](manager, condition.args, job)`.

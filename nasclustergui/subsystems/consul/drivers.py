@@ -1,4 +1,4 @@
-"""The modules that check, run, follow and verify the steps of Consul plans."""
+"""The modules that check, run, wait for and verify the steps of Consul plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Check, follow and verify the steps of DRBD plans. Verifiers ask only their own node, as a peer may be down."""
+"""Check, wait for and verify the steps of DRBD plans. Verifiers ask only their own node, as a peer may be down."""
 
 from __future__ import annotations
 
@@ -128,10 +128,10 @@ def _is_in_sync(replica: Replica) -> bool:
     connected = [peer for peer in replica.peers if peer.is_connected]
     disks = {volume.disk for peer in connected for volume in peer.volumes} - {DiskState.DISKLESS}
     has_differences = any(peer.out_of_sync for peer in connected)
-    return replica.claims_up_to_date and disks == {DiskState.UP_TO_DATE} and not has_differences
+    return replica.disks_report_up_to_date and disks == {DiskState.UP_TO_DATE} and not has_differences
 
 
-def _follow_resync(manager: DrbdManager, step: Step, job: Job) -> None:
+def _wait_for_resync(manager: DrbdManager, step: Step, job: Job) -> None:
     names = {"resource": step.args["resource"], "node": step.node}
     deadline = time.monotonic() + START_SECONDS
     while replica := read_snapshot(manager.nodes[step.node], job).replicas.get(names["resource"]):
@@ -152,5 +152,5 @@ CHECKS = {
     CHECK_CONFIGURATION: check_configuration,
     CHECK_EXTERNAL_METADATA: check_external_metadata,
 }
-FOLLOWS = {FOLLOW_RESYNC: _follow_resync}
+FOLLOWS = {FOLLOW_RESYNC: _wait_for_resync}
 VERIFIERS = dict.fromkeys(_REPLICA_TESTS, _verify_replica) | dict.fromkeys(_CONFIG_TESTS, _verify_config)

@@ -1,4 +1,4 @@
-"""The modules that check, follow and verify the steps of DRBD plans."""
+"""The modules that check, wait for and verify the steps of DRBD plans."""
 
 from __future__ import annotations
 

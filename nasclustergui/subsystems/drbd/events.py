@@ -33,7 +33,7 @@ def _replica_changes(previous: Replica, replica: Replica) -> Iterator[tuple[Seve
         yield Severity.INFO, _("{node} became primary of DRBD resource {resource}")
     if previous.is_primary and not replica.is_primary:
         yield Severity.INFO, _("{node} is no longer primary of DRBD resource {resource}")
-    if replica.claims_up_to_date and previous.is_up and not previous.claims_up_to_date:
+    if replica.disks_report_up_to_date and previous.is_up and not previous.disks_report_up_to_date:
         yield Severity.OK, _("DRBD resource {resource} is up to date on {node}")
 
 

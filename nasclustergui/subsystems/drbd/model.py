@@ -255,7 +255,7 @@ class Replica:
         return self.host is not None and not any(volume.disk for volume in self.host.volumes)
 
     @property
-    def claims_up_to_date(self) -> bool:
+    def disks_report_up_to_date(self) -> bool:
         """Whether its disks report UpToDate. So does a disconnected node that is behind; see `Resource.is_current`."""
         return bool(self.volumes) and all(volume.disk is DiskState.UP_TO_DATE for volume in self.volumes)
 
@@ -293,7 +293,7 @@ class Replica:
         """What a verification found to differ from connected peers, although all these disks are UpToDate."""
         established = (volume for volume in self.peer_volumes if volume.replication is Replication.ESTABLISHED)
         differing = sum(volume.out_of_sync for volume in established if volume.disk is DiskState.UP_TO_DATE)
-        return differing if self.claims_up_to_date else 0
+        return differing if self.disks_report_up_to_date else 0
 
     def peer(self, node: str) -> Peer:
         """Return the connection to a node. One that is not configured is StandAlone."""
@@ -319,7 +319,9 @@ class Replica:
         relations = self.relations_to(other)
         if DataRelation.UNRELATED in relations:
             return False
-        both_write = all(side.is_primary and side.claims_up_to_date and not side.suspended for side in (self, other))
+        both_write = all(
+            side.is_primary and side.disks_report_up_to_date and not side.suspended for side in (self, other)
+        )
         return DataRelation.DIVERGED in relations or (both_write and not relations)
 
     def lacks_volumes_of(self, other: Replica) -> bool:
@@ -339,7 +341,7 @@ class Replica:
         if relations := self.relations_to(other):
             return DataRelation.BEHIND in relations
         has_written = other.is_primary or their_view.out_of_sync > self.peer(other.node).out_of_sync
-        return not their_view.is_connected and not self.is_primary and other.claims_up_to_date and has_written
+        return not their_view.is_connected and not self.is_primary and other.disks_report_up_to_date and has_written
 
 
 @dataclass(frozen=True)
@@ -439,7 +441,9 @@ class Resource:
 
     def is_current(self, replica: Replica) -> bool:
         """Return whether the node's disks are up to date, and no node that was read has newer data."""
-        return replica.claims_up_to_date and not any(replica.is_behind(other) for other in self.others(replica.node))
+        return replica.disks_report_up_to_date and not any(
+            replica.is_behind(other) for other in self.others(replica.node)
+        )
 
     def others(self, node: str) -> tuple[Replica, ...]:
         return tuple(replica for replica in self.replicas if replica.node != node)

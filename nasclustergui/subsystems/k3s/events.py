@@ -1,4 +1,4 @@
-"""Timeline events and compared settings. Faults reach the timeline as problems."""
+"""Timeline events, and the settings to compare between two points in time. Faults are reported by `health`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def events(before: K3sState, state: K3sState) -> tuple[Event, ...]:
 
 def settings(state: K3sState) -> Mapping[str, str]:
     values = {f"{node.ref.title}: unschedulable": str(node.cordoned).lower() for node in state.nodes}
-    for workload in state.top_workloads:
+    for workload in state.top_level_workloads:
         values[f"{workload.ref.title}: image"] = ", ".join(workload.images)
         if workload.kind in (Kind.DEPLOYMENT, Kind.STATEFUL_SET):
             values[f"{workload.ref.title}: replicas"] = str(workload.desired)

@@ -22,7 +22,7 @@ def _cluster_problems(state: K3sState) -> Iterator[Problem]:
     yield from _server_problems(state)
     for node in state.nodes:
         yield from _node_problems(node)
-    for workload in state.top_workloads:
+    for workload in state.top_level_workloads:
         diagnosis = diagnose(state, workload)
         if diagnosis.is_fault or diagnosis.code == "not-ready":
             yield _object_problem(state, workload, diagnosis, state.pods_of(workload))

@@ -385,7 +385,7 @@ class K3sState:
 
     Attributes:
         queried_server: The profile node whose API server was read.
-        workloads: Also the replica sets of deployments and the jobs of cron jobs; see `top_workloads`.
+        workloads: Also the replica sets of deployments and the jobs of cron jobs; see `top_level_workloads`.
     """
 
     read_at: float = 0.0
@@ -440,13 +440,13 @@ class K3sState:
         return node.display_name if node else node_name
 
     @cached_property
-    def top_workloads(self) -> tuple[Workload, ...]:
+    def top_level_workloads(self) -> tuple[Workload, ...]:
         """The workloads that no other workload controls."""
-        return tuple(workload for workload in self.workloads if self._top_workload_of[workload.ref] is workload)
+        return tuple(workload for workload in self.workloads if self._top_level_workload_of[workload.ref] is workload)
 
     def workload_of(self, pod: Pod) -> Workload | None:
         """Return the pod's top workload: its deployment rather than its replica set."""
-        return self._top_workload_of.get(pod.owner)
+        return self._top_level_workload_of.get(pod.owner)
 
     def children_of(self, workload: Workload) -> Sequence[Workload]:
         """Return the replica sets of a deployment, or the jobs of a cron job."""
@@ -462,7 +462,7 @@ class K3sState:
     @cached_property
     def standalone_pods(self) -> tuple[Pod, ...]:
         """The pods without a workload. An operator may still own them."""
-        groups = (pods for owner, pods in self._pods_by_owner.items() if owner not in self._top_workload_of)
+        groups = (pods for owner, pods in self._pods_by_owner.items() if owner not in self._top_level_workload_of)
         return tuple(pod for pods in groups for pod in pods)
 
     def pods_on(self, node_name: str) -> Sequence[Pod]:
@@ -510,7 +510,7 @@ class K3sState:
         return tuple(claim for claim in pod.claims if self.nodes_for_claim(pod.namespace, claim) == own_node)
 
     @cached_property
-    def _top_workload_of(self) -> Mapping[ObjectRef | None, Workload]:
+    def _top_level_workload_of(self) -> Mapping[ObjectRef | None, Workload]:
         by_ref: dict[ObjectRef | None, Workload] = {workload.ref: workload for workload in self.workloads}
         return {ref: by_ref.get(workload.owner, workload) for ref, workload in by_ref.items()}
 

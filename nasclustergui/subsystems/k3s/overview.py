@@ -18,7 +18,7 @@ from nasclustergui.subsystems.k3s.scheduling import Resources
 
 
 def workload_count_text(state: K3sState) -> str:
-    total = len(state.top_workloads)
+    total = len(state.top_level_workloads)
     return ngettext("{n} workload", "{n} workloads", total).format(n=count(total))
 
 
@@ -50,7 +50,7 @@ def overview_tiles(state: K3sState | None, error: NasError | None) -> tuple[Over
 
 @cached_while_unchanged
 def _workload_severities(state: K3sState) -> Iterator[Severity]:
-    return (diagnose(state, workload).severity for workload in state.top_workloads)
+    return (diagnose(state, workload).severity for workload in state.top_level_workloads)
 
 
 def charts() -> Mapping[str, tuple[Chart, ...]]:

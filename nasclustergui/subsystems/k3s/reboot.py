@@ -68,7 +68,7 @@ def pending_recovery(
     # After a quick reboot, Kubernetes has never noticed that the node was gone.
     if not member.is_ready or not kubelet_responds(member, manager.api(job), job):
         yield _("the kubelet")
-    for workload in state.top_workloads:
+    for workload in state.top_level_workloads:
         serving = state.serving_count(workload)
         expected = _expected_pods(before, state, workload, member)
         if serving < expected:

@@ -19,7 +19,14 @@ def search_items(state: K3sState) -> Iterator[SearchItem]:
     yield _action(_("Apply manifests…"), "k3s.apply", icon="upload", keywords="kubectl apply manifests yaml")
     yield _action(_("Certificates…"), "k3s.certificates", icon="shield-check", subject="K3s", keywords="renew expiry")
     yield _action(_("Datastore snapshot…"), "k3s.snapshot", icon="camera", subject="K3s", keywords="snapshot backup")
-    for item in (*state.top_workloads, *state.services, *state.ingresses, *state.claims, *state.configs, *state.pods):
+    for item in (
+        *state.top_level_workloads,
+        *state.services,
+        *state.ingresses,
+        *state.claims,
+        *state.configs,
+        *state.pods,
+    ):
         yield SearchItem(
             title=item.name,
             command=f"k3s.open:{item.ref.key}",
@@ -28,7 +35,7 @@ def search_items(state: K3sState) -> Iterator[SearchItem]:
             subject=item.namespace,
             category=item.kind,
         )
-    for workload in state.top_workloads:
+    for workload in state.top_level_workloads:
         yield from _workload_actions(workload)
     for node in state.nodes:
         action = partial(_action, subject=node.display_name, category="K3s")

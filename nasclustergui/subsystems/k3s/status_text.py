@@ -49,7 +49,7 @@ def state_json(state: K3sState) -> dict[str, Any]:
 
 
 def print_status(state: K3sState | None, _error: NasError | None) -> None:
-    if state is not None and state.top_workloads:
+    if state is not None and state.top_level_workloads:
         print_line()
         print_table(build_text_rows(columns_of(Listing.WORKLOADS), list_entries(state, Listing.WORKLOADS)))
 

@@ -83,7 +83,7 @@ def tab_titles() -> dict[Listing, str]:
 
 def listed_objects(state: K3sState, listing: Listing, namespace: str = "") -> Sequence[KubeObject]:
     objects: Mapping[Listing, Sequence[KubeObject]] = {
-        Listing.WORKLOADS: state.top_workloads,
+        Listing.WORKLOADS: state.top_level_workloads,
         Listing.PODS: state.pods,
         Listing.NODES: state.nodes,
         Listing.SERVICES: (*state.services, *state.ingresses),

@@ -1,4 +1,4 @@
-"""The modules that check, follow and verify the steps of share plans."""
+"""The modules that check, wait for and verify the steps of share plans."""
 
 from nasclustergui.session.driver_tables import DriverTables
 

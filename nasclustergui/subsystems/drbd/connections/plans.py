@@ -133,7 +133,7 @@ def _up_replicas(resource: Resource, node: str) -> tuple[Replica, ...]:
 
 def _require_data_access(resource: Resource, primary: Replica, lost_nodes: Collection[str]) -> None:
     """Refuse to cut a primary off from the last up-to-date copy, if it reads that over the network."""
-    if not primary.was_read or primary.claims_up_to_date:
+    if not primary.was_read or primary.disks_report_up_to_date:
         return
     sources = {other.node for other in resource.current_replicas if primary.peer(other.node).is_connected}
     if sources.issubset(lost_nodes):

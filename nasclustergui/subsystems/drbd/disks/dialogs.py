@@ -55,7 +55,7 @@ class ReplaceDiskDialog(ResourceDialog):
     def __init__(self, context: DrbdDialogContext, name: str, node: str) -> None:
         description = _("All data is copied to the new disk from a peer. The resource stays online.")
         super().__init__(context, name, title=_("Replace a disk of {resource}"), description=description)
-        self.node_box = self._build_node_box(node, lambda each: each.node == node or not each.claims_up_to_date)
+        self.node_box = self._build_node_box(node, lambda each: each.node == node or not each.disks_report_up_to_date)
         self.volume_box = QComboBox()
         self.disk_box = QComboBox()
         self.overwrite_box = QCheckBox(_("Overwrite existing data"))

@@ -54,7 +54,12 @@ def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFin
         )
     elif resyncs := resource.resyncs_to(replica):
         yield _resync(resource, replica, resyncs)
-    elif replica.has_connection and resource.has_valid_data and not replica.claims_up_to_date and not replica.is_client:
+    elif (
+        replica.has_connection
+        and resource.has_valid_data
+        and not replica.disks_report_up_to_date
+        and not replica.is_client
+    ):
         yield ResourceFinding(
             ResourceStatus.OUT_OF_SYNC,
             Severity.WARN,

@@ -69,7 +69,7 @@ def _promotion_dangers(resource: Resource, replica: Replica) -> Iterator[Consequ
     for other in resource.others(replica.node):
         if not replica.peer(other.node).is_connected and (danger := _disconnected_peer_danger(replica, other)):
             yield danger
-    if not replica.claims_up_to_date and not replica.is_client:
+    if not replica.disks_report_up_to_date and not replica.is_client:
         text = _("Its data is declared valid. Whatever only its peers have is lost when they are resynchronised.")
         if any(volume.disk is DiskState.INCONSISTENT for volume in replica.volumes):
             text = join_sentences(_("The copy is incomplete, so a file system on it is probably damaged."), text)
@@ -115,7 +115,7 @@ def _checked_promotion(resource: Resource, node: str) -> Step:
 def _forced_promotion(resource: Resource, replica: Replica) -> Step:
     steps = ReplicaSteps(resource, replica.node)
     # --force also overrides DRBD's fencing and quorum, so it is passed only for a disk that needs it.
-    promote = steps.promote() if replica.claims_up_to_date or replica.is_client else steps.promote("--force")
+    promote = steps.promote() if replica.disks_report_up_to_date or replica.is_client else steps.promote("--force")
     return replace(promote, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone"))
 
 

@@ -69,7 +69,7 @@ def _check_connectable(state: DrbdState, resource: Resource) -> None:
 
 def _check_survivor(survivor: Replica, victims: list[Replica]) -> None:
     """Refuse if DRBD could copy in the other direction: generations and policies override --discard-my-data."""
-    if not survivor.claims_up_to_date or any(
+    if not survivor.disks_report_up_to_date or any(
         DataRelation.BEHIND in survivor.relations_to(victim) for victim in victims
     ):
         raise InvalidInput(_("The data on {node} is not up to date.").format(node=survivor.node), field="keep")

@@ -15,7 +15,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, observed_by_follow, unit_is_enabled
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
-from nasclustergui.machines.heartbeat.files import SETTINGS_PATH, UNIT
+from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
+from nasclustergui.machines.heartbeat.files import UNIT as HEARTBEAT_UNIT
 from nasclustergui.machines.packages import install_step
 from nasclustergui.session.profile_driver import verified_in_profile
 from nasclustergui.subsystems.etcd.commands import members, on_node
@@ -193,7 +194,7 @@ def remove_member(member: Member, state: EtcdState, risk: Risk) -> Step:
 def set_heartbeat_role(node: str, role: str) -> Step:
     """Change the role in the settings of the heartbeat service, which then registers it."""
     title = _("Set the role in the heartbeat of {node} to {role}").format(node=node, role=role)
-    command = _shell(_SET_ROLE_SCRIPT, role, SETTINGS_PATH, UNIT)
+    command = _shell(_SET_ROLE_SCRIPT, role, SETTINGS_PATH, HEARTBEAT_UNIT)
     args = {"node": node, "role": role}
     change = etcd_step(title, command, _("Reversible"), args=args, follow="roles.registered", node=node)
     return change.verified_by(observed_by_follow(_("{node} is registered as {role}").format(node=node, role=role)))
@@ -201,7 +202,7 @@ def set_heartbeat_role(node: str, role: str) -> Step:
 
 def set_heartbeat_endpoints(node: str, urls: Sequence[str]) -> Step:
     title = _("Point the heartbeat of {node} to the other members").format(node=node)
-    return etcd_step(title, _shell(_SET_ENDPOINTS_SCRIPT, ",".join(urls), SETTINGS_PATH, UNIT), node=node)
+    return etcd_step(title, _shell(_SET_ENDPOINTS_SCRIPT, ",".join(urls), SETTINGS_PATH, HEARTBEAT_UNIT), node=node)
 
 
 def put_role_key(node: str, role: str) -> Step:

@@ -111,7 +111,7 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
         name: None for name, value in volume.options.items() if not reason_not_resettable(name, value)
     }
     if not desired:
-        hint = _("The options listed as set were set by gluster or belong to features such as quota.")
+        hint = _("Its remaining options were set by GlusterFS itself or belong to features such as quota.")
         raise AlreadyInEffect(_("{volume} has no user-set options.").format(volume=volume.name), hint=hint)
     title = _("Reset all options of {volume}").format(volume=volume.name)
     return plan_options(volume, desired, options=options, state=state, cluster=cluster, title=title)
