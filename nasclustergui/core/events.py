@@ -7,6 +7,7 @@ from enum import IntEnum, StrEnum
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
+from nasclustergui.core.stored import stored_as
 
 
 class Severity(IntEnum):
@@ -51,6 +52,7 @@ class Action:
         return f"{self.id}:{self.subject}" if self.subject else self.id
 
 
+@stored_as(silence_reason="quiet")
 @dataclass(frozen=True)
 class Problem:
     """A condition that needs attention.
