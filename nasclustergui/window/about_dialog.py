@@ -54,7 +54,7 @@ class AboutDialog(DialogFrame):
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._jobs = jobs
         columns = [(_("Component"), STRETCH), (_("Version"), 84), (_("Licence"), 160)]
-        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(
             columns, flat=True, hide_below_width={1: 330, 2: 300}, name=_("Components"), severity_first=False
         )

@@ -123,7 +123,7 @@ class ClusterList(QWidget):
             (_("Size"), 90),
             (_("File"), 150),
         ]
-        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(
             columns, flat=True, hide_below_width={5: 900, 4: 700}, name=_("Clusters"), severity_first=False
         )

@@ -48,7 +48,6 @@ class _SnapshotPanel(Panel):
         self._time = Label("", "strong")
         self._badge = Badge(DisplayState.UNKNOWN, label="")
         self._title = Label("", "body", "text_secondary", wrap=True)
-        # In `row` and `col`, None is a stretch, a number is a spacing, and (widget, n) has the stretch factor n
         head = row(Label(caption, "caption", "text_muted"), self._time, FLEXIBLE_SPACE, self._badge)
         super().__init__(col(head, self._title, FLEXIBLE_SPACE, gap=4, margins=(14, 10, 14, 10)), fill="inset")
 
@@ -71,7 +70,7 @@ class CompareDialog(DialogFrame):
         self._other = self.reference  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
         columns = [(_("Difference"), STRETCH), (_("Before"), 130), (_("After"), 200)]
-        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below_width={1: 560}, name=_("Comparison"), severity_first=False)
         self.tree.columns.stretch_share = 0.5
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))

@@ -68,7 +68,7 @@ class SshHostsDialog(DialogFrame):
         self._hosts: tuple[ConfiguredHost, ...] = ()
         self._selected: set[str] = set()
         columns = [(_("Host"), STRETCH), (_("Address"), 220), (_("User"), 110), (_("File"), 130)]
-        # A width of -1 takes the remaining space. `hide_below_width` maps a column to the table width that it needs
+        # `hide_below_width` maps a column to the table width that it needs
         self.tree = _HostTree(
             columns, flat=True, hide_below_width={3: 640, 2: 520}, name=_("Hosts"), severity_first=False
         )

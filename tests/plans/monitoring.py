@@ -86,5 +86,5 @@ def _logs() -> Iterator[Plan]:
     spec = LokiSpec("node1", "10.0.0.1", add_repository=True)
     server = LokiNodeFacts("node1", ("10.0.0.1",))
     yield loki.plan_set_up_loki(LokiSetupState((server,)), spec, CLUSTER)
-    server = replace(server, spec=spec, managed=("loki", "alloy"), has_own_repository=True)
+    server = replace(server, spec=spec, managed=("loki", "alloy"), repository_added_by_app=True)
     yield loki.plan_remove_loki(LokiSetupState((server,)), CLUSTER)

@@ -26,5 +26,5 @@ def grafana_server(spec: GrafanaSpec = SPEC) -> GrafanaNodeFacts:
         is_installed=True,
         is_running=True,
         is_unmodified=True,
-        has_own_repository=True,
+        repository_added_by_app=True,
     )

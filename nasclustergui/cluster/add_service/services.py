@@ -1,4 +1,4 @@
-"""The services that can be added. Another one needs a `ServiceInstaller` and an entry in INSTALLERS."""
+"""The services that can be added. Each needs a `ServiceInstaller` and an entry in INSTALLERS."""
 
 from __future__ import annotations
 

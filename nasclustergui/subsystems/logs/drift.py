@@ -57,7 +57,7 @@ def loki_drifts(state: LokiSetupState) -> Iterator[Drift]:
         if facts.node == spec.node:
             expected["Loki"] = loki_files(spec)
         for name, files in expected.items():
-            if files.digest not in facts.running_digests:
+            if files.digest not in facts.running_config_digests:
                 yield Drift(
                     key=f"logs/{name.lower()}/{facts.node}",
                     setting=name,

@@ -269,7 +269,7 @@ class TimeChart(TimeRuler, QWidget):
         """Update the accessible name."""
         rendered = self._rendered
         text = _("No values yet")
-        if rendered is not None and rendered.names:
+        if rendered is not None and not all(map(math.isnan, rendered.last_seen)):
             values = self._current_values(rendered)
             at = self._view.cursor_time
             entries = (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import difflib
 import re
 from collections.abc import Callable, Mapping
@@ -118,7 +119,7 @@ def _is_text(data: bytes) -> bool:
     if b"\0" in data:
         return False
     try:
-        data[: len(data) - 4].decode()  # the last character may be truncated
+        codecs.getincrementaldecoder("utf-8")().decode(data)  # the last character may be truncated
     except UnicodeDecodeError:
         return False
     return True

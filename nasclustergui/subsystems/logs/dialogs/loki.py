@@ -30,7 +30,7 @@ class LokiSetupDialog(PlanForm):
         )
         self._state = state
         choices = [(facts.node, facts.node) for facts in state.nodes]
-        if any(facts.spec or facts.managed or facts.has_own_repository for facts in state.nodes):
+        if any(facts.spec or facts.managed or facts.repository_added_by_app for facts in state.nodes):
             choices.append((_("None (remove Loki)"), ""))
         self.node = combo(choices)
         spec = state.spec or state.spec_for(self.node.currentText())

@@ -73,10 +73,10 @@ class LokiNodeFacts:
     Attributes:
         addresses: Its permanent IP addresses.
         managed: The programs that the application has at least begun to set up.
-        running_digests: For each running service, the digest of the files that it was started with and still has.
+        running_config_digests: For each running service, the digest of the files that it was started with and still has.
         spec: The stored settings, if this is Loki's node.
         port_in_use: Whether something listens on one of Loki's ports.
-        has_own_repository: Whether the application added Grafana's repository.
+        repository_added_by_app: Whether the application added Grafana's repository.
         has_grafana: Whether the application installed Grafana, which needs that repository too.
         runs_promtail: Whether the Promtail that the application configured is running.
         is_storage_full: Whether Loki's file system has reached the 90 % at which it refuses new lines.
@@ -86,12 +86,12 @@ class LokiNodeFacts:
     addresses: tuple[str, ...] = ()
     installed: tuple[str, ...] = ()
     managed: tuple[str, ...] = ()
-    running_digests: tuple[str, ...] = ()
+    running_config_digests: tuple[str, ...] = ()
     spec: LokiSpec | None = None
     port_in_use: bool = False
     has_apt: bool = True
     has_repository: bool = False
-    has_own_repository: bool = False
+    repository_added_by_app: bool = False
     has_grafana: bool = False
     has_docker: bool = False
     runs_promtail: bool = False

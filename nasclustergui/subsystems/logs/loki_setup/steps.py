@@ -93,7 +93,7 @@ def loki_steps(facts: LokiNodeFacts, spec: LokiSpec) -> Iterator[Step]:
             step = replace(step, risk=Risk.DESTRUCTIVE, undo_text=_("No undo: older logs are deleted"))
         yield step
     files = loki_files(spec)
-    if files.digest not in facts.running_digests:
+    if files.digest not in facts.running_config_digests:
         command = shell(_CREATE_STORAGE, program.unit, spec.data_directory)
         is_writable = Command(("runuser", "-u", program.unit, "--", "test", "-w", spec.data_directory))
         yield grafana_packages.setup_step(_("Create Loki's user and directory"), facts.node, command).verified_by(
@@ -109,7 +109,7 @@ def loki_steps(facts: LokiNodeFacts, spec: LokiSpec) -> Iterator[Step]:
 def alloy_steps(facts: LokiNodeFacts, spec: LokiSpec) -> Iterator[Step]:
     """Yield the steps that the node's Alloy still needs after the installation."""
     files = alloy_files(facts, spec)
-    if facts.runs_promtail or files.digest in facts.running_digests:
+    if facts.runs_promtail or files.digest in facts.running_config_digests:
         return
     is_ready = http_responds(_("Alloy is ready"), "127.0.0.1", _ALLOY_PORT, "/-/ready")
     yield from _service_steps(facts, LogProgram.ALLOY, files, is_ready)
@@ -140,7 +140,7 @@ def removal_steps(facts: LokiNodeFacts) -> Iterator[Step]:
         yield from close_port_steps(facts.node, facts.firewall, LOKI_PORT, spec.allowed_addresses)
         step = _remove_program(facts, LogProgram.LOKI, spec.data_directory)
         yield replace(step, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone"))
-    if facts.has_own_repository and not facts.has_grafana:
+    if facts.repository_added_by_app and not facts.has_grafana:
         yield grafana_packages.remove_repository_step(facts.node)
 
 

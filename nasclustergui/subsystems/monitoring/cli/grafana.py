@@ -18,7 +18,7 @@ def add_grafana_commands(commands: CommandGroup) -> None:
     setup.add_argument("--file", metavar="PATH", help=_("install from this .deb file on the nodes"))
     setup.add_argument("--sha256", metavar="HEX", help=_("the checksum of that file"))
     setup.add_argument("--upload", action="store_true", help=_("upload the .deb files from this workstation"))
-    setup.add_argument("--bind", metavar="IP:PORT", help=_("offer it through the load balancer; empty to stop that"))
+    setup.add_argument("--bind", metavar="IP:PORT", help=_("expose it through the load balancer; empty to disable"))
     setup.add_argument("--certificate", metavar="PATH", help=_("use TLS with this PEM file on the HAProxy nodes"))
     setup.add_argument("--reset-password", action="store_true", help=_("set a new password for admin"))
     forward = add("open", _("forward a local port to Grafana through SSH, and print its URL"))

@@ -61,7 +61,7 @@ class GrafanaNodeFacts:
     is_unmodified: bool = False
     has_apt: bool = True
     has_repository: bool = False
-    has_own_repository: bool = False
+    repository_added_by_app: bool = False
     firewall: FirewallFacts = field(default_factory=FirewallFacts)
 
     def listen_addresses(self, port: int) -> list[str]:

@@ -81,7 +81,7 @@ def plan_remove_grafana(state: GrafanaState, cluster: str) -> Plan:
     """Plan to remove Grafana with its database, and the package and repository if they were added for it."""
     facts = require_server(state)
     steps = list(close_port_steps(facts.node, facts.firewall, PORT, state.spec.balancer_addresses))
-    if facts.has_own_repository and {*facts.own_packages} <= {PACKAGE}:
+    if facts.repository_added_by_app and {*facts.own_packages} <= {PACKAGE}:
         steps.append(grafana_packages.remove_repository_step(facts.node))
     removal = grafana_packages.remove_step(facts.node, PACKAGE, config=CONFIG_FOLDER, data_directory=f"/var/lib/{UNIT}")
     steps.append(replace(removal, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone")))

@@ -57,6 +57,6 @@ def _read_node(node: Node, host: str, with_firewall: bool, job: Job) -> GrafanaN
         is_unmodified="unmodified" in tags,
         has_apt="apt" in tags,
         has_repository="repository" in tags,
-        has_own_repository="own_repository" in tags,
+        repository_added_by_app="own_repository" in tags,
         firewall=read_firewall(node, job) if with_firewall or spec else FirewallFacts(),
     )

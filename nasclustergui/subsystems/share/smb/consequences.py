@@ -54,6 +54,6 @@ def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Conse
         yield Consequence(Severity.WARN, title, _("The users of one share can reach files of the other."))
     text = _("A new directory belongs to root, so set its permissions yourself.")
     if spec.common_group:
-        text = _("A new directory, or an empty one of root, becomes writable for the group “{group}”.")
+        text = _("A new directory, or an empty one owned by root, becomes writable for the group “{group}”.")
     title = _("Existing files keep their permissions, which also apply to SMB users")
     yield Consequence(Severity.INFO, title, text.format(group=COMMON_GROUP))

@@ -37,7 +37,7 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
                 title=_("Share {name} is missing or different on {nodes}").format(
                     name=share.name, nodes=summarize_names(sorted(differing))
                 ),
-                text=_("Clients get other files or rights when their address moves there."),
+                text=_("After a failover, clients may see different files or permissions."),
                 todo=(_("Make smb.conf the same on all nodes."),),
                 action=_show_action(share),
                 subject=share.name,

@@ -15,7 +15,7 @@ def account_problems(state: ShareState) -> Iterator[Problem]:
     if not state.clustered_nodes:
         return
     accounts = (*smb_users(state), *groups_in_use(state))
-    effect = _("Clients get other files or rights when their address moves there.")
+    effect = _("After a failover, clients may see different files or permissions.")
     if missing := [account for account in accounts if account.missing_on]:
         names = summarize_names(account.key for account in missing)
         nodes = summarize_names(node for account in missing for node in account.missing_on)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 from pyte import charsets, modes
 from pyte.screens import Margins
@@ -285,7 +286,7 @@ class TerminalScreen(CellGrid):
     def set_directory(self, param: str) -> None:
         """OSC 7: set the working directory from file://host/path."""
         if param.startswith("file://"):
-            self.directory = "/" + param.removeprefix("file://").partition("/")[2][:4096]
+            self.directory = "/" + unquote(param.removeprefix("file://").partition("/")[2][:4096])
 
     # ---- Queries
 

@@ -75,7 +75,7 @@ def test_leaving_node_restarts_only_a_running_loki() -> None:
 def test_running_loki_with_full_storage_is_reported() -> None:
     spec = replace(SPEC, senders={"node1": FIRST.addresses})
     digests = (loki_files(spec).digest,)
-    server = replace(FIRST, spec=spec, installed=("loki",), running_digests=digests, runs_promtail=True)
+    server = replace(FIRST, spec=spec, installed=("loki",), running_config_digests=digests, runs_promtail=True)
     assert not list(loki_drifts(LokiSetupState((server,))))
     state = LokiSetupState((replace(server, is_storage_full=True),))
     assert [drift.running_value for drift in loki_drifts(state)] == ["Loki refuses new lines"]

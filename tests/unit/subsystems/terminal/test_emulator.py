@@ -346,6 +346,7 @@ def test_titles_are_truncated_and_stripped_of_controls() -> None:
 
 def test_osc_7_sets_the_directory() -> None:
     assert SmallTerminal().feed("\x1b]7;file://node1/bricks/d1\x1b\\").terminal.directory == "/bricks/d1"
+    assert SmallTerminal().feed("\x1b]7;file://node1/my%20bricks\x1b\\").terminal.directory == "/my bricks"
 
 
 def test_overlong_style_parameter_does_not_stop_the_terminal() -> None:

@@ -492,6 +492,7 @@ def test_first_difference_of_text_and_binary_contents() -> None:
     text = contents.diff_contents("same\none\n", "same\ntwo\n", True, (ONE, TWO))
     assert text.first_difference == 5
     assert text.lines[-2:] == ("-one", "+two")
+    assert "+éabd" in contents.diff_contents("éabc", "éabd", True, (ONE, TWO)).lines
     assert contents.diff_contents("a\0b", "a\0c", True, (ONE, TWO)) == contents.ContentDiff(2, True)
     assert contents.diff_contents("abc", "abc", False, (ONE, TWO)).first_difference is None
     assert contents.diff_contents("abc", "abcd", True, (ONE, TWO)).first_difference == 3
