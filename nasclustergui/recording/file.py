@@ -415,7 +415,7 @@ def parsing_recording(path: Path | None = None) -> Iterator[None]:
 
 def unreadable_error(path: Path | None, details: str) -> InvalidRecording:
     hint = _("It is damaged, incomplete or not a recording.")
-    name = path or _("Part of this file")
+    name = path or _("Part of this recording")
     return InvalidRecording(_("{file} cannot be read as a recording.").format(file=name), hint=hint, details=details)
 
 

@@ -32,6 +32,7 @@ from nasclustergui.ui.widgets.parts import (
     Tag,
     box,
     button,
+    clear_layout,
     col,
     fixed_space,
     row,
@@ -156,8 +157,9 @@ class HostKeyDialog(SmallDialog):
 
     def _show_commands(self) -> None:
         commands = list(dict.fromkeys(console_command(key_row.error.key_type) for key_row in self.rows))
-        while len(commands) > self._commands.count():
-            self._commands.addWidget(CopyLine(commands[self._commands.count()], "#"))
+        clear_layout(self._commands)
+        for command in commands:
+            self._commands.addWidget(CopyLine(command, "#"))
 
     def _on_all(self, checked: bool) -> None:
         for key_row in self.rows:

@@ -239,3 +239,14 @@ def test_screenshots(qtbot: QtBot, output: Path, tmp_path: Path, name: str, scal
         dialog.show()
         size = "" if scale == 1.0 else f"-{scale:.0%}".rstrip("%")
         assert dialog.grab().save(str(output / f"dialog-{what}-{name}{size}.png"))
+
+
+def test_replacement_key_of_another_type_gets_its_own_command(qtbot: QtBot) -> None:
+    first = unknown_key(1)
+    dialog = HostKeyDialog([first], PROFILE)
+    qtbot.addWidget(dialog)
+    replacement = unknown_key(1, mark=77)
+    replacement.key_type = "ssh-rsa"
+    dialog.add(replacement)
+    assert console_command("ssh-rsa") in copy_lines(dialog)
+    qtbot.waitUntil(lambda: console_command(first.key_type) not in copy_lines(dialog))

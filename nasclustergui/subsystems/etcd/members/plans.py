@@ -489,7 +489,7 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
     consequences = [Consequence(Severity.WARN, secrets_warning, _("Store it where only administrators can access it."))]
     consequences.append(Consequence(Severity.OK, size_text, progress_text))
     if not state.has_leader:
-        text = _("It lacks any changes that this member has not received.")
+        text = _("The snapshot lacks any changes that this member has not received.")
         consequences.insert(0, Consequence(Severity.WARN, _("There is no leader: the snapshot may be outdated"), text))
     steps = (save, etcd_step(_("Verify the snapshot"), commands.snapshot_status(path)))
     title = _("Save an etcd snapshot")

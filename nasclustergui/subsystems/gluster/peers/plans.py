@@ -114,7 +114,7 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
     node = _another_node(peer, state)
     args = {"host": host, "id": peer.uuid, "peer": name}
     command = gluster.peer_probe(host)
-    undo_text = _("The name cannot be removed")
+    undo_text = _("A peer's additional host name cannot be removed")
     step = gluster_step(title, node, command, check="peer_present", args=args, undo_text=undo_text, follow="peer_named")
     text = _("Currently known as {names}. Existing bricks keep their names.")
     summary = _("{peer} will also be known as {host}").format(peer=name, host=host)

@@ -73,7 +73,7 @@ class LokiNodeFacts:
     Attributes:
         addresses: Its permanent IP addresses.
         managed: The programs that the application has at least begun to set up.
-        running_config_digests: For each running service, the digest of the files that it was started with and still has.
+        running_config_digests: By running service, the digest of the files that it was started with and still has.
         spec: The stored settings, if this is Loki's node.
         port_in_use: Whether something listens on one of Loki's ports.
         repository_added_by_app: Whether the application added Grafana's repository.
