@@ -22,7 +22,7 @@ from nasclustergui.core.topology import (
 MAX_ROWS = 8  # In a layer with more rows, the parts of each object start collapsed.
 MAX_OBJECTS = 12  # A layer with more objects starts collapsed.
 MAX_OUTSIDE_HOSTS = 4  # More hosts outside the profile start collapsed.
-OUTSIDE_KEY = "outside"  # The key of the group of hosts that are not in the profile.
+EXTERNAL_HOSTS_KEY = "outside"  # The key of the group of hosts that are not in the profile.
 _URGENCY = {state: rank for rank, state in enumerate(STATES_BY_URGENCY)}
 
 
@@ -107,7 +107,7 @@ class TopologyGrid:
     def _add_racks(self, topology: Topology, max_columns: int, expanded: Mapping[str, bool]) -> None:
         groups: dict[str, list[TopologyNode]] = {}
         for node in sorted(topology.nodes, key=lambda node: (not node.in_profile, not node.group)):
-            groups.setdefault(f"rack/{node.group}" if node.in_profile else OUTSIDE_KEY, []).append(node)
+            groups.setdefault(f"rack/{node.group}" if node.in_profile else EXTERNAL_HOSTS_KEY, []).append(node)
         unhealthy = _unhealthy_nodes(topology)
         expanded_by_default = _default_expanded_racks(groups, unhealthy, max_columns)
         for key, nodes in groups.items():
@@ -144,9 +144,9 @@ def _default_expanded_racks(
     groups: Mapping[str, Sequence[TopologyNode]], unhealthy: set[str], max_columns: int
 ) -> set[str]:
     """Expand all racks if they fit, or else those with unhealthy nodes if these fit."""
-    racks = {key: nodes for key, nodes in groups.items() if key != OUTSIDE_KEY}
+    racks = {key: nodes for key, nodes in groups.items() if key != EXTERNAL_HOSTS_KEY}
     troubled = {key for key, nodes in racks.items() if any(node.key in unhealthy for node in nodes)}
-    expanded = {OUTSIDE_KEY} if len(groups.get(OUTSIDE_KEY, ())) <= MAX_OUTSIDE_HOSTS else set()
+    expanded = {EXTERNAL_HOSTS_KEY} if len(groups.get(EXTERNAL_HOSTS_KEY, ())) <= MAX_OUTSIDE_HOSTS else set()
     is_only_rack = len(racks) == 1 and not troubled  # collapsing it would leave nothing to see
     if is_only_rack or sum(map(len, racks.values())) <= max_columns:
         return expanded | racks.keys()

@@ -36,7 +36,7 @@ def read_service_facts(
 ) -> ServiceFacts:
     """Read the facts for adding the service to these nodes, or to its default nodes if none are given.
 
-    The session learns to read them again before the plan runs. Raises NasError.
+    Registers a reader with the session, which reads them again before the plan runs. Raises NasError.
     """
     installer = find_installer(service)
     profile = session.profile

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.commands.status import StatusReport
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.pool import query_each, script_output
 
-# Run by a shell, like the node sample, so that it needs no additional sudo rule.
+# Run by a shell, like the script that samples a node's metrics, so that it needs no additional sudo rule.
 MOUNTS_SCRIPT = 'exec df --output=fstype,source -- "$@"'
 
 

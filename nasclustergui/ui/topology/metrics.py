@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from nasclustergui.core.topology_grid import OUTSIDE_KEY, RowKind, TopologyGrid
+from nasclustergui.core.topology_grid import EXTERNAL_HOSTS_KEY, RowKind, TopologyGrid
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.topology.model import column_title
 
@@ -69,7 +69,7 @@ def measure(grid: TopologyGrid, width: int, height: int) -> GridMetrics:
     column_width = max((width - label_width(width)) // max(len(grid.columns), 1), theme.px(_MIN_COLUMN_WIDTH))
     header_style, node_height = _header_style(grid, column_width)
     needs_racks = len(grid.columns) > max_columns(width) or any(
-        rack.name or rack.key == OUTSIDE_KEY or not rack.is_expanded for rack in grid.racks
+        rack.name or rack.key == EXTERNAL_HOSTS_KEY or not rack.is_expanded for rack in grid.racks
     )
     rack_height = theme.px(_RACK_HEIGHT) if needs_racks else 0
     layer_height = theme.px(_LAYER_HEIGHT)

@@ -24,7 +24,8 @@ class ServerRowEditor:
         self.checkbox = QCheckBox(spec.name if fixed_name else "")
         self.name = QLineEdit(spec.name)
         self.checkbox.setChecked(selected)
-        self.name.setVisible(not fixed_name)
+        if fixed_name:
+            self.name.hide()
         self.name.setPlaceholderText(_("Name"))
         self.address = QLineEdit(spec.address)
         self.weight = weight_box(spec.weight)
