@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+import threading
 import zlib
 from collections.abc import Mapping
 from contextlib import closing
@@ -20,6 +21,7 @@ MAX_ROWS = 2_000_000  # Rows per query, and entries read from one stream at a ti
 MAX_METADATA = 4 * 2**20  # Bytes of metadata.
 LATEST_TIME = 32_503_680_000  # The year 3000, which every platform can still format.
 
+_UNPACK_LOCK = threading.Lock()  # Subsystems are read in parallel, and each could otherwise allocate `MAX_ENTRY`.
 _SELECT_SCHEMA_SQL = (
     "SELECT type, name, sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_stat_' OR type != 'table' LIMIT 100"
 )
@@ -63,9 +65,11 @@ def is_time(value: object) -> bool:
 def unpack(packed: bytes, dictionary: bytes = b"", *, complete: bool = True) -> bytes:
     """Decompress an entry. A stream block is never `complete`, since more may be appended to it."""
     unpacker = zlib.decompressobj(zdict=dictionary) if dictionary else zlib.decompressobj()
-    body = unpacker.decompress(packed, MAX_ENTRY + 1)
-    if len(body) > MAX_ENTRY:
-        raise too_large(MAX_ENTRY)
+    with _UNPACK_LOCK:
+        body = unpacker.decompress(packed, MAX_ENTRY + 1)
+        if len(body) > MAX_ENTRY:
+            del body  # The error's traceback would keep it in memory.
+            raise too_large(MAX_ENTRY)
     if complete and not unpacker.eof:
         raise ValueError(_("An entry is incomplete."))
     return body
