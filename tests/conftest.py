@@ -25,6 +25,20 @@ def pytest_collection_finish() -> None:
     gc.enable()
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_teardown() -> Iterator[None]:
+    """Pause automatic garbage collection, which the window turns off altogether.
+
+    A collection that starts inside one QObject's destructor can deadlock in that of another.
+    """
+    threshold = gc.get_threshold()
+    gc.set_threshold(0)
+    try:
+        return (yield)
+    finally:
+        gc.set_threshold(*threshold)
+
+
 @pytest.fixture(scope="session")
 def _homes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """Generate new directory names. pytest's own numbering would list all earlier directories for every test."""
