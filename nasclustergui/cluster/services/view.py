@@ -121,7 +121,10 @@ class ServicesSection(ActionTable):
             context = DialogContext(self.state.consul, profile, self.window(), self.reader)
             self.open_plan_dialog(RegisterServiceDialog(context))
         else:
-            raise NasError(self.state.incomplete[store])
+            raise self._unread_error(store)
+
+    def _unread_error(self, store: StoreKind) -> NasError:
+        return NasError(self.state.incomplete.get(store, _("No services are visible")))
 
     def _open_follow_dialog(self, instance: ServiceInstance) -> None:
         balancers = self._cluster_state().state_of(BALANCER)
@@ -131,11 +134,11 @@ class ServicesSection(ActionTable):
         self.open_plan_dialog(FollowServiceDialog(balancers, self._profile, self.window(), suggestion=suggestion))
 
     def _plan_deregister(self, instance: ServiceInstance) -> Plan:
-        if instance.store is StoreKind.CONSUL:
-            assert self.state.consul is not None
+        if instance.store is StoreKind.CONSUL and self.state.consul is not None:
             node = consul_node_name(self.state.consul, instance.node)
             return consul_plans.plan_deregister_instance(self.state.consul, node, instance.id, self._profile.name)
-        assert self.state.etcd is not None
+        if instance.store is not StoreKind.ETCD or self.state.etcd is None:
+            raise self._unread_error(instance.store)
         return plans.plan_deregister(
             self.state.etcd, instance.service, (instance.node,), self._profile, instance_id=instance.id
         )
