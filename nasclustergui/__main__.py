@@ -68,12 +68,12 @@ def _run_window_without_finalization(options: Namespace) -> int:
 
 def _parse_arguments(args: Sequence[str]) -> Namespace:
     from nasclustergui.cli.arguments import build_parser, expand_recording_argument, language_option
-    from nasclustergui.console.parser import own_arguments
+    from nasclustergui.console.parser import arguments_before_double_dash
     from nasclustergui.core.i18n import set_language
 
     args = expand_recording_argument(args)
     set_language(language_option(args))
-    return build_parser("--json" in own_arguments(args), args).parse_args(args)
+    return build_parser("--json" in arguments_before_double_dash(args), args).parse_args(args)
 
 
 def _run_command(options: Namespace) -> int:

@@ -29,14 +29,14 @@ from PySide6.QtWidgets import QApplication
 from nasclustergui.core import bugs
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, set_language
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.local import display
 from nasclustergui.local.bug_log import BugLog
 from nasclustergui.local.crashes import CrashFile
 from nasclustergui.local.paths import bugs_file, crashes_dir
 from nasclustergui.local.settings_store import load_settings
-from nasclustergui.recording import SUFFIX
+from nasclustergui.recording import RECORDING_SUFFIX
 from nasclustergui.ui import qt_translations
 from nasclustergui.ui.dialogs.bugs import BugDialogs
 from nasclustergui.ui.screen_size import set_initial_size
@@ -86,7 +86,7 @@ class BackgroundLoader(QObject):
         """Open a double-clicked file, or remember it if loading has not finished."""
         if self.opener is not None:
             self.opener.open_file(path)
-        elif path.suffix.lower() == SUFFIX:
+        elif path.suffix.lower() == RECORDING_SUFFIX:
             self._launch = replace(self._launch, recording=str(path))
         else:
             self._launch = replace(self._launch, cluster=str(path))
@@ -98,9 +98,9 @@ class BackgroundLoader(QObject):
     def _load(self) -> None:
         try:
             import nasclustergui.window.cluster_opener  # noqa: F401  # imported only to preload it
-            from nasclustergui.registry import load_pages
+            from nasclustergui.registry import import_page_modules
 
-            load_pages()
+            import_page_modules()
         except BaseException as error:  # also a library's SystemExit, which would end the thread silently
             self._failed.emit(error)
         else:
@@ -116,10 +116,10 @@ class BackgroundLoader(QObject):
             qWarning(details)
             QApplication.exit(1)
             return
-        hint = _("A part of it is missing or damaged. Reinstall the application.")
+        hint = _("A part of the application is missing or damaged. Reinstall the application.")
         page = ErrorPlaceholder(NasError(_("The application could not be loaded."), hint=hint, details=details))
-        page.retry.connect(self.start_loading)
-        self._window.show_standalone(page)
+        page.retry_requested.connect(self.start_loading)
+        self._window.show_instead_of_pages(page)
         self._window.status_bar.set_disconnected()
 
     def _on_loaded(self) -> None:
@@ -150,7 +150,7 @@ class SmokeTest(QObject):
 
     def _check_ready(self) -> None:
         workspace = self._opener.workspace
-        is_ready = workspace is not None and not workspace.controller.state.unread
+        is_ready = workspace is not None and not workspace.controller.state.never_read_subsystems
         if is_ready or (not (self._launch.cluster or self._launch.recording) and self._opener.welcome is not None):
             self._finish(0)
         elif time.monotonic() > self._deadline:
@@ -174,14 +174,14 @@ def main(launch: LaunchOptions) -> int:
     app = QApplication.instance() or _create_application()
     assert isinstance(app, QApplication)
     crashes = CrashFile(crashes_dir())
-    crashes.begin()
+    crashes.start_capture()
     qt_translations.install_qt_translations(app)
     dialogs = BugDialogs()
     bugs.install_hooks(BugLog(bugs_file()).write, dialogs.show)
     app.setApplicationName("nasclustergui")
     app.setApplicationDisplayName(APP_NAME)
     app.setDesktopFileName("org.nasclustergui.NasClusterGui")
-    app.setWindowIcon(QIcon(str(resource("icons", "app.svg"))))
+    app.setWindowIcon(QIcon(str(bundled_path("icons", "app.svg"))))
     style.install_style(app)
     theme.apply_theme(launch.theme or settings.theme, settings.text_scale / 100.0, settings.reduce_motion)
     window = MainWindow()
@@ -191,11 +191,11 @@ def main(launch: LaunchOptions) -> int:
     loader = BackgroundLoader(window, launch, settings)
     if isinstance(app, Application):
         app.file_opened.connect(loader.open_file)
-    window.painted.connect(lambda: QTimer.singleShot(LOAD_DELAY_MS, loader.start_loading))
+    window.first_painted.connect(lambda: QTimer.singleShot(LOAD_DELAY_MS, loader.start_loading))
     window.show()
     _close_on_signals(window)
     status = app.exec()
-    crashes.end()
+    crashes.stop_capture()
     return status
 
 

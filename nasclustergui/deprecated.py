@@ -18,7 +18,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cache, wraps
 from importlib import import_module
 from importlib.machinery import ModuleSpec
-from types import FunctionType, ModuleType
+from types import ModuleType
 from typing import Any
 
 from nasclustergui.core.resources import resource_text
@@ -99,7 +99,9 @@ def _alias_keywords(path: str, keywords: Mapping[str, str]) -> None:
         owner = getattr(owner, class_name)
     # A named tuple's `_replace` takes the keywords of its constructor.
     for function_name in (name, "_replace") if name == "__new__" and hasattr(owner, "_replace") else (name,):
-        setattr(owner, function_name, _with_keyword_aliases(keywords, getattr(owner, function_name)))
+        function = _with_keyword_aliases(keywords, getattr(owner, function_name))
+        is_static = isinstance(vars(owner).get(function_name), staticmethod)
+        setattr(owner, function_name, staticmethod(function) if is_static else function)
 
 
 def _with_keyword_aliases(keywords: Mapping[str, str], function: Callable[..., Any]) -> Callable[..., Any]:
@@ -115,34 +117,53 @@ def _with_keyword_aliases(keywords: Mapping[str, str], function: Callable[..., A
 
 def _alias_members(cls: type, members: Mapping[str, str]) -> None:
     for old_name, new_name in members.items():
-        is_method = isinstance(vars(cls).get(new_name), FunctionType)
-        alias = _method_alias(cls, old_name, new_name) if is_method else _attribute_alias(new_name)
-        setattr(cls, old_name, alias)
+        setattr(cls, old_name, _MemberAlias(old_name, new_name))
 
     def adopt_overrides(subclass: type, **kwargs: Any) -> None:
-        """Make an override under an earlier name take effect under the current one."""
         super(cls, subclass).__init_subclass__(**kwargs)  # type: ignore[arg-type]
         if subclass.__module__.startswith(_PREFIX):
             return
         for old_name, new_name in members.items():
-            if old_name in vars(subclass) and new_name not in vars(subclass):
-                setattr(subclass, new_name, vars(subclass)[old_name])
+            _adopt_override(subclass, old_name, new_name)
 
     if "__init_subclass__" not in vars(cls):
         hook: Any = adopt_overrides
         cls.__init_subclass__ = classmethod(hook)  # type: ignore[assignment]
 
 
-def _attribute_alias(new_name: str) -> property:
-    return property(lambda self: getattr(self, new_name), lambda self, value: setattr(self, new_name, value))
+def _adopt_override(subclass: type, old_name: str, new_name: str) -> None:
+    """Make an override under an earlier name, in the class or in a mixin, take effect under the current name."""
+    namespace = next(vars(base) for base in subclass.__mro__ if old_name in vars(base) or new_name in vars(base))
+    if new_name in namespace or isinstance(namespace[old_name], _MemberAlias):
+        return
+    override = namespace[old_name]
+    setattr(subclass, new_name, override)
+    if hasattr(override, "__get__"):
+        setattr(subclass, old_name, override)
+    else:  # A default value, which an instance may replace under either name.
+        setattr(subclass, old_name, _MemberAlias(old_name, new_name))
 
 
-def _method_alias(cls: type, old_name: str, new_name: str) -> Callable[..., Any]:
-    def call(self: Any, *args: Any, **kwargs: Any) -> Any:
-        # Skip overrides under the earlier name: they get here through `super()`.
-        for base in type(self).__mro__:
-            if base is cls or (new_name in vars(base) and old_name not in vars(base)):
-                break
-        return vars(base)[new_name].__get__(self, type(self))(*args, **kwargs)
+class _MemberAlias:
+    """Forwards an earlier name to the current attribute, property, method or signal, on instances and on the class."""
 
-    return call
+    def __init__(self, old_name: str, new_name: str) -> None:
+        self._old_name = old_name
+        self._new_name = new_name
+
+    def __get__(self, instance: Any, owner: type) -> Any:
+        target = owner if instance is None else instance
+        overriding_classes = [base for base in owner.__mro__ if self._is_overridden_in(base)]
+        if overriding_classes:
+            # An override under the earlier name got here through `super()`, and must not be called again.
+            target = super(overriding_classes[-1], target)
+        elif instance is None:
+            return getattr(owner, self._new_name, self)  # An instance attribute has no value on the class.
+        return getattr(target, self._new_name)
+
+    def __set__(self, instance: Any, value: Any) -> None:
+        setattr(instance, self._new_name, value)
+
+    def _is_overridden_in(self, cls: type) -> bool:
+        namespace = vars(cls)
+        return self._new_name in namespace and not isinstance(namespace.get(self._old_name, self), _MemberAlias)

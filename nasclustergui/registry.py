@@ -31,7 +31,7 @@ class Group(StrEnum):
     MONITORING = "monitoring"
 
 
-class Entry(NamedTuple):
+class RegistryEntry(NamedTuple):
     """A subsystem, or a page about the whole cluster.
 
     Attributes:
@@ -39,11 +39,11 @@ class Entry(NamedTuple):
         icon: The sidebar icon.
         title: The sidebar title.
         package: The subsystem's package, whose `subsystem.py` defines SUBSYSTEM. Empty for a cluster-wide page.
-        commands: Help text for its command group, or "" if it has no commands.
-        page: Whether it has a page.
+        cli_help: Help text for its command group, or "" if it has no commands.
+        has_page: Whether it has a page.
         profile: Whether it adds fields to the cluster profile's form, as the class `PART` in its `profile_form.py`.
         group: A `Group`, or the heading of a sidebar group of its own.
-        tab_of: The ID of the page that shows this page as a tab. It then has no sidebar entry.
+        parent_page_id: The ID of the page that shows this page as a tab. It then has no sidebar entry.
         keywords: English words that find the page in the search, separated by spaces.
     """
 
@@ -51,11 +51,11 @@ class Entry(NamedTuple):
     icon: str = ""
     title: str = ""
     package: str = ""
-    commands: str = ""
-    page: bool = True
+    cli_help: str = ""
+    has_page: bool = True
     profile: bool = False
     group: str = Group.OTHER
-    tab_of: str = ""
+    parent_page_id: str = ""
     keywords: str = ""
 
     @property
@@ -64,11 +64,11 @@ class Entry(NamedTuple):
         return self.package.rpartition(".")[2]
 
 
-SEPARATOR = Entry("")  # Has no effect. Kept for third-party subsystems that add it to `MORE`.
-MORE: list[Entry] = []  # Third-party subsystems. Add them before the window opens.
+SEPARATOR = RegistryEntry("")  # Has no effect. Kept for third-party subsystems that add it to `MORE`.
+MORE: list[RegistryEntry] = []  # Third-party subsystems. Add them before the window opens.
 
 
-def entries() -> tuple[Entry, ...]:
+def registry_entries() -> tuple[RegistryEntry, ...]:
     """Return all entries, with titles in the active language."""
     package = "nasclustergui.subsystems"
     gluster_help = _("manage GlusterFS volumes and the pool: list, create, heal, snapshots, peers …")
@@ -76,157 +76,161 @@ def entries() -> tuple[Entry, ...]:
     monitoring_help = _("manage Prometheus: queries, alert rules, silences, Grafana dashboards …")
     balancer_help = _("manage load balancers: create, edit, drain servers, virtual IPs …")
     return (
-        Entry(
+        RegistryEntry(
             id="overview",
             icon="layout-dashboard",
             title=_("Overview"),
             group=Group.CLUSTER,
             keywords="overview dashboard status health topology capacity",
         ),
-        Entry(id="nodes", icon="server", title=_("Nodes"), group=Group.CLUSTER, keywords="nodes hosts machines"),
-        Entry(
+        RegistryEntry(
+            id="nodes", icon="server", title=_("Nodes"), group=Group.CLUSTER, keywords="nodes hosts machines"
+        ),
+        RegistryEntry(
             id="gluster",
             icon="database",
             title="GlusterFS",
             package=f"{package}.gluster",
-            commands=gluster_help,
+            cli_help=gluster_help,
             group=Group.STORAGE,
             keywords="storage volumes bricks",
         ),
-        Entry(
+        RegistryEntry(
             id="ceph",
             icon="disc",
             title="Ceph",
             package=f"{package}.ceph",
-            commands=_("manage Ceph: health, OSDs, pools, RBD images …"),
+            cli_help=_("manage Ceph: health, OSDs, pools, RBD images …"),
             profile=True,
             group=Group.STORAGE,
             keywords="storage osd pools rbd images cephfs",
         ),
-        Entry(
+        RegistryEntry(
             id="drbd",
             icon="copy",
             title="DRBD",
             package=f"{package}.drbd",
-            commands=_("manage DRBD resources: list, create, switch over, verify, resolve a split-brain …"),
+            cli_help=_("manage DRBD resources: list, create, switch over, verify, resolve a split-brain …"),
             profile=True,
             group=Group.STORAGE,
             keywords="storage mirror replicated block devices resources",
         ),
-        Entry(
+        RegistryEntry(
             id="share",
             icon="share-2",
             title=_("Shares"),
             package=f"{package}.share",
-            commands=_("manage SMB shares and NFS exports: set up, create, users, sessions …"),
+            cli_help=_("manage SMB shares and NFS exports: set up, create, users, sessions …"),
             profile=True,
             group=Group.CLIENT_ACCESS,
             keywords="shares smb cifs samba ctdb nfs ganesha exports users sessions",
         ),
-        Entry(
+        RegistryEntry(
             id="balancer",
             icon="scale",
             title=_("Load balancer"),
             package=f"{package}.balancer",
-            commands=balancer_help,
+            cli_help=balancer_help,
             profile=True,
             group=Group.CLIENT_ACCESS,
             keywords="load balancer haproxy keepalived virtual ip",
         ),
-        Entry(
+        RegistryEntry(
             id="docker",
             icon="container",
             title=_("Docker Swarm"),
             package=f"{package}.docker",
-            commands=_("manage Docker services, stacks, containers …"),
+            cli_help=_("manage Docker services, stacks, containers …"),
             group=Group.CONTAINERS,
             keywords="containers services stacks orchestration",
         ),
-        Entry(
+        RegistryEntry(
             id="k3s",
             icon="boxes",
             title="K3s",
             package=f"{package}.k3s",
-            commands=_("manage K3s: nodes, workloads, logs, manifests …"),
+            cli_help=_("manage K3s: nodes, workloads, logs, manifests …"),
             profile=True,
             group=Group.CONTAINERS,
             keywords="kubernetes k8s kubectl pods deployments workloads",
         ),
-        Entry(
+        RegistryEntry(
             id="config",
             icon="key-round",
             title="etcd",
             package=f"{package}.etcd",
-            commands=etcd_help,
+            cli_help=etcd_help,
             profile=True,
             group=Group.CONFIGURATION,
             keywords="configuration keys",
         ),
-        Entry(
+        RegistryEntry(
             id="consul",
             icon="waypoints",
             title="Consul",
             package=f"{package}.consul",
-            commands=_("manage Consul: members, services, checks, keys, snapshots …"),
+            cli_help=_("manage Consul: members, services, checks, keys, snapshots …"),
             profile=True,
             group=Group.CONFIGURATION,
             keywords="service discovery catalog health checks datacenters",
         ),
-        Entry(
+        RegistryEntry(
             id="services",
             icon="route",
             title=_("Service discovery"),
             group=Group.CONFIGURATION,
             keywords="service discovery registered services instances health checks",
         ),
-        Entry(
+        RegistryEntry(
             id="drift",
             icon="git-compare",
             title=_("Drift"),
             group=Group.CONFIGURATION,
             keywords="configuration drift differences",
         ),
-        Entry(
+        RegistryEntry(
             id="monitoring",
             icon="activity",
             title=_("Metrics"),
             package=f"{package}.monitoring",
-            commands=monitoring_help,
+            cli_help=monitoring_help,
             group=Group.MONITORING,
             keywords="metrics monitoring charts performance prometheus",
         ),
-        Entry(id="alerts", icon="bell", title=_("Alerts"), group=Group.MONITORING, keywords="alerts problems warnings"),
-        Entry("terminal", package=f"{package}.terminal", page=False),
-        Entry(
+        RegistryEntry(
+            id="alerts", icon="bell", title=_("Alerts"), group=Group.MONITORING, keywords="alerts problems warnings"
+        ),
+        RegistryEntry("terminal", package=f"{package}.terminal", has_page=False),
+        RegistryEntry(
             id="logs",
             icon="scroll-text",
             title=_("Logs"),
             package=f"{package}.logs",
-            commands=_("collect the logs of all nodes on one node"),
+            cli_help=_("collect the logs of all nodes on one node"),
             group=Group.MONITORING,
             keywords="logs journal syslog",
         ),
-        Entry(
+        RegistryEntry(
             id="timeline",
             icon="history",
             title=_("Timeline"),
             group=Group.MONITORING,
             keywords="timeline events history what happened last night",
         ),
-        Entry(
+        RegistryEntry(
             id="audit",
             icon="list-checks",
             title=_("Audit log"),
             group=Group.MONITORING,
             keywords="audit log changes undo",
         ),
-        Entry(
+        RegistryEntry(
             id="scaling",
             icon="trending-up",
             title=_("Scaling"),
             package=f"{package}.scaling",
-            commands=_("manage scaling policies and show scaling decisions"),
-            tab_of="docker",
+            cli_help=_("manage scaling policies and show scaling decisions"),
+            parent_page_id="docker",
             group=Group.CONTAINERS,
             keywords="scaling autoscaling policies",
         ),
@@ -234,9 +238,9 @@ def entries() -> tuple[Entry, ...]:
     )
 
 
-def sidebar_groups() -> list[tuple[str, list[Entry]]]:
+def sidebar_groups() -> list[tuple[str, list[RegistryEntry]]]:
     """Return the sidebar's groups in order, each with its heading and its pages. The first group has no heading."""
-    pages = [entry for entry in entries() if entry.id and entry.page and not entry.tab_of]
+    pages = [entry for entry in registry_entries() if entry.id and entry.has_page and not entry.parent_page_id]
     headings: dict[str, str] = {
         Group.CLUSTER: "",
         Group.STORAGE: _("Storage"),
@@ -251,8 +255,8 @@ def sidebar_groups() -> list[tuple[str, list[Entry]]]:
     return [(heading, members) for heading, members in groups if members]
 
 
-def subsystem_entries() -> tuple[tuple[Entry, Subsystem[Any, Any]], ...]:
-    return tuple((entry, _load_subsystem(entry.package)) for entry in entries() if entry.package)
+def subsystem_entries() -> tuple[tuple[RegistryEntry, Subsystem[Any, Any]], ...]:
+    return tuple((entry, _load_subsystem(entry.package)) for entry in registry_entries() if entry.package)
 
 
 def subsystems() -> tuple[Subsystem[Any, Any], ...]:
@@ -260,8 +264,8 @@ def subsystems() -> tuple[Subsystem[Any, Any], ...]:
 
 
 @cache
-def _cached_subsystems(*_more: Entry) -> tuple[Subsystem[Any, Any], ...]:
-    """Cached because it is called many times a second, and `entries` translates all titles on each call."""
+def _cached_subsystems(*_more: RegistryEntry) -> tuple[Subsystem[Any, Any], ...]:
+    """Cached because it is called many times a second, and `registry_entries` translates all titles on each call."""
     return tuple(subsystem for _entry, subsystem in subsystem_entries())
 
 
@@ -291,25 +295,25 @@ def page_modules(profile: Profile) -> Iterator[tuple[Subsystem[Any, Any], Any]]:
     session, the job runner and the window.
     """
     for entry, subsystem in subsystem_entries():
-        if subsystem.absence_error(profile) is None:
+        if subsystem.not_configured_error(profile) is None:
             yield subsystem, _load_page_module(entry.package)
 
 
-def load_pages() -> None:
+def import_page_modules() -> None:
     """Import all page modules now, so that no import delays the response to user input."""
-    for entry in entries():
+    for entry in registry_entries():
         if entry.package:
             _load_page_module(entry.package)
 
 
-def profile_parts() -> list[type]:
-    """Return the `ProfilePart` classes that subsystems contribute to the profile form."""
-    return [import_module(f"{entry.package}.profile_form").PART for entry in entries() if entry.profile]
+def profile_form_part_classes() -> list[type]:
+    """Return the `ProfileFormSection` classes that subsystems contribute to the profile form."""
+    return [import_module(f"{entry.package}.profile_form").PART for entry in registry_entries() if entry.profile]
 
 
 def configured_subsystems(profile: Profile) -> tuple[Subsystem[Any, Any], ...]:
     """Return the subsystems that a cluster with this profile has."""
-    return tuple(subsystem for subsystem in subsystems() if subsystem.absence_error(profile) is None)
+    return tuple(subsystem for subsystem in subsystems() if subsystem.not_configured_error(profile) is None)
 
 
 if not TYPE_CHECKING:

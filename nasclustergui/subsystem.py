@@ -24,12 +24,12 @@ from nasclustergui.core.drift import Drift
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Effect, FailureScenario
+from nasclustergui.core.impact import FailureEffect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile, ServerKind
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.core.search import SearchItem, SearchSource
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.topology import Edge, TopologyRow
@@ -37,7 +37,7 @@ from nasclustergui.machines.model import NodeState
 
 if TYPE_CHECKING:
     from nasclustergui.core.dashboards import GrafanaDashboard, MetricsEndpoint
-    from nasclustergui.execution.guard import Guard
+    from nasclustergui.execution.guard import ClusterLockGuard
     from nasclustergui.local.credentials import Credentials
     from nasclustergui.machines.manager import NodesManager
     from nasclustergui.recording.playback import Playback
@@ -59,22 +59,22 @@ class Cluster(Protocol):
     """The parts of an open cluster that a manager can use.
 
     Attributes:
-        live: True if the cluster is polled until it is closed, False if it is read once.
-        machines: The nodes' manager. Its `read()` returns the latest samples without blocking.
+        is_polling: True if the cluster is polled until it is closed, False if it is read once.
+        nodes_manager: The nodes' manager. Its `current_state()` returns the latest samples without blocking.
         playback: The recording that is played back instead of a real cluster, if any.
         recorder: Receives the responses of services that are not queried over SSH.
     """
 
     profile: Profile
     nodes: SshNodes
-    machines: NodesManager
+    nodes_manager: NodesManager
     credentials: Credentials | None
     user: str
-    live: bool
+    is_polling: bool
     playback: Playback | None
     recorder: Recorder | None
 
-    def changed(self, subsystem: str) -> None:
+    def request_refresh(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem's state. Thread-safe."""
 
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
@@ -93,7 +93,7 @@ class Cluster(Protocol):
 class Manager(ABC, Generic[S]):
     """Reads the state of one service and runs the steps of its plans, in worker threads.
 
-    For each step, the executor calls `check`, `run`, `follow` and `verify`, in that order; see `execution.driver`.
+    For each step, the executor calls `check_precondition`, `run`, `wait_for_task` and `verify`, in that order.
 
     Attributes:
         runs_on_workstation: Whether its steps run on this workstation, so that they need not name a node.
@@ -118,7 +118,7 @@ class Manager(ABC, Generic[S]):
         """Read the state for a single use, when no later reading will pick up slow results."""
         return self.read(job)
 
-    def with_details(self, state: S, job: Job) -> S:
+    def read_slow_details(self, state: S, job: Job) -> S:
         """Add the details that take longer to read to a state that will not be refreshed."""
         return state
 
@@ -126,14 +126,14 @@ class Manager(ABC, Generic[S]):
         """Return the nodes that the service considers disconnected, if it can tell without waiting for them."""
         return frozenset()
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Check that the step can still run. By default there is nothing to check."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a step's command."""
         raise InvalidInput(_("“{command}” is not supported.").format(command=" ".join(command.argv)))
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Wait for the work that the step started. By default a step is complete when its command returns."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
@@ -144,11 +144,11 @@ class Manager(ABC, Generic[S]):
         """Return the events from before the window was opened, as far as the service keeps them."""
         return ()
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return a function to re-read each type of state, so that a plan can be rebuilt just before it runs."""
         return {}
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         """Discard cached data after a change, so that the next reading queries everything."""
 
     def allow_retry(self) -> None:
@@ -177,52 +177,52 @@ class NodeComponent(NamedTuple):
 
     Attributes:
         node: The node's name in the profile.
-        state: The severity it gives the node unless something worse applies, such as "critical".
+        node_severity: The severity it gives the node unless something worse applies, such as "critical".
         status_text: The node's status text in that case, such as "Brick offline", or "" for no effect.
         status_detail: A detail for the status text, such as "of data".
         name: The label of its row below the node. Empty if it has no row.
         icon: The row's icon.
         key: The row's stable identifier.
-        row: The severity, status text and remark shown in the row.
+        row_status: The severity, status text and remark shown in the row.
         belongs_to: What it belongs to, such as a volume.
         path: The directory that holds its data.
         device: The device that holds its data.
         usage_text: Its disk usage, as text.
         tooltip: Its full name, for the tooltip.
         repair_action: The action to offer if its disk fails.
-        vital: Whether users lose something while the node is offline.
+        outage_affects_users: Whether users lose something while the node is offline.
         unresponsive: Whether it is not responding.
         can_join: Whether the node has not joined the service yet, but could.
         removal_blocker: A sentence on why the node cannot simply be removed from the cluster.
         stale: Whether the data comes from an earlier reading.
-        virtual_ip: Whether it is a virtual IP that moves to another node on failure.
+        is_virtual_ip: Whether it is a virtual IP that moves to another node on failure.
     """
 
     node: str
-    state: str = "ok"
+    node_severity: str = "ok"
     status_text: str = ""
     status_detail: str = ""
     name: str = ""
     icon: str = ""
     key: str = ""
-    row: tuple[str, str, str] = ("ok", "", "")
+    row_status: tuple[str, str, str] = ("ok", "", "")
     belongs_to: str = ""
     path: str = ""
     device: str = ""
     usage_text: str = ""
     tooltip: str = ""
     repair_action: Action | None = None
-    vital: bool = False
+    outage_affects_users: bool = False
     unresponsive: bool = False
     can_join: bool = False
     removal_blocker: str = ""
     stale: bool = False
-    virtual_ip: bool = False
+    is_virtual_ip: bool = False
 
     @property
-    def row_state(self) -> str:
+    def row_severity(self) -> str:
         """The severity shown in its own row, such as "critical"."""
-        return self.row[0]
+        return self.row_status[0]
 
 
 class Role(NamedTuple):
@@ -284,34 +284,34 @@ class LifecycleSteps(NamedTuple):
 
     A joining node must be able to connect to each (address, TCP port) of `required_ports`, or the join is refused.
 
-    `existing_settings` names what a drain would set but finds already set. The drain's record keeps these names, and
-    the undrain omits each step whose `args["clears"]` is one of them.
+    `settings_set_before_drain` names what a drain would set but finds already set. The drain's record keeps these
+    names, and the undrain omits each step whose `driver_args["clears"]` is one of them.
     """
 
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
     blockers: tuple[Problem, ...] = ()
     required_ports: tuple[tuple[str, int], ...] = ()
-    existing_settings: tuple[str, ...] = ()
+    settings_set_before_drain: tuple[str, ...] = ()
 
     def steps_preserving(self, settings: Collection[str]) -> tuple[Step, ...]:
-        return tuple(step for step in self.steps if step.args.get("clears") not in settings)
+        return tuple(step for step in self.steps if step.driver_args.get("clears") not in settings)
 
 
 class OverviewTile(NamedTuple):
     """A total in the header of the Overview page.
 
-    It shows the title and the value with its unit. The state replaces the icon unless it is "ok", and the footer is in
-    the tooltip. The level, from 0 to 1, is not displayed; see `Capacity`.
+    It shows the title and the value with its unit. `display_state` replaces the icon unless it is "ok".
+    `fill_fraction`, from 0 to 1, is not displayed; see `Capacity`.
     """
 
     icon: str
     title: str
     value: str
     unit: str = ""
-    footer: str = ""
-    state: str = ""
-    level: float | None = None
+    tooltip_detail: str = ""
+    display_state: str = ""
+    fill_fraction: float | None = None
     stale: bool = False
 
 
@@ -320,8 +320,8 @@ class Capacity(NamedTuple):
 
     Attributes:
         used: In bytes, like `total`; None if unknown.
-        action: The action ID that opens it.
-        usage_chart: The ID of a `Chart` that has the used percentage under `name`. Its history gives the forecast.
+        open_action_id: The action ID that opens it.
+        usage_chart_id: The ID of a `Chart` that has the used percentage under `name`. Its history gives the forecast.
         warning: A shortage that the totals do not show.
         stale: Whether the sizes come from an earlier reading.
     """
@@ -329,8 +329,8 @@ class Capacity(NamedTuple):
     name: str
     used: int | None
     total: int | None
-    action: str = ""
-    usage_chart: str = ""
+    open_action_id: str = ""
+    usage_chart_id: str = ""
     warning: str = ""
     stale: bool = False
 
@@ -421,7 +421,7 @@ class ImpactHooks(Generic[S, M]):
         """Whether the subsystem takes part in failure simulation."""
         return _overrides(self, ImpactHooks, "impact")
 
-    def impact(self, state: S, scenario: FailureScenario) -> Iterable[Effect]:
+    def impact(self, state: S, scenario: FailureScenario) -> Iterable[FailureEffect]:
         """Return the effects of losing these nodes and disks. There are none if the service does not use them.
 
         Losing more must never give a milder result. Anything unknown is reported as an effect of its own, even if it
@@ -436,7 +436,9 @@ class ImpactHooks(Generic[S, M]):
         """
         return ()
 
-    def check_reboot(self, state: S, manager: M, cluster: Cluster, nodes: frozenset[str], job: Job) -> Iterable[Effect]:
+    def check_reboot(
+        self, state: S, manager: M, cluster: Cluster, nodes: frozenset[str], job: Job
+    ) -> Iterable[FailureEffect]:
         """Query the cluster before a reboot of these nodes, for what `impact` cannot tell from the state.
 
         That is liveness (whatever has to take over responds) and boot readiness (everything on the nodes will start
@@ -567,11 +569,11 @@ class OverviewHooks(Generic[S]):
     def setup_suggestion(self, state: S, outside: Sequence[str]) -> tuple[str, str, Action] | None:
         """Suggest how to start if the service is not set up yet, as a sentence, a reason and a button.
 
-        `outside` lists the online nodes that do not yet meet the requirements for joining the service.
+        `outside` lists the online nodes that have not yet joined the service.
         """
         return None
 
-    def awaited_data(self, state: S | None) -> str:
+    def awaited_data_text(self, state: S | None) -> str:
         """Name what has never been read, to complete "Waiting for …". Return "" if everything has been read."""
         return self.name if state is None else ""
 
@@ -579,7 +581,7 @@ class OverviewHooks(Generic[S]):
         """Return the evidence for the status "Healthy", such as "3 of 3 members online"."""
         return ""
 
-    def stale_parts(self, state: S) -> str:
+    def stale_parts_text(self, state: S) -> str:
         """Name the parts of the state that are stale, for the status bar."""
         return ""
 
@@ -669,27 +671,27 @@ class Subsystem(
     @cached_property
     def has_state(self) -> bool:
         """Whether the subsystem has a manager and is polled. If not, it only has a page."""
-        return _overrides(self, Subsystem, "connect")
+        return _overrides(self, Subsystem, "create_manager")
 
     @cached_property
     def has_cluster_lock(self) -> bool:
         """Whether the subsystem provides the cluster lock."""
-        return _overrides(self, Subsystem, "guard")
+        return _overrides(self, Subsystem, "create_cluster_lock")
 
     @cached_property
     def has_connection_test(self) -> bool:
         """Whether the connection test of a profile includes the service."""
         return _overrides(self, Subsystem, "connection_test_result")
 
-    def connect(self, cluster: Cluster) -> M | None:
+    def create_manager(self, cluster: Cluster) -> M | None:
         """Create the manager, without I/O or slow imports. Return None if the subsystem has no state."""
         return None
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         """Return an error that explains why a cluster with this profile lacks the service, or None if it has it."""
         return None
 
-    def guard(self, cluster: Cluster, manager: M | None) -> Guard:
+    def create_cluster_lock(self, cluster: Cluster, manager: M | None) -> ClusterLockGuard:
         """Return the cluster lock, if this subsystem provides it.
 
         `manager` is None if the cluster lacks the service.

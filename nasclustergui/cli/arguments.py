@@ -12,27 +12,27 @@ from nasclustergui.console.commands import (
     CommandGroup,
     add_common_options,
     add_global_options,
-    add_positionals,
-    seconds,
+    add_positional_words,
+    non_negative_seconds,
 )
-from nasclustergui.console.parser import CommandParser, JsonParser, own_arguments
+from nasclustergui.console.parser import CommandParser, JsonParser, arguments_before_double_dash
 from nasclustergui.core.i18n import _
 from nasclustergui.core.settings import THEMES
-from nasclustergui.recording import DEMO, OPTIONAL_PARTS, SUFFIX
-from nasclustergui.registry import entries
+from nasclustergui.recording import DEMO_RECORDING_NAME, OPTIONAL_PARTS, RECORDING_SUFFIX
+from nasclustergui.registry import registry_entries
 
 
 def language_option(argv: Sequence[str]) -> str | None:
     """Return the value of --language, which is needed to translate the parser's own texts."""
     parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
     parser.add_argument("--language", nargs="?")
-    language: str | None = parser.parse_known_args(own_arguments(argv))[0].language
+    language: str | None = parser.parse_known_args(arguments_before_double_dash(argv))[0].language
     return language
 
 
 def expand_recording_argument(argv: Sequence[str]) -> Sequence[str]:
     """Treat a recording file as first argument, as passed by a double click, like `--recording FILE`."""
-    return ("--recording", *argv) if argv and argv[0].lower().endswith(SUFFIX) else argv
+    return ("--recording", *argv) if argv and argv[0].lower().endswith(RECORDING_SUFFIX) else argv
 
 
 def build_parser(json: bool = False, argv: Container[str] | None = None) -> argparse.ArgumentParser:
@@ -61,16 +61,16 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     _add_recording_options(parser)
     commands = parser.add_subparsers(dest="command", title=_("commands"), metavar="COMMAND")
     status = commands.add_parser("status", help=_("show the status of the whole cluster"))
-    add_common_options(status, change=False)
-    check_help = _("print one line only if there is a problem, and exit like a monitoring plugin with 0, 1, 2 or 3")
+    add_common_options(status, runs_plan=False)
+    check_help = _("print nothing if healthy, otherwise one line; exit like a monitoring plugin with 0, 1, 2 or 3")
     status.add_argument("--check", action="store_true", help=check_help)
     timeout_help = _("with --check: exit with 3 if the cluster cannot be read within this time (default: 30)")
-    status.add_argument("--timeout", type=seconds, metavar="SECONDS", help=timeout_help)
+    status.add_argument("--timeout", type=non_negative_seconds, metavar="SECONDS", help=timeout_help)
     # Internal: the window runs this to show each cluster's health in its list of clusters.
     status.add_argument("--health-probe", action="store_true", help=argparse.SUPPRESS)
-    for entry in entries():
-        if entry.commands:
-            service = commands.add_parser(entry.subsystem_id, help=entry.commands)
+    for entry in registry_entries():
+        if entry.cli_help:
+            service = commands.add_parser(entry.subsystem_id, help=entry.cli_help)
             if argv is None or entry.subsystem_id in argv:
                 import_module(f"{entry.package}.cli").add(service)
     node_parser = commands.add_parser("node", help=_("manage nodes: add, promote, drain, logs …"))
@@ -84,20 +84,24 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     if argv is None or "services" in argv:
         import_module("nasclustergui.cluster.services.cli.parser").add_commands(services)
     _add_service_arguments(commands.add_parser("add-service", help=_("install and set up a service on the cluster")))
-    store = commands.add_parser("store", help=_("copy the cluster's keys between etcd and Consul, and switch over"))
+    store = commands.add_parser(
+        "store", help=_("copy the cluster's key-value data between etcd and Consul, and switch over")
+    )
     if argv is None or "store" in argv:
         import_module("nasclustergui.cluster.store_switch.parser").add_commands(store)
     _add_setup_arguments(commands.add_parser("setup", help=_("set up a cluster on freshly installed machines")))
     _add_drift_arguments(commands.add_parser("drift", help=_("show, enforce, adopt or ignore configuration drift")))
     _add_discovery_arguments(
-        commands.add_parser("discovery", help=_("list cluster services that run on the nodes but are not checked"))
+        commands.add_parser(
+            "discovery", help=_("list cluster services that run on the nodes but that the application does not check")
+        )
     )
     _add_incident_arguments(commands.add_parser("incident", help=_("export an incident bundle to share with others")))
     _add_audit_commands(commands.add_parser("audit", help=_("show or verify the audit log")))
     _add_profile_commands(commands.add_parser("profile", help=_("manage the cluster profiles on this workstation")))
     manual = commands.add_parser("help", help=_("list the topics of the manual, or print one"))
     manual.add_argument("topic", nargs="?", metavar="TOPIC", default="", help=_("for example quotas"))
-    add_common_options(manual, change=False)
+    add_common_options(manual, runs_plan=False)
     global_options = {
         option: str(action.metavar or "") if action.nargs is None else ""
         for action in parser._actions
@@ -116,7 +120,7 @@ def _add_recording_options(parser: argparse.ArgumentParser) -> None:
         "--recording", metavar="FILE", default="", help=_("read a .nasrec file, or a folder of them")
     )
     demo = _("use the demo recording")
-    exclusive.add_argument("--demo", action="store_const", dest="recording", const=DEMO, help=demo)
+    exclusive.add_argument("--demo", action="store_const", dest="recording", const=DEMO_RECORDING_NAME, help=demo)
     recorded.add_argument(
         "--at",
         metavar="TIME",
@@ -136,14 +140,14 @@ def _allow_global_options(parser: CommandParser, global_options: Mapping[str, st
 
 def _add_setup_arguments(parser: argparse.ArgumentParser) -> None:
     source = parser.add_mutually_exclusive_group(required=True)
-    source.add_argument("file", nargs="?", metavar="FILE", help=_("the description of the cluster, a TOML file"))
-    source.add_argument("--example", action="store_true", help=_("print an example of a description"))
+    source.add_argument("file", nargs="?", metavar="FILE", help=_("the cluster description, a TOML file"))
+    source.add_argument("--example", action="store_true", help=_("print an example cluster description"))
     parser.add_argument("--check", action="store_true", help=_("only check the machines and their disks"))
     trust = _("accept the host key with this verified fingerprint; may be repeated")
     parser.add_argument("--trust", action="append", metavar="FINGERPRINT", default=[], help=trust)
     password = _("read the SSH and sudo password from this file, or from standard input for -")
     parser.add_argument("--password-file", metavar="FILE", default="", help=password)
-    add_common_options(parser, change=True)
+    add_common_options(parser, runs_plan=True)
 
 
 def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
@@ -158,29 +162,33 @@ def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
         exclusive.add_argument(f"--{option}", metavar="ID", default="", help=help_text)
     parser.add_argument("--reason", metavar="TEXT", default="", help=_("with --ignore: the reason"))
     parser.set_defaults(handler="nasclustergui.cluster.drift.cli:drift")
-    add_common_options(parser, change=True)
+    add_common_options(parser, runs_plan=True)
 
 
 def _add_service_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "service", metavar="SERVICE", help=_("the service, such as ceph, docker, etcd, haproxy or keepalived")
     )
-    nodes = _("the nodes that are to run it; --dry-run shows the default")
+    nodes = _("the nodes to install the service on; --dry-run shows the default")
     parser.add_argument("nodes", nargs="*", metavar="NODE", default=[], help=nodes)
-    parser.add_argument("--binary", metavar="FILE", default="", help=_("for k3s: its program, on this workstation"))
+    parser.add_argument(
+        "--binary", metavar="FILE", default="", help=_("for k3s: the path of the k3s binary on this workstation")
+    )
     parser.add_argument("--sha256", metavar="CHECKSUM", default="", help=_("the published checksum of that file"))
     parser.set_defaults(handler="nasclustergui.cluster.add_service.cli:add_service")
-    add_common_options(parser, change=True)
+    add_common_options(parser, runs_plan=True)
 
 
 def _add_discovery_arguments(parser: argparse.ArgumentParser) -> None:
     exclusive = parser.add_mutually_exclusive_group()
-    dismiss = _("accept that a service is not checked: ceph/node1, or ceph for all nodes; may be repeated")
+    dismiss = _("dismiss the warning about an unchecked service: ceph/node1, or ceph for all nodes; may be repeated")
     exclusive.add_argument("--dismiss", action="append", metavar="KEY", default=[], help=dismiss)
-    exclusive.add_argument("--restore", action="append", metavar="KEY", default=[], help=_("undo a dismissal"))
+    exclusive.add_argument(
+        "--restore", action="append", metavar="KEY", default=[], help=_("restore a dismissed warning")
+    )
     parser.add_argument("--reason", metavar="TEXT", default="", help=_("with --dismiss: the reason"))
     parser.set_defaults(handler="nasclustergui.cluster.discovery.cli.unchecked:discovery")
-    add_common_options(parser, change=True)
+    add_common_options(parser, runs_plan=True)
 
 
 def _add_profile_discover_arguments(parser: argparse.ArgumentParser) -> None:
@@ -197,7 +205,7 @@ def _add_profile_discover_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--etcd-ca", metavar="FILE", default="", help=_("etcd's CA certificate on this workstation"))
     parser.add_argument("--etcd-cert", metavar="FILE", default="", help=_("a client certificate for etcd"))
     parser.add_argument("--etcd-key", metavar="FILE", default="", help=_("the private key of that certificate"))
-    add_common_options(parser, change=False)
+    add_common_options(parser, runs_plan=False)
 
 
 def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
@@ -219,7 +227,7 @@ def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
     replace_help = _("also replace this word, such as a customer's name; may be repeated")
     parser.add_argument("--replace", action="append", metavar="WORD", default=[], help=replace_help)
     parser.set_defaults(handler="nasclustergui.cluster.incident.cli:export_bundle")
-    add_common_options(parser, change=False)
+    add_common_options(parser, runs_plan=False)
 
 
 def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
@@ -229,7 +237,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
     show.add_argument("-n", "--number", type=int, default=20, metavar="N", help=_("number of entries (default: 20)"))
     for action in (verify, show):
         action.add_argument("--file", default="", help=_("read this file instead of the current user's audit log"))
-        add_common_options(action, change=False)
+        add_common_options(action, runs_plan=False)
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
@@ -246,25 +254,25 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     fingerprint_help = _("a verified fingerprint, such as SHA256:…; without one you are prompted")
     trust.add_argument("fingerprints", nargs="*", metavar="FINGERPRINT", help=fingerprint_help)
     endpoint = subcommands.add_parser("endpoint", help=_("add or remove an etcd endpoint"))
-    add_positionals(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
-    store = subcommands.add_parser("store", help=_("select the store of the cluster's keys, without copying them"))
-    add_positionals(store, ("etcd|consul", _("the store")))
+    add_positional_words(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
+    store = subcommands.add_parser("store", help=_("select the cluster's key-value store, without copying any keys"))
+    add_positional_words(store, ("etcd|consul", _("the key-value store")))
     role = subcommands.add_parser("role", help=_("set a node's role in the profile"))
     roles_help = _("worker: storage and containers; manager: also an etcd member; edge: containers only")
-    add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
+    add_positional_words(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
     node = subcommands.add_parser("node", help=_("remove a node that has left the cluster from the profile"))
-    add_positionals(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
+    add_positional_words(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
     balancer = subcommands.add_parser("balancer", help=_("list a node as an HAProxy node in the profile"))
-    add_positionals(balancer, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
+    add_positional_words(balancer, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
     for service, name in {"ceph": "Ceph", "consul": "Consul", "drbd": "DRBD", "k3s": "K3s", "share": "SMB/NFS"}.items():
         section = subcommands.add_parser(
             service, help=_("list a node for {service} in the profile").format(service=name)
         )
-        add_positionals(section, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
-        add_common_options(section, change=False)
+        add_positional_words(section, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
+        add_common_options(section, runs_plan=False)
     merge = subcommands.add_parser(
-        "merge", help=_("save the profile on standard input, or add its nodes to the stored one")
+        "merge", help=_("read a profile from standard input and save it, or add its nodes to the stored profile")
     )
     listing = subcommands.add_parser("list", help=_("list all profiles"))
     for subcommand in (check, route, trust, endpoint, store, role, node, balancer, merge, listing):
-        add_common_options(subcommand, change=False)
+        add_common_options(subcommand, runs_plan=False)

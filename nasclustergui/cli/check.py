@@ -17,15 +17,15 @@ from nasclustergui.console.terminal import (
     handle_output_error,
     print_json,
     print_line,
-    print_note,
+    print_stderr,
 )
 from nasclustergui.core import bugs
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.units import duration
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.units import format_duration
 from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
 
@@ -53,7 +53,7 @@ def check(options: Namespace) -> int:
         _report_error(error, options)
     except Exception as error:
         bugs.log_bug(error)
-        print_note(bugs.format_traceback(error))
+        print_stderr(bugs.format_traceback(error))
         _report_error(bugs.as_nas_error(error), options)
     return PluginStatus.UNKNOWN
 
@@ -61,15 +61,15 @@ def check(options: Namespace) -> int:
 def _read_with_timeout(options: Namespace) -> ClusterState:
     """Read the whole cluster once within the timeout. Raises NasError."""
     limit = DEFAULT_TIMEOUT if options.timeout is None else options.timeout
-    job = Job("check", quiet=True)
+    job = Job("check", unlisted=True)
     timer = threading.Timer(limit, job.cancel)
     timer.daemon = True
     timer.start()
     try:
         # `gather` returns at once when the job is cancelled, even if the reading hangs.
-        answer = run_job(job, partial(gather, {"state": partial(_read_state, options)}))["state"]
+        answer = run_job(job, partial(gather_outcomes, {"state": partial(_read_state, options)}))["state"]
     except Cancelled:
-        text = _("The cluster could not be read within {time}.").format(time=duration(limit))
+        text = _("The cluster could not be read within {time}.").format(time=format_duration(limit))
         hint = _("Run “nasclustergui status” for details, or allow more time with --timeout.")
         raise NasError(text, hint=hint) from None
     finally:
@@ -81,7 +81,7 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
 
 def _read_state(options: Namespace, job: Job) -> ClusterState:
     with open_session(options) as session:
-        return session.read_in_full(job)
+        return session.read_all_with_details(job)
 
 
 def _report(state: ClusterState, options: Namespace) -> PluginStatus:
@@ -105,7 +105,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
     verdict = compute_verdict(state, current_problems)
     unreadable = unreadable_reason(state)
     # if every login was rejected, nothing is known about the cluster
-    any_login_accepted = any(node.link is not Link.REFUSED for node in state.nodes.nodes)
+    any_login_accepted = any(node.connection_state is not Link.REFUSED for node in state.nodes.nodes)
     if (verdict.severity >= Severity.CRITICAL and any_login_accepted) or not unreadable:
         status = _PLUGIN_STATUSES[verdict.severity]
         label = _plugin_label(verdict.severity)
@@ -115,7 +115,9 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
         label = _plugin_label(Severity.UNKNOWN)
         title = unreadable
     # silenced (`quiet`) problems are not counted
-    other_count = sum(not item.silence_reason for item in current_problems[1:] if verdict.problem is not None)
+    other_count = sum(
+        not item.silence_reason for item in current_problems[1:] if verdict.most_urgent_problem is not None
+    )
     others = (
         ngettext("{n} more problem.", "{n} more problems.", other_count).format(n=other_count) if other_count else ""
     )
@@ -150,8 +152,8 @@ def unreadable_reason(state: ClusterState) -> str:
         for subsystem, subsystem_state in state.subsystem_states
         if (reason := subsystem.partial_read_error(subsystem_state)) is not None
     )
-    unread = (_("{service} status is unavailable").format(service=item.name) for item in state.unread)
-    return next(chain(map(str, state.errors.values()), partial_errors, unread), "")
+    unread = (_("{service} status is unavailable").format(service=item.name) for item in state.never_read_subsystems)
+    return next(chain(map(str, state.read_errors.values()), partial_errors, unread), "")
 
 
 def _report_error(error: NasError, options: Namespace) -> None:
@@ -159,7 +161,7 @@ def _report_error(error: NasError, options: Namespace) -> None:
         if options.json:
             print_json(error_data(error))
         else:
-            _print_plugin_line(f"{_plugin_label(Severity.UNKNOWN)}. {error.with_hint}")
+            _print_plugin_line(f"{_plugin_label(Severity.UNKNOWN)}. {error.message_with_hint}")
     except (BrokenPipeError, OutputError) as write_error:
         handle_output_error(write_error)
 

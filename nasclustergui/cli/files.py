@@ -16,7 +16,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeService
 from nasclustergui.local import profile_edit, profiles
-from nasclustergui.local.audit_reader import latest_entries, verify_log
+from nasclustergui.local.audit_reader import read_latest_entries, verify_log
 from nasclustergui.local.paths import audit_file
 from nasclustergui.session.profile_driver import parse_profile_edit
 
@@ -32,12 +32,12 @@ def audit(options: Namespace) -> Exit:
         data = {
             "file": str(path),
             "intact": verification.intact,
-            "entries": verification.entries,
+            "entries": verification.entry_count,
             "repaired": verification.repaired_count,
         }
         print_json(data | {"broken_line": verification.broken_line, "reason": verification.reason})
     elif verification.intact:
-        n = verification.entries
+        n = verification.entry_count
         print_line(ngettext("{file}: {n} entry, intact.", "{file}: {n} entries, intact.", n).format(file=path, n=n))
         if verification.repaired_count:
             text = ngettext(
@@ -59,12 +59,12 @@ def _show_audit_entries(path: Path, options: Namespace) -> Exit:
     name = options.cluster
     if name.endswith(".toml") or os.sep in name:
         name = profiles.load_profile(profiles.find_profile(name)).name
-    entries = latest_entries(path, max(options.number, 0), name)
+    entries = read_latest_entries(path, max(options.number, 0), name)
     if options.json:
         print_json(list(entries))
     else:
         for entry in entries:
-            print_line(_format_entry(entry), exact=True)
+            print_line(_format_entry(entry), keep_nbsp=True)
     return Exit.OK
 
 
@@ -99,7 +99,7 @@ def _check_profile(path: Path, options: Namespace) -> Exit:
         print_line(text.format(file=path, cluster=loaded.name, n=n))
     else:
         for problem in errors:
-            print_line(f"{path}: {problem.field}: {problem.with_hint}")
+            print_line(f"{path}: {problem.field}: {problem.message_with_hint}")
     return Exit.INVALID if errors else Exit.OK
 
 

@@ -30,11 +30,11 @@ def probe(options: Namespace) -> int:
     profile = profiles.load_profile(selected_profile_file(options.cluster))
     declined_prompts: list[LoginPrompt] = []
     # Without the keyring, which may open a dialog of its own.
-    credentials = StoredCredentials(SecretStore(load=lambda: None), declined_prompts.append)
+    credentials = StoredCredentials(SecretStore(load_keyring=lambda: None), declined_prompts.append)
     with closing(Session(profile, credentials)) as session:
         session.nodes.connect_all()
         session.skip_slow_nodes()
-        state = run_without_progress("health", session.read_in_full)
+        state = run_without_progress("health", session.read_all_with_details)
     # A missing passphrase does no harm if another key works, and otherwise the login is refused.
     lacks_password = any(prompt.kind is not PromptKind.PASSPHRASE for prompt in declined_prompts)
     print_json(asdict(summarize_health(state, lacks_password)))
@@ -43,9 +43,9 @@ def probe(options: Namespace) -> int:
 
 def summarize_health(state: ClusterState, lacks_password: bool) -> ClusterHealth:
     """Return the overall status. What could not be read for want of a login is not reported as the cluster's fault."""
-    refused = [node for node in state.nodes.nodes if node.link is Link.REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is Link.REFUSED]
     unreadable = unreadable_reason(state)
-    if any(node.untrusted for node in refused):
+    if any(node.host_key_untrusted for node in refused):
         title = _("Open the cluster to check the host keys of its nodes.")
         return ClusterHealth(Severity.UNKNOWN, _("Host key not accepted"), title, needs_user=True)
     verdict = compute_verdict(state, find_problems(state))

@@ -15,7 +15,7 @@ from nasclustergui.console.terminal import (
     handle_output_error,
     print_error,
     print_json,
-    print_note,
+    print_stderr,
 )
 from nasclustergui.core import bugs
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
@@ -35,7 +35,7 @@ def run(options: Namespace) -> int:
 
 def report_interrupt() -> int:
     """Report a Ctrl-C that came while there was nothing to roll back, and return the exit status."""
-    print_note(_("Cancelled."))
+    print_stderr(_("Cancelled."))
     return int(Exit.INTERRUPTED)
 
 
@@ -46,7 +46,7 @@ def _run_and_report(options: Namespace) -> int:
     except (BrokenPipeError, OutputError):
         raise
     except Interrupted as stopped:
-        return int(stopped.code)
+        return int(stopped.exit_code)
     except Cancelled as error:
         return int(exit_code(error))
     except NasError as error:
@@ -55,8 +55,8 @@ def _run_and_report(options: Namespace) -> int:
         bugs.log_bug(error)
         if options.json:
             print_json(error_data(bugs.as_nas_error(error)))
-        print_note(_("This is a bug in nasclustergui."))
-        print_note(bugs.format_traceback(error))
+        print_stderr(_("This is a bug in nasclustergui."))
+        print_stderr(bugs.format_traceback(error))
         return int(Exit.BUG)
 
 

@@ -24,7 +24,7 @@ def show_help(options: Namespace) -> int:
     if options.json:
         print_json(_page_data(location.page) | {"text": location.page.markdown_without_images})
     else:
-        print_line(location.page.markdown_without_images.rstrip(), exact=True)
+        print_line(location.page.markdown_without_images.rstrip(), keep_nbsp=True)
     return Exit.OK
 
 

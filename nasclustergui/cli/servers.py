@@ -18,8 +18,8 @@ from nasclustergui.session.session import Session
 
 def connect(session: Session, options: Namespace) -> Exit:
     """Save the server if it responds, even if it has no data of this cluster yet."""
-    if session.profile.recording_notice:
-        raise ReadOnly(session.profile.recording_notice)
+    if session.profile.playback_mode_message:
+        raise ReadOnly(session.profile.playback_mode_message)
     server = ServerProfile(
         url=options.url.strip(),
         node=options.node,

@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.terminal import ask_secret, print_note
+from nasclustergui.console.terminal import ask_secret, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import day_time
+from nasclustergui.core.units import format_day_and_time
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -91,7 +91,7 @@ def open_playback_session(options: Namespace) -> Iterator[Session]:
         cleanup.callback(clock.set_playback_clock, None)
         clock.set_playback_clock(playback.clock.now)
         if not getattr(options, "check", False):
-            print_note(_("Recording at {time}").format(time=day_time(playback.clock.now())))
+            print_stderr(_("Recording at {time}").format(time=format_day_and_time(playback.clock.now())))
         yield cleanup.enter_context(closing(playback_session(playback)))
 
 

@@ -15,12 +15,12 @@ from nasclustergui.console.terminal import (
     print_error,
     print_json,
     print_line,
-    print_note,
+    print_stderr,
 )
 from nasclustergui.core.errors import HostKeyUnknown, LoginRefused, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.profile_validation import host_errors
 from nasclustergui.local import profiles
@@ -35,7 +35,7 @@ def route(options: Namespace) -> Exit:
     profile = _load_profile(options.cluster)
     config = SshConfig(profile.ssh)
     tasks = {host: partial(_resolve_route, config, _node_for_host(profile, host)) for host in options.hosts}
-    routes = run_without_progress("route", partial(gather, tasks))
+    routes = run_without_progress("route", partial(gather_outcomes, tasks))
     if options.json:
         print_json(
             {
@@ -47,8 +47,8 @@ def route(options: Namespace) -> Exit:
         if not options.json:
             _print_route(host, host_route)
         elif isinstance(host_route, Route):
-            for remark in host_route.notes:
-                print_note(remark)
+            for remark in host_route.config_warnings:
+                print_stderr(remark)
     return max(
         (exit_code(host_route) for host_route in routes.values() if isinstance(host_route, NasError)), default=Exit.OK
     )
@@ -91,7 +91,7 @@ def trust(options: Namespace) -> Exit:
     try:
         while True:
             tasks = {name: partial(_check_host_key, nodes, name) for name in nodes}
-            results = run_without_progress("trust", partial(gather, tasks))
+            results = run_without_progress("trust", partial(gather_outcomes, tasks))
             unknown = {error.host: error for error in results.values() if isinstance(error, HostKeyUnknown)}
             new = [error for host, error in unknown.items() if host not in rejected]
             if not new:
@@ -121,6 +121,6 @@ def _check_host_key(nodes: SshNodes, name: str, _job: Job) -> str:
     try:
         nodes.connect_separately(name).drop()
     except LoginRefused as error:
-        if error.jump:
+        if error.jump_host:
             raise
     return name

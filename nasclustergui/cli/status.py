@@ -16,7 +16,7 @@ from nasclustergui.console.table import pick_fields, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, percent
+from nasclustergui.core.units import DASH, format_percent
 from nasclustergui.machines.model import NodeState
 from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.session.state import ClusterState
@@ -36,7 +36,7 @@ def status_data(state: ClusterState) -> dict[str, Any]:
     """Return the state as JSON data. Anything unreadable is null, with the reason in `errors`; nothing is guessed."""
     current_problems = find_problems(state)
     verdict = compute_verdict(state, current_problems)
-    errors = dict(state.errors)
+    errors = dict(state.read_errors)
     for subsystem, subsystem_state in state.subsystem_states:
         if (error := subsystem.partial_read_error(subsystem_state)) is not None:
             errors[f"{subsystem.id}_status"] = error
@@ -53,7 +53,7 @@ def status_data(state: ClusterState) -> dict[str, Any]:
             {"severity": problem.severity.name.lower(), **pick_fields(problem, "key title text todo subject quiet")}
             for problem in current_problems
         ],
-        "unchecked": [gap_data(gap, state.discovery.dismissals.get(gap.key)) for gap in state.gaps],
+        "unchecked": [gap_data(gap, state.discovery.dismissals.get(gap.key)) for gap in state.coverage_gaps],
         "errors": {name: {"error": str(error), "hint": error.hint} for name, error in errors.items()},
     }
     for subsystem in subsystems():
@@ -78,13 +78,13 @@ def _node_data(state: ClusterState, node: NodeState) -> dict[str, Any]:
     for subsystem in subsystems():
         data |= subsystem.node_json(state.state_of(subsystem), node.name)
     if not node.online:
-        data |= {"error": node.error or _("no response yet"), "hint": node.hint, "hangs": node.hangs}
+        data |= {"error": node.error or _("no response yet"), "hint": node.hint, "hangs": node.is_unresponsive}
     return data
 
 
 def _usage_percent(node: NodeState) -> list[float | None]:
     """Return the current CPU, memory and disk usage in percent, with None for unknown values."""
-    sample = node.sample if node.online else None
+    sample = node.last_sample if node.online else None
     values = (sample.cpu_percent, sample.memory_percent, sample.disk_percent) if sample else (math.nan,) * 3
     return [None if math.isnan(value) else value for value in values]
 
@@ -95,7 +95,7 @@ def show_status(state: ClusterState, *, as_json: bool) -> Exit:
         print_json(status_data(state))
     else:
         _show_text(state)
-    read_something = any(node.online for node in state.nodes.nodes) or bool(state.states)
+    read_something = any(node.online for node in state.nodes.nodes) or bool(state.states_by_subsystem)
     return Exit.OK if read_something else Exit.UNREACHABLE
 
 
@@ -105,9 +105,9 @@ def _show_text(state: ClusterState) -> None:
     print_line(f"{state.profile.name}: {verdict.label}. {verdict.title}")
     for problem in current_problems:
         print_line(f"  - {problem.title}" + (f": {problem.text}" if problem.text else ""))
-        for todo in problem.todo:
-            print_line(f"      {todo}")
-    for gap in state.gaps:
+        for advice in problem.advice:
+            print_line(f"      {advice}")
+    for gap in state.coverage_gaps:
         if dismissal := state.discovery.dismissals.get(gap.key):
             print_line(f"  - {gap_title([gap])}. {dismissal_text(dismissal)}")
     if state.profile.etcd.endpoints:
@@ -121,7 +121,7 @@ def _show_text(state: ClusterState) -> None:
     columns = (_("Node"), _("Address"), _("Role"), _("Status"), _("CPU"), _("Memory"), _("Disk"), *extra_columns)
     print_table([columns, *(_node_row(state, node) for node in state.nodes.nodes)])
     for subsystem in configured_subsystems(state.profile):
-        subsystem.print_status(state.fresh_state_of(subsystem), state.errors.get(subsystem.id))
+        subsystem.print_status(state.fresh_state_of(subsystem), state.read_errors.get(subsystem.id))
 
 
 def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
@@ -130,7 +130,7 @@ def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
         node.host,
         state.role(node.name) or DASH,
         _("Online") if node.online else node_status_label(state, node).label,
-        *map(percent, _usage_percent(node)),
+        *map(format_percent, _usage_percent(node)),
         *(
             value or DASH
             for subsystem in configured_subsystems(state.profile)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from nasclustergui.cluster.verdict import Verdict, problem_label
+from nasclustergui.cluster.verdict import HealthVerdict, problem_label
 from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, day_time
+from nasclustergui.core.units import DASH, format_day_and_time
 from nasclustergui.machines import health as nodes_health
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
@@ -19,12 +19,12 @@ class ClusterSnapshot(NamedTuple):
 
     at: float
     state: ClusterState
-    verdict: Verdict
+    verdict: HealthVerdict
     problems: tuple[Problem, ...]
 
     @property
     def name(self) -> str:
-        return day_time(self.at)
+        return format_day_and_time(self.at)
 
 
 class SnapshotDifference(NamedTuple):
@@ -58,7 +58,7 @@ def compare_snapshots(old: ClusterSnapshot, new: ClusterSnapshot) -> tuple[Snaps
 
 def events_between(old: ClusterState, new: ClusterState) -> Iterator[Event]:
     """Yield the node and service events between two states of the cluster."""
-    yield from nodes_health.changes(old.nodes, new.nodes)
+    yield from nodes_health.change_events(old.nodes, new.nodes)
     for subsystem, subsystem_state in new.subsystem_states:
         if (before := old.state_of(subsystem)) is not None:
             yield from subsystem.events(before, subsystem_state)
@@ -68,7 +68,7 @@ def _collect_settings(state: ClusterState) -> dict[str, str]:
     """Return operating systems, roles, versions and settings by their display name."""
     settings = {}
     for node in state.nodes.nodes:
-        settings[_("{node}: system").format(node=node.name)] = " · ".join(filter(None, (node.system, node.kernel)))
+        settings[_("{node}: system").format(node=node.name)] = " · ".join(filter(None, (node.os_name, node.kernel)))
         settings[_("{node}: role").format(node=node.name)] = state.role(node.name)
     for subsystem in configured_subsystems(state.profile):
         if (subsystem_state := state.state_of(subsystem)) is not None:

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
 # states that a subsystem can report for a node, most severe first
@@ -20,22 +21,22 @@ class NodeStatusLabel:
     `detail` optionally continues the label, as in "Brick offline" + "of data, set 2".
     """
 
-    state: str
+    display_state: str
     label: str
     detail: str = ""
 
 
 def node_status_label(state: ClusterState, node: NodeState) -> NodeStatusLabel:
     """Return the connection problem if there is one, else the most severe subsystem status, else Online."""
-    if node.link is Link.CONNECTING:
+    if node.connection_state is LinkState.CONNECTING:
         return NodeStatusLabel("unknown", _("Connecting"))
-    if node.link is Link.REFUSED:
+    if node.connection_state is LinkState.REFUSED:
         return NodeStatusLabel("warn", _("Login failed"), node.error.removeprefix(f"{node.name}: "))
-    if node.link is Link.LOST:
-        last_seen = _("last seen {time}").format(time=short_time(node.seen_at)) if node.seen_at else ""
+    if node.connection_state is LinkState.LOST:
+        last_seen = _("last seen {time}").format(time=short_time(node.last_seen_at)) if node.last_seen_at else ""
         return NodeStatusLabel("stale", _("Not responding"), last_seen)
     with_status = [component for component in state.components_on(node.name) if component.status_text]
     if not with_status:
         return NodeStatusLabel("ok", _("Online"))
-    worst = min(with_status, key=lambda component: STATES_BY_SEVERITY.index(component.state))
-    return NodeStatusLabel(worst.state, worst.status_text, worst.status_detail)
+    worst = min(with_status, key=lambda component: STATES_BY_SEVERITY.index(component.node_severity))
+    return NodeStatusLabel(worst.node_severity, worst.status_text, worst.status_detail)

@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.compare import events_between
 from nasclustergui.cluster.verdict import FirstSeenTracker, HeadlineTracker, compute_verdict, find_problems
-from nasclustergui.core.clock import thread_clock, wall_time
+from nasclustergui.core.clock import use_clock_in_thread, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import language
 from nasclustergui.core.job import Job
 from nasclustergui.recording.event_stream import EventBatch
 from nasclustergui.recording.playback import Playback
-from nasclustergui.session.discovery import UNAVAILABLE
+from nasclustergui.session.discovery import DISCOVERY_UNAVAILABLE
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -26,14 +26,14 @@ def rebuild_events(playback: Playback, entries: Sequence[EventBatch], job: Job) 
 
     Runs in a worker thread and leaves the displayed playback clock unchanged.
     """
-    first = playback.clock.first
-    last = playback.clock.last
+    first = playback.clock.start_time
+    last = playback.clock.end_time
     step = (last - first) / SAMPLE_COUNT
     moments = entries or [EventBatch(first + n * step) for n in range(SAMPLE_COUNT + 1)]
     private_playback = Playback([file.path for file in playback.files])
     session = playback_session(private_playback, METRICS_WINDOW)
     try:
-        with thread_clock(private_playback.clock.now):
+        with use_clock_in_thread(private_playback.clock.now):
             return tuple(_replay(private_playback, session, moments, job))
     finally:
         session.close()
@@ -45,10 +45,10 @@ def _replay(playback: Playback, session: Session, moments: Sequence[EventBatch],
     headlines = HeadlineTracker()
     before: ClusterState | None = None
     for entry in moments:
-        job.check()
-        playback.clock.set(entry.at)
+        job.raise_if_cancelled()
+        playback.clock.seek(entry.at)
         state = _read_state(session, job)
-        current_problems = tracker.stamp(find_problems(state))
+        current_problems = tracker.record_first_seen(find_problems(state))
         events = (
             *(events_between(before, state) if before else ()),
             *headlines.update(compute_verdict(state, current_problems), entry.at),
@@ -57,7 +57,7 @@ def _replay(playback: Playback, session: Session, moments: Sequence[EventBatch],
         yield EventBatch(
             at=entry.at,
             events=events,
-            problem_starts=first_seen_by_key,
+            problem_start_times=first_seen_by_key,
             plan_events=entry.plan_events,
             language=language(),
         )
@@ -73,12 +73,17 @@ def _read_state(session: Session, job: Job) -> ClusterState:
             states[name] = manager.read(job)
         except NasError as error:
             errors[name] = error
-    nodes = session.machines.read_once(job, gap=0.0, wait=0.0)
+    nodes = session.nodes_manager.sample_once(job, sample_interval=0.0, connect_timeout=0.0)
     try:
-        discovery = session.discovery.read(job)
+        discovery = session.discovery_reader.read(job)
     except NasError:
-        discovery = UNAVAILABLE
+        discovery = DISCOVERY_UNAVAILABLE
     read_at = dict.fromkeys(states, wall_time())
     return ClusterState(
-        profile=session.profile, nodes=nodes, states=states, errors=errors, read_at=read_at, discovery=discovery
+        profile=session.profile,
+        nodes=nodes,
+        states_by_subsystem=states,
+        read_errors=errors,
+        read_at=read_at,
+        discovery=discovery,
     )

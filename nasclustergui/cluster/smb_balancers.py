@@ -17,7 +17,9 @@ def smb_balancer_problems(state: ClusterState) -> Iterator[Problem]:
     if balancer_state is None:
         return
     scans = state.discovery.scans
-    unclustered = {node for node, scan in scans.items() if _SMB_PORT in scan.ports and not scan.daemons_of("ctdb")}
+    unclustered = {
+        node for node, scan in scans.items() if _SMB_PORT in scan.listening_ports and not scan.daemons_of("ctdb")
+    }
     for balancer in balancer_state.balancers:
         nodes = [
             server.node for server in balancer.servers if server.address.endswith(f":{_SMB_PORT}") and not server.backup
@@ -29,7 +31,7 @@ def smb_balancer_problems(state: ClusterState) -> Iterator[Problem]:
                 severity=Severity.WARN,
                 title=_("{balancer} distributes SMB clients across several servers").format(balancer=balancer.name),
                 text=text.format(nodes=summarize_names(independent)),
-                todo=(_("Set up clustered SMB, or make all servers but one backups."),),
+                advice=(_("Set up clustered SMB, or keep one server active and mark the others as backup servers."),),
                 action=Action("balancer.show", balancer.name, _("Open load balancer")),
                 subject=balancer.name,
             )

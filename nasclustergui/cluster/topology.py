@@ -38,7 +38,9 @@ def build_topology(state: ClusterState, simulation: FailureSimulation | None = N
     """Return the topology. With a failure simulation, show the cluster as it would be after that failure."""
     scenario = FailureScenario()
     if simulation is not None:
-        scenario = FailureScenario(simulation.nodes, simulation.disks, state.offline_nodes - simulation.nodes)
+        scenario = FailureScenario(
+            simulation.failed_nodes, simulation.failed_disks, state.offline_nodes - simulation.failed_nodes
+        )
     names = {node.name for node in state.nodes.nodes}
     edges: list[Edge] = []
     rows: list[TopologyRow] = []
@@ -48,10 +50,10 @@ def build_topology(state: ClusterState, simulation: FailureSimulation | None = N
             own_edges = [edge for edge in subsystem.topology_edges(subsystem_state) if {edge.a, edge.b} <= names]
             own_rows = list(_rows_from_edges(state, subsystem, own_edges))
             edges += own_edges
-        rows += [row.as_stale() for row in own_rows] if subsystem.id in state.errors else own_rows
-    if lost := scenario.nodes | state.offline_nodes:
+        rows += [row.as_stale() for row in own_rows] if subsystem.id in state.read_errors else own_rows
+    if lost := scenario.failed_nodes | state.offline_nodes:
         rows = [
-            _with_lost_nodes(row, scenario.nodes, state.offline_nodes)
+            _with_lost_nodes(row, scenario.failed_nodes, state.offline_nodes)
             if any(member.node in lost for member in row.members)
             else row
             for row in rows
@@ -92,7 +94,9 @@ def _rows_from_edges(
         return
     entry = next(entry for entry, candidate in subsystem_entries() if candidate is subsystem)
     components = [
-        TopologyMember(component.node, state=component.row_state, label=component.row[1], detail=component.name)
+        TopologyMember(
+            component.node, state=component.row_severity, label=component.row_status[1], detail=component.name
+        )
         for component in subsystem.node_components(state.state_of(subsystem), state.profile)
         if component.name
     ]
@@ -113,7 +117,7 @@ def _rows_from_edges(
                 icon=entry.icon or "layers",
                 state="warn" if is_degraded else "info",
                 status_text=_("Degraded") if is_degraded else "",
-                action=f"page:{entry.id}" if entry.page else "",
+                open_action_id=f"page:{entry.id}" if entry.has_page else "",
             )
 
 
@@ -131,29 +135,29 @@ def _topology_node(state: ClusterState, node: NodeState, simulation: FailureSimu
     status = node_status_label(state, node)
     if simulation is not None:
         status = _simulated_status(node, simulation, status)
-    cpu = node.sample.cpu_percent if node.online and node.sample else math.nan  # also NaN in the first sample
+    cpu = node.last_sample.cpu_percent if node.online and node.last_sample else math.nan  # also NaN in the first sample
     return TopologyNode(
         key=node.name,
         name=node.name,
         address=node.host,
         role=state.role(node.name),
-        group=node.rack,
-        state=status.state,
+        failure_domain=node.rack,
+        state=status.display_state,
         status_text=status.label,
         cpu_percent=None if math.isnan(cpu) else cpu,
-        leader=state.leader == node.name,
-        virtual_ip=any(component.virtual_ip for component in state.components_on(node.name)),
+        is_leader=state.leader == node.name,
+        holds_virtual_ip=any(component.is_virtual_ip for component in state.components_on(node.name)),
     )
 
 
 def _simulated_status(node: NodeState, simulation: FailureSimulation, current: NodeStatusLabel) -> NodeStatusLabel:
     """Return the node's status in a failure simulation."""
     harm = simulation.harm_by_node.get(node.name, Harm.NONE)
-    if node.name in simulation.nodes:
+    if node.name in simulation.failed_nodes:
         return NodeStatusLabel("stopped", _("Failed node"))
     if not node.online:
         return current
-    if any(node.name == disk_node for disk_node, _device in simulation.disks):
+    if any(node.name == disk_node for disk_node, _device in simulation.failed_disks):
         return NodeStatusLabel("critical" if harm >= Harm.OUTAGE else "warn", _("Disk failed"))
     if harm >= Harm.OUTAGE:
         return NodeStatusLabel("critical", _("Affected"))

@@ -21,21 +21,21 @@ from nasclustergui.core.events import Action, Event, Problem, Severity, Timeline
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
 from nasclustergui.machines import health as nodes_health
-from nasclustergui.machines.model import Link
 from nasclustergui.registry import configured_subsystems, subsystems
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
 MAINTENANCE_KEY_PREFIX = "maintenance/"
 
 
 @dataclass(frozen=True)
-class Verdict:
+class HealthVerdict:
     """The overall status, as shown on the first card of the Overview.
 
     Attributes:
-        problem: The most urgent problem.
+        most_urgent_problem: The most urgent problem.
         other_problems: The most severe problem of each other alert, most severe first.
-        related_problems: The other problems that have the same cause as `problem`.
+        related_problems: The other problems that have the same cause as `most_urgent_problem`.
         alerts: All problems, grouped by cause.
     """
 
@@ -43,16 +43,18 @@ class Verdict:
     label: str
     title: str
     text: str = ""
-    problem: Problem | None = None
+    most_urgent_problem: Problem | None = None
     other_problems: tuple[Problem, ...] = ()
     related_problems: tuple[Problem, ...] = ()
     alerts: tuple[AlertGroup, ...] = ()
 
     @property
-    def state(self) -> str:
+    def display_state(self) -> str:
         """The display state, which selects icon and colour. It is never "ok" while anything is unknown or silenced."""
-        if self.problem is not None and (self.problem.silence_reason or self.problem.planned):
-            return problem_state(self.problem)
+        if self.most_urgent_problem is not None and (
+            self.most_urgent_problem.silence_reason or self.most_urgent_problem.due_to_maintenance
+        ):
+            return problem_display_state(self.most_urgent_problem)
         return (Severity.OK if self.severity is Severity.INFO else self.severity).name.lower()
 
     @property
@@ -71,7 +73,8 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     problems.extend(smb_balancer_problems(state))
     names = {"nodes": _("Nodes")} | {subsystem.id: subsystem.name for subsystem in subsystems()}
     problems.extend(
-        _unreadable_problem(name, names[name], error, state.read_at.get(name)) for name, error in state.errors.items()
+        _unreadable_problem(name, names[name], error, state.read_at.get(name))
+        for name, error in state.read_errors.items()
     )
     # suggest removing a node only if there are no problems
     if all(problem.severity <= Severity.INFO for problem in problems):
@@ -85,7 +88,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
 
 def _mark_stale(problems: tuple[Problem, ...], name: str, state: ClusterState) -> tuple[Problem, ...]:
     """Add the read time to problems from a stale reading, because they may be resolved or worse by now."""
-    if name not in state.errors:
+    if name not in state.read_errors:
         return problems
     read_time = _("Last read at {time}.").format(time=short_time(state.read_at.get(name)))
     return tuple(replace(problem, text=join_sentences(problem.text, read_time)) for problem in problems)
@@ -99,14 +102,16 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
     if not problem.unreachable_node:
         return problem
     node = state.nodes.node(problem.unreachable_node)
-    if node is not None and node.link is Link.LOST:
+    if node is not None and node.connection_state is LinkState.LOST:
         problem = replace(problem, text=join_sentences(state.outage_description(node), problem.text))
-        if node.hangs and (node.name not in state.offline_nodes or node.name in state.unreachable_but_serving_nodes):
+        if node.is_unresponsive and (
+            node.name not in state.offline_nodes or node.name in state.unreachable_but_serving_nodes
+        ):
             title = _("The SSH server on {node} is not responding").format(node=node.name)
             problem = replace(problem, title=title, urgency=Urgency.CAUSES_OTHER_PROBLEMS)
-    if node is not None and all(other.link is Link.REFUSED for other in state.nodes.nodes):
+    if node is not None and all(other.connection_state is LinkState.REFUSED for other in state.nodes.nodes):
         # This is why nothing can be read. An untrusted host key ranks above a failed login.
-        urgency = Urgency.CLUSTER_BLOCKED if node.untrusted else Urgency.NODE_BLOCKED
+        urgency = Urgency.CLUSTER_BLOCKED if node.host_key_untrusted else Urgency.NODE_BLOCKED
         return replace(problem, severity=Severity.CRITICAL, urgency=urgency)
     if problem.severity > Severity.WARN and state.has_no_workload(problem.unreachable_node):
         return replace(problem, severity=Severity.WARN)
@@ -132,7 +137,7 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
     )
     title = _("{service} status is unavailable").format(service=service)
     text = join_sentences(str(error), staleness_note)
-    todo = (error.hint,) if error.hint else ()
+    advice = (error.hint,) if error.hint else ()
     refresh = Action(f"{subsystem_id}.read", subject="", label=_("Refresh"))
     # ranks above the problems from its own stale reading, and below a hung node or an unreachable cluster
     urgency = Urgency.STATUS_STALE if read_at else Urgency.NORMAL
@@ -141,7 +146,7 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=todo,
+        advice=advice,
         action=refresh,
         subject=subsystem_id,
         since=read_at,
@@ -157,9 +162,7 @@ def _without_secondary_problems(problems: list[Problem]) -> list[Problem]:
         if problem.unreachable_node and problem.severity >= Severity.CRITICAL
     }
     return [
-        problem
-        for problem in problems
-        if not problem.hidden_if_unreachable or problem.hidden_if_unreachable not in offline
+        problem for problem in problems if not problem.hidden_by_outage_of or problem.hidden_by_outage_of not in offline
     ]
 
 
@@ -169,26 +172,26 @@ class FirstSeenTracker:
     def __init__(self, known: Mapping[str, float] = {}) -> None:
         self._first_seen = dict(known)
 
-    def stamp(self, problems: tuple[Problem, ...], now: float | None = None) -> tuple[Problem, ...]:
+    def record_first_seen(self, problems: tuple[Problem, ...], now: float | None = None) -> tuple[Problem, ...]:
         """Return the problems with `since` filled in, and forget those that are resolved."""
         at = wall_time() if now is None else now
         self._first_seen = {problem.key: self._first_seen.get(problem.key, problem.since or at) for problem in problems}
         return tuple(replace(problem, since=self._first_seen[problem.key]) for problem in problems)
 
 
-def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdict:
+def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> HealthVerdict:
     """Return the verdict for the sorted result of `find_problems`."""
     alerts = group_problems(problems, state)
     has_fault = any(problem.severity > Severity.INFO or problem.silence_reason for problem in problems)
     if not state.read_at and not problems:
-        return Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…"))
+        return HealthVerdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…"))
     if not has_fault and (waiting := _waiting_for(state)):
         title = _("Waiting for {nodes}").format(nodes=waiting)
-        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
+        return HealthVerdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
     unscanned = unscanned_nodes(state)
     if unscanned and all(problem.severity <= Severity.INFO for problem in problems):
         title = _("Discovering services on {nodes}").format(nodes=summarize_names(unscanned))
-        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
+        return HealthVerdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
     if not problems:
         summaries = filter(
             None,
@@ -197,17 +200,17 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdi
                 dismissed_summary(state),
             ),
         )
-        return Verdict(Severity.OK, _("Healthy"), _online_summary(state), " · ".join(summaries))
+        return HealthVerdict(Severity.OK, _("Healthy"), _online_summary(state), " · ".join(summaries))
     # a silenced fault says more about the cluster than a piece of information does
     worst = max(problems, key=lambda problem: (problem.severity, bool(problem.silence_reason)))
     worst_alert = next(alert for alert in alerts if worst in alert.problems)
-    return Verdict(
+    return HealthVerdict(
         severity=worst.severity,
         label=_cluster_label(worst),
         title=worst.title,
         text=worst.text,
-        problem=worst,
-        other_problems=tuple(alert.worst for alert in alerts if alert is not worst_alert),
+        most_urgent_problem=worst,
+        other_problems=tuple(alert.worst_problem for alert in alerts if alert is not worst_alert),
         related_problems=tuple(problem for problem in worst_alert.problems if problem is not worst),
         alerts=alerts,
     )
@@ -217,7 +220,9 @@ def _waiting_for(state: ClusterState) -> str:
     """Name what has not been read yet. The cluster is not healthy until everything has been read once."""
     offline = ", ".join(node.name for node in state.nodes.nodes if not node.online)
     known = (subsystem for subsystem in configured_subsystems(state.profile) if subsystem.has_state)
-    return offline or next(filter(None, (subsystem.awaited_data(state.state_of(subsystem)) for subsystem in known)), "")
+    return offline or next(
+        filter(None, (subsystem.awaited_data_text(state.state_of(subsystem)) for subsystem in known)), ""
+    )
 
 
 def severity_label(severity: Severity) -> str:
@@ -232,19 +237,19 @@ def severity_label(severity: Severity) -> str:
 
 
 def _cluster_label(worst: Problem) -> str:
-    is_only_information = worst.severity is Severity.INFO and not worst.silence_reason and not worst.planned
+    is_only_information = worst.severity is Severity.INFO and not worst.silence_reason and not worst.due_to_maintenance
     return _("Healthy") if is_only_information else problem_label(worst)
 
 
 def problem_label(problem: Problem) -> str:
-    if problem.planned:
+    if problem.due_to_maintenance:
         return _("In maintenance")
     return _("Silenced") if problem.silence_reason else severity_label(problem.severity)
 
 
-def problem_state(problem: Problem) -> str:
+def problem_display_state(problem: Problem) -> str:
     """Return the name of the problem's display state. It is never green."""
-    if problem.planned:
+    if problem.due_to_maintenance:
         return "maint"  # maintenance
     # a silenced problem looks like something that is stopped
     return "stopped" if problem.silence_reason else max(problem.severity, Severity.INFO).name.lower()
@@ -266,16 +271,16 @@ class HeadlineTracker:
     def __init__(self) -> None:
         self._reported: set[tuple[str, Severity, str]] = set()
 
-    def update(self, verdict: Verdict, at: float) -> tuple[Event, ...]:
+    def update(self, verdict: HealthVerdict, at: float) -> tuple[Event, ...]:
         """Return an event for a new headline or for the end of the last problem, or () if nothing changed."""
         grouped = (problem for alert in verdict.alerts for problem in alert.problems)
-        problems = (verdict.problem, *verdict.other_problems, *grouped)
+        problems = (verdict.most_urgent_problem, *verdict.other_problems, *grouped)
         active_keys = {problem.key for problem in problems if problem is not None and not problem.silence_reason}
         before = self._reported
         self._reported = {headline for headline in self._reported if headline[0] in active_keys}
-        if verdict.problem is not None and verdict.severity > Severity.INFO:
-            return self._report(verdict.problem, at)
-        resolved = verdict.problem is None or not verdict.problem.silence_reason
+        if verdict.most_urgent_problem is not None and verdict.severity > Severity.INFO:
+            return self._report(verdict.most_urgent_problem, at)
+        resolved = verdict.most_urgent_problem is None or not verdict.most_urgent_problem.silence_reason
         had_fault = any(not key.startswith(MAINTENANCE_KEY_PREFIX) for key, _severity, _title in before)
         if had_fault and not self._reported and resolved and verdict.severity <= Severity.INFO:
             return (
@@ -284,7 +289,7 @@ class HeadlineTracker:
         return ()
 
     def _report(self, problem: Problem, at: float) -> tuple[Event, ...]:
-        if problem.planned:  # one event for the whole maintenance, not one for each step
+        if problem.due_to_maintenance:  # one event for the whole maintenance, not one for each step
             problem = replace(problem, title=_("{node} is in maintenance").format(node=problem.subject), text="")
         headline = (problem.key, problem.severity, STANDALONE_NUMBER.sub("#", problem.title))
         if headline in self._reported:

@@ -28,11 +28,11 @@ def add_global_options(parser: argparse.ArgumentParser, **defaults: str) -> None
     )
 
 
-def add_common_options(parser: argparse.ArgumentParser, change: bool) -> None:
-    """Add the options of every command. With `change`, also add those for running a plan, such as --dry-run."""
+def add_common_options(parser: argparse.ArgumentParser, runs_plan: bool) -> None:
+    """Add the options of every command. With `runs_plan`, also add those for running a plan, such as --dry-run."""
     add_global_options(parser)
     parser.add_argument("--json", action="store_true", help=_("print the result as JSON"))
-    if change:
+    if runs_plan:
         _add_change_options(parser)
 
 
@@ -48,7 +48,7 @@ def _add_change_options(parser: argparse.ArgumentParser) -> None:
     wait_help = _("wait this long for the cluster lock instead of failing immediately")
     ensure_help = _("exit with status 0 if the change is already in effect, and with status 8 if the name is taken")
     group.add_argument("--ensure", action="store_true", help=ensure_help)
-    group.add_argument("--wait-lock", metavar="SECONDS", type=seconds, default=0.0, help=wait_help)
+    group.add_argument("--wait-lock", metavar="SECONDS", type=non_negative_seconds, default=0.0, help=wait_help)
 
 
 class InvalidValue(argparse.ArgumentTypeError, ValueError):
@@ -76,21 +76,21 @@ def non_negative_number(text: str) -> float:
     return number
 
 
-def seconds(text: str) -> float:
+def non_negative_seconds(text: str) -> float:
     """Parse a non-negative number of seconds."""
     return non_negative_number(text)
 
 
-def time_span(text: str) -> float:
+def duration_in_seconds(text: str) -> float:
     """Parse a positive duration such as "90", "90s", "15m", "2h", "3d" or "1w" into seconds."""
     unit = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}.get(text[-1:])
     with suppress(InvalidValue):
-        if number := seconds(text[:-1] if unit else text):
+        if number := non_negative_seconds(text[:-1] if unit else text):
             return number * (unit or 1)
     raise InvalidValue(_("“{text}” is not a duration such as 90s, 15m, 2h or 3d").format(text=text))
 
 
-def entry_count(text: str) -> int:
+def non_negative_int(text: str) -> int:
     """Parse a non-negative count, such as of entries, lines or replicas."""
     number = whole_number(text)
     if number < 0:
@@ -98,7 +98,7 @@ def entry_count(text: str) -> int:
     return number
 
 
-def add_positionals(parser: argparse.ArgumentParser, *arguments: tuple[str, str]) -> None:
+def add_positional_words(parser: argparse.ArgumentParser, *arguments: tuple[str, str]) -> None:
     """Add positional arguments that are collected in the list `options.words`.
 
     Each is given as (metavar, help text).
@@ -120,11 +120,11 @@ class CommandGroup:
     def add_command(
         self,
         name: str,
-        text: str,
+        help_text: str,
         handler: str,
         positionals: Mapping[str, str] = {},
         *,
-        change: bool = False,
+        runs_plan: bool = False,
         aliases: Sequence[str] = (),
         hidden: bool = False,
     ) -> argparse.ArgumentParser:
@@ -132,35 +132,35 @@ class CommandGroup:
 
         `handler` is "module:function" within the package, and is called with (session, options). `positionals` maps the
         names of the required positional arguments to their help texts. `aliases` are earlier names of the command: they
-        keep working, but are not listed. Neither is a `hidden` command. `change` marks a command that runs a plan.
+        keep working, but are not listed. Neither is a `hidden` command. `runs_plan` marks a command that runs a plan.
         """
-        parser = add_subcommand(self._parsers, name, text, aliases=aliases, hidden=hidden)
-        self._configure(parser, handler, positionals, change)
+        parser = add_subcommand(self._parsers, name, help_text, aliases=aliases, hidden=hidden)
+        self._configure(parser, handler, positionals, runs_plan)
         return parser
 
     def add_nested_command(
         self,
         group: str,
         name: str,
-        text: str,
+        help_text: str,
         handler: str,
         positionals: Mapping[str, str] = {},
         *,
-        change: bool = False,
+        runs_plan: bool = False,
         aliases: Sequence[str] = (),
         hidden: bool = False,
-        group_text: str = "",
+        group_help: str = "",
         group_aliases: Sequence[str] = (),
     ) -> argparse.ArgumentParser:
         """Add a nested subcommand, such as `etcd member add`.
 
-        `group_text` and `group_aliases` are used with the first command of the group.
+        `group_help` and `group_aliases` are used with the first command of the group.
         """
         if group not in self._groups:
-            group_parser = add_subcommand(self._parsers, group, group_text, aliases=group_aliases)
+            group_parser = add_subcommand(self._parsers, group, group_help, aliases=group_aliases)
             self._groups[group] = group_parser.add_subparsers(dest="action", required=True, metavar="COMMAND")
-        parser = add_subcommand(self._groups[group], name, text, aliases=aliases, hidden=hidden)
-        self._configure(parser, handler, positionals, change)
+        parser = add_subcommand(self._groups[group], name, help_text, aliases=aliases, hidden=hidden)
+        self._configure(parser, handler, positionals, runs_plan)
         return parser
 
     def with_handlers_in(self, package: str) -> CommandGroup:
@@ -168,9 +168,9 @@ class CommandGroup:
         return CommandGroup(self._parsers, package, self._add_common_options)
 
     def _configure(
-        self, parser: argparse.ArgumentParser, handler: str, positionals: Mapping[str, str], change: bool
+        self, parser: argparse.ArgumentParser, handler: str, positionals: Mapping[str, str], runs_plan: bool
     ) -> None:
-        self._add_common_options(parser, change)
+        self._add_common_options(parser, runs_plan)
         parser.set_defaults(handler=f"{self._package}.{handler}")
         for option, help_text in positionals.items():
             parser.add_argument(option, metavar=option.upper(), help=help_text)

@@ -48,7 +48,7 @@ def exit_status(options: Namespace, error: NasError) -> Exit:
     return exit_code(error)
 
 
-def ensure_cause(error: NasError) -> InvalidInput | None:
+def cause_for_ensure_option(error: NasError) -> InvalidInput | None:
     """Return the error's cause if it matters to `--ensure`, or None.
 
     Just before a plan runs, it is rebuilt under the cluster lock. That may reveal that someone else has already made
@@ -60,7 +60,7 @@ def ensure_cause(error: NasError) -> InvalidInput | None:
 
 def reject_noop_plan(plan: Plan) -> None:
     """Raise AlreadyInEffect if every step equals its own undo command, which means that it changes nothing."""
-    if plan.steps and all(step.undo == step.command for step in plan.steps):
+    if plan.steps and all(step.undo_command == step.command for step in plan.steps):
         raise AlreadyInEffect(_("Already in effect: {plan}.").format(plan=plan.title))
 
 

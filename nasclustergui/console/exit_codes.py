@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from nasclustergui import deprecated_names
 from nasclustergui.core import errors
 from nasclustergui.core.bugs import Bug
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 
-INVALID = "invalid"
+INVALID_ERROR_CODE = "invalid"
 
 
 class Exit(IntEnum):
@@ -49,7 +49,7 @@ _ERROR_CODES: dict[type[BaseException], tuple[str, Exit]] = {
     errors.ServiceDown: ("service-down", Exit.UNREACHABLE),
     errors.StoreError: ("etcd-failed", Exit.UNREACHABLE),
     errors.ConsulError: ("consul-failed", Exit.UNREACHABLE),
-    errors.InvalidInput: (INVALID, Exit.INVALID),
+    errors.InvalidInput: (INVALID_ERROR_CODE, Exit.INVALID),
     errors.AlreadyInEffect: ("already-so", Exit.INVALID),
     errors.NameTaken: ("name-taken", Exit.INVALID),
     errors.PartiallyCreated: ("unfinished", Exit.INVALID),
@@ -61,7 +61,7 @@ _ERROR_CODES: dict[type[BaseException], tuple[str, Exit]] = {
     errors.AuditFailed: ("audit-failed", Exit.REFUSED),
     errors.LockHeld: ("lock-held", Exit.LOCKED),
     errors.LockLost: ("lock-lost", Exit.LOCKED),
-    NotInEffect: ("not-in-effect", Exit.NOT_IN_EFFECT),
+    PostconditionFailed: ("not-in-effect", Exit.NOT_IN_EFFECT),
     Bug: ("bug", Exit.FAILED),
 }
 

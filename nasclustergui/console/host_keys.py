@@ -4,21 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from nasclustergui.console.terminal import ask_yes_no, is_interactive, print_note
+from nasclustergui.console.terminal import ask_yes_no, is_interactive, print_stderr
 from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.i18n import _
-from nasclustergui.remote.ssh.host_keys import console_command
+from nasclustergui.remote.ssh.host_keys import fingerprint_command
 
 
 def confirm_host_key(error: HostKeyUnknown, fingerprints: Collection[str]) -> bool:
     """Return whether the key's fingerprint was given as an argument or is confirmed at the terminal."""
     if fingerprints:
         return error.fingerprint in fingerprints
-    print_note(_("{machine} presents a host key that is unknown to this workstation:").format(machine=error.machine))
-    print_note(f"  {error.host} {error.key_type} {error.fingerprint}")
-    print_note(
+    print_stderr(
+        _("{machine} presents a host key that is unknown to this workstation:").format(machine=error.machine_label)
+    )
+    print_stderr(f"  {error.host} {error.key_type} {error.fingerprint}")
+    print_stderr(
         _("To verify it, run this on the machine's own console: {command}").format(
-            command=console_command(error.key_type)
+            command=fingerprint_command(error.key_type)
         )
     )
     return is_interactive() and ask_yes_no(_("Do the fingerprints match? [y/N] "))

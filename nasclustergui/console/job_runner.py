@@ -12,11 +12,11 @@ from types import FrameType
 from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import estimate_text, percent
+from nasclustergui.core.units import estimate_text, format_percent
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.nodes import SshNodes
@@ -30,11 +30,11 @@ _SIGNAL_EXIT_CODES = {signal.SIGINT: Exit.INTERRUPTED, signal.SIGTERM: Exit.TERM
 
 
 class Interrupted(Exception):
-    """The job was cancelled by a signal. `code` is the matching exit status."""
+    """The job was cancelled by a signal. `exit_code` is the matching exit status."""
 
     def __init__(self, code: Exit) -> None:
         super().__init__(code)
-        self.code = code
+        self.exit_code = code
 
 
 def run_job(job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T:
@@ -46,7 +46,7 @@ def run_job(job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T
     A read-only or quiet job has nothing to roll back, so the wait is limited to `CANCEL_TIMEOUT`. Its result is
     discarded, so that a change based on it cannot start after Ctrl-C.
     """
-    read_only = read_only or job.quiet
+    read_only = read_only or job.unlisted
     thread = _Worker(job, task)
     progress = ProgressPrinter(job)
     with _collect_signals() as signals:
@@ -54,13 +54,13 @@ def run_job(job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T
         while not thread.ended.wait(POLL_INTERVAL):
             progress.show()
             if signals and not job.cancelled:
-                print_note(_("Cancelling…"))
+                print_stderr(_("Cancelling…"))
                 job.cancel()
                 if read_only:
                     thread.ended.wait(CANCEL_TIMEOUT)
                     break
             if len(signals) > 1:
-                print_note(_("Interrupted before completion. Check the state of the cluster before you continue."))
+                print_stderr(_("Interrupted before completion. Check the state of the cluster before you continue."))
                 raise Interrupted(_SIGNAL_EXIT_CODES[signals[0]])
         progress.show()
         progress.clear()
@@ -85,7 +85,7 @@ def run_query(session: ConnectedSession, title: str, task: Callable[[Job], T]) -
 
 def run_without_progress(title: str, task: Callable[[Job], T]) -> T:
     """Run a task with `run_job`, without printing its progress."""
-    return run_job(Job(title, quiet=True), task)
+    return run_job(Job(title, unlisted=True), task)
 
 
 class _Worker(threading.Thread):
@@ -114,28 +114,28 @@ class ProgressPrinter:
         self._step = ""
         self._node_steps: dict[str, str] = {}
         self._remarks_printed = 0
-        self._updates_in_place = sys.stderr.isatty() and not job.quiet
+        self._updates_in_place = sys.stderr.isatty() and not job.unlisted
         self._progress_line = ""
 
     def show(self) -> None:
         job = self._job
-        if job.quiet:
+        if job.unlisted:
             return
         self._show_remarks()
-        if not job.step:
+        if not job.activity_text:
             return
-        if job.step != self._step:
+        if job.activity_text != self._step:
             self.clear()
-            self._step = job.step
+            self._step = job.activity_text
             if job.step_count:
                 text = _("Step {number} of {count}: {title}")
-                print_note(text.format(number=job.step_number, count=job.step_count, title=job.step))
+                print_stderr(text.format(number=job.step_number, count=job.step_count, title=job.activity_text))
             else:
-                print_note(job.step)
+                print_stderr(job.activity_text)
         self._show_node_progress()
         if self._updates_in_place:
-            parts = [percent(job.progress * 100)] if job.progress is not None else []
-            parts += [estimate_text(*job.seconds_left)] if job.seconds_left else []
+            parts = [format_percent(job.progress * 100)] if job.progress is not None else []
+            parts += [estimate_text(*job.seconds_left_range)] if job.seconds_left_range else []
             self._write(" · ".join(parts))
 
     def _show_node_progress(self) -> None:
@@ -144,12 +144,12 @@ class ProgressPrinter:
                 self._node_steps[node] = progress.title
                 self.clear()
                 number = min(progress.done + 1, progress.total)
-                print_note(f"  {node or _('this workstation')} [{number}/{progress.total}] {progress.title}")
+                print_stderr(f"  {node or _('this workstation')} [{number}/{progress.total}] {progress.title}")
 
     def _show_remarks(self) -> None:
-        for remark in self._job.remarks[self._remarks_printed :]:
+        for remark in self._job.notices[self._remarks_printed :]:
             self.clear()
-            print_note(remark)
+            print_stderr(remark)
             self._remarks_printed += 1
 
     def clear(self) -> None:

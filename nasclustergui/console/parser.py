@@ -12,7 +12,7 @@ from typing import Any, NoReturn
 
 from nasclustergui.console.argparse_i18n import install_translations
 from nasclustergui.console.commands import decimal_number, listed_commands, whole_number
-from nasclustergui.console.exit_codes import INVALID, Exit
+from nasclustergui.console.exit_codes import INVALID_ERROR_CODE, Exit
 from nasclustergui.console.terminal import OutputError, handle_output_error, print_json, print_line
 from nasclustergui.core.i18n import _
 
@@ -125,12 +125,14 @@ class JsonParser(CommandParser):
 
     def error(self, message: str) -> NoReturn:
         try:
-            print_json({"error": message, "hint": self.format_usage().strip(), "details": "", "code": INVALID})
+            print_json(
+                {"error": message, "hint": self.format_usage().strip(), "details": "", "code": INVALID_ERROR_CODE}
+            )
         except (BrokenPipeError, OutputError) as error:
             handle_output_error(error)
         self.exit(Exit.INVALID.value)
 
 
-def own_arguments(argv: Sequence[str]) -> Sequence[str]:
+def arguments_before_double_dash(argv: Sequence[str]) -> Sequence[str]:
     """Return the arguments before "--". The rest are names or belong to another program."""
     return argv[: argv.index("--")] if "--" in argv else argv

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any, Protocol
 
-from nasclustergui.console.ensure import ensure_cause, made_changes, reject_noop_plan
+from nasclustergui.console.ensure import cause_for_ensure_option, made_changes, reject_noop_plan
 from nasclustergui.console.exit_codes import Exit, exit_code
 from nasclustergui.console.job_runner import Interrupted, run_job
 from nasclustergui.console.terminal import (
@@ -19,8 +19,8 @@ from nasclustergui.console.terminal import (
     print_error,
     print_json,
     print_line,
-    print_note,
     print_script,
+    print_stderr,
 )
 from nasclustergui.core.errors import Cancelled, LockHeld, NasError, NotConfirmed
 from nasclustergui.core.i18n import _
@@ -32,7 +32,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
 from nasclustergui.core.script import risk_label, to_script
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 
 if TYPE_CHECKING:
     from nasclustergui.execution.executor import Executor
@@ -75,14 +75,14 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     Raises NotConfirmed, ReadOnly or InvalidInput.
     """
     name = required_confirmation(plan, executor.profile)
-    executor.check(plan, confirmed=name)  # Refuse a plan that cannot run before prompting.
+    executor.require_runnable(plan, typed_confirmation=name)  # Refuse a plan that cannot run before prompting.
     typed: str = options.confirm
     if options.yes and is_confirmed(plan, executor.profile, typed):
         return typed
     if not is_interactive():
         raise _not_confirmed_error(name, options)
     for line in plan_lines(plan, executor.profile):
-        print_note(line)
+        print_stderr(line)
     if name and not typed:
         typed = ask_line(_("Type {name} to continue: ").format(name=name))
     elif not options.yes and not ask_yes_no(_("Continue? [y/N] ")):
@@ -108,15 +108,17 @@ def _run_plan(executor: Executor, plan: Plan, confirmed: str, options: Namespace
     job = Job(plan.title)
 
     def task(running: Job) -> tuple[StepOutcome, ...]:
-        return executor.run(plan, running, confirmed=confirmed, outcomes=outcomes, wait_lock=options.wait_lock)
+        return executor.run(
+            plan, running, typed_confirmation=confirmed, outcomes=outcomes, lock_timeout=options.wait_lock
+        )
 
     try:
         run_job(job, task)
     except (Interrupted, Cancelled) as stopped:
         _print_outcome(plan, outcomes, "cancelled", options)
-        return stopped.code if isinstance(stopped, Interrupted) else Exit.CANCELLED
+        return stopped.exit_code if isinstance(stopped, Interrupted) else Exit.CANCELLED
     except NasError as error:
-        if options.ensure and made_changes(outcomes) is False and (cause := ensure_cause(error)):
+        if options.ensure and made_changes(outcomes) is False and (cause := cause_for_ensure_option(error)):
             raise cause from error
         if isinstance(error, LockHeld):
             error.hint = f"{error.hint} {_('Use --wait-lock SECONDS to wait for the lock.')}"
@@ -144,7 +146,7 @@ def _print_outcome(
         data["steps"] = [asdict(outcome) for outcome in outcomes]
         if state == "dry run":
             for step_data, step in zip(data["steps"], full_plan.steps, strict=False):
-                step_data["command"] = step.line
+                step_data["command"] = step.command_text
         print_json(data | result | (error_data(error) if error else {}))
         return
     if state == "dry run":
@@ -181,7 +183,7 @@ def _state_label(outcome: StepOutcome) -> str:
 def print_plan(plan: Plan) -> None:
     """Print the plan to standard output. Commands are printed verbatim, except that scripts are abbreviated."""
     for line in plan_lines(plan):
-        print_line(line, exact=line.startswith(_COMMAND_PREFIX))
+        print_line(line, keep_nbsp=line.startswith(_COMMAND_PREFIX))
 
 
 def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
@@ -196,16 +198,16 @@ def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
     for number, step in enumerate(steps, 1):
         undo = f" [{step.undo_text}]" if step.undo_text else ""
         yield f"{number}. {step.title} ({step.location}){undo}"
-        yield _COMMAND_PREFIX + elide_scripts(step.line).replace("\n", "\n       ")
-    if any(elide_scripts(step.line) != step.line for step in steps):
+        yield _COMMAND_PREFIX + elide_scripts(step.command_text).replace("\n", "\n       ")
+    if any(elide_scripts(step.command_text) != step.command_text for step in steps):
         yield _("“…” stands for a script. Use --dry-run --json to see it.")
-    for prompt in plan.prompts:
+    for prompt in plan.auto_confirmed_prompts:
         yield _("Automatically confirmed: {prompt}").format(prompt=prompt)
     for description in full_plan.expected_results:
         yield _("To be verified: {condition}").format(condition=description)
     for reason in full_plan.unverified_reasons:
         yield _("Not verified: {reason}").format(reason=reason)
-    if plan.undo:
-        yield _("Undo: {undo}").format(undo=plan.undo)
-    if plan.seconds is not None:
-        yield _("Estimated duration: {time}.").format(time=duration(plan.seconds))
+    if plan.undo_text:
+        yield _("Undo: {undo}").format(undo=plan.undo_text)
+    if plan.estimated_seconds is not None:
+        yield _("Estimated duration: {time}.").format(time=format_duration(plan.estimated_seconds))

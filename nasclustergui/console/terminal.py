@@ -15,7 +15,7 @@ from nasclustergui.console.exit_codes import Exit, error_code
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
 from nasclustergui.core.text import decode_text, escape_for_terminal
@@ -54,15 +54,16 @@ def is_interactive() -> bool:
     return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
 
 
-def print_line(text: str = "", *, exact: bool = False) -> None:
+def print_line(text: str = "", *, keep_nbsp: bool = False) -> None:
     """Print a line to standard output.
 
-    Unless the output is a terminal, no-break spaces become plain spaces. Pass `exact` to prevent that for external text
-    and for commands. Control characters are escaped, as in all other output. Raises the same errors as `guard_output`.
+    Unless the output is a terminal, no-break spaces become plain spaces. Pass `keep_nbsp` to prevent that for external
+    text and for commands. Control characters are escaped, as in all other output. Raises the same errors as
+    `guard_output`.
     """
     text = escape_for_terminal(text)
     with guard_output():
-        print(text if exact or _is_terminal() else text.translate(_PLAIN_SPACES), flush=True)
+        print(text if keep_nbsp or _is_terminal() else text.translate(_PLAIN_SPACES), flush=True)
 
 
 def print_script(script: str) -> None:
@@ -86,7 +87,7 @@ def write_bytes(content: bytes) -> None:
         sys.stdout.buffer.flush()
 
 
-def print_note(text: str) -> None:
+def print_stderr(text: str) -> None:
     """Print a message to standard error, ignoring write errors."""
     with suppress(OSError):
         print(escape_for_terminal(text), file=sys.stderr, flush=True)
@@ -94,16 +95,16 @@ def print_note(text: str) -> None:
 
 def print_json(data: Any) -> None:
     """Print a JSON value, in ASCII so that it survives any encoding."""
-    print_line(json.dumps(data, indent=2), exact=True)
+    print_line(json.dumps(data, indent=2), keep_nbsp=True)
 
 
 def print_error(error: NasError) -> None:
-    print_note(str(error))
+    print_stderr(str(error))
     if error.hint:
-        print_note(f"  {error.hint}")
+        print_stderr(f"  {error.hint}")
     if error.details != str(error):
-        for line in mask_text(error.details).splitlines():
-            print_note(f"  | {line}")
+        for line in mask_secret_patterns(error.details).splitlines():
+            print_stderr(f"  | {line}")
 
 
 def _is_terminal() -> bool:
@@ -120,7 +121,12 @@ def handle_output_error(error: OutputError | BrokenPipeError) -> int:
 
 
 def error_data(error: NasError) -> dict[str, str]:
-    return {"error": str(error), "hint": error.hint, "details": mask_text(error.details), "code": error_code(error)}
+    return {
+        "error": str(error),
+        "hint": error.hint,
+        "details": mask_secret_patterns(error.details),
+        "code": error_code(error),
+    }
 
 
 def ask_line(question: str) -> str:
@@ -148,11 +154,11 @@ def ask_secret(question: LoginPrompt) -> PromptAnswer | None:
     return PromptAnswer(Secret(typed)) if typed else None
 
 
-def ask_new_password(prompt: LoginPrompt, refusal: str) -> Secret:
-    """Prompt twice. Raises InvalidInput if the entries differ, or with the text `refusal` if there is none."""
+def ask_new_password(prompt: LoginPrompt, empty_error_text: str) -> Secret:
+    """Prompt twice. Raises InvalidInput if the entries differ, or with the text `empty_error_text` if there is none."""
     if (first := ask_secret(prompt)) is None:
         hint = _("Use --password-file with a file that only you can read, or - for standard input.")
-        raise InvalidInput(refusal, field="password-file", hint=hint)
+        raise InvalidInput(empty_error_text, field="password-file", hint=hint)
     repeated = ask_secret(LoginPrompt(prompt.kind, _("Repeat password"), prompt.subject))
     if repeated is None or repeated.secret != first.secret:
         raise InvalidInput(_("The passwords do not match."), field="password-file")
@@ -177,12 +183,16 @@ def read_password_file(file: str) -> Secret:
 
 def _password_text(file: str) -> str:
     """Return the content of the file, or the first line of standard input for "-". Raises OSError."""
-    from nasclustergui.local.files import DEFAULT_LIMIT, read_limited, too_large  # Imported here to keep `--help` fast.
+    from nasclustergui.local.files import (  # Imported here to keep `--help` fast.
+        DEFAULT_MAX_FILE_BYTES,
+        file_too_large_error,
+        read_limited,
+    )
 
     if file != "-":
-        content = read_limited(os.path.expanduser(file), DEFAULT_LIMIT, allow_pipes=True)
-        return decode_text(content, fallback="")
-    line = sys.stdin.readline(DEFAULT_LIMIT + 1)
-    if len(line) > DEFAULT_LIMIT:
-        raise too_large(DEFAULT_LIMIT)
+        content = read_limited(os.path.expanduser(file), DEFAULT_MAX_FILE_BYTES, allow_pipes=True)
+        return decode_text(content, fallback_encoding="")
+    line = sys.stdin.readline(DEFAULT_MAX_FILE_BYTES + 1)
+    if len(line) > DEFAULT_MAX_FILE_BYTES:
+        raise file_too_large_error(DEFAULT_MAX_FILE_BYTES)
     return line.removeprefix("\N{BYTE ORDER MARK}")

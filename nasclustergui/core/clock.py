@@ -34,7 +34,7 @@ def monotonic_time() -> float:
 
 
 @contextmanager
-def thread_clock(clock: Callable[[], float]) -> Iterator[None]:
+def use_clock_in_thread(clock: Callable[[], float]) -> Iterator[None]:
     """Use the given clock in this thread for the duration of the block."""
     _thread_local.clock = clock
     try:
@@ -49,14 +49,14 @@ def set_playback_clock(clock: Callable[[], float] | None) -> None:
     _playback_clock = clock
 
 
-def note_response_time(at: float) -> None:
-    """During playback, tell `collect_response_times` that the response being returned was recorded at this time."""
+def note_response_timestamp(at: float) -> None:
+    """During playback, tell `collect_response_timestamps` when the current response was recorded."""
     if (times := _response_times.get()) is not None:
         times.append(at)
 
 
 @contextmanager
-def collect_response_times() -> Iterator[list[float]]:
+def collect_response_timestamps() -> Iterator[list[float]]:
     """Collect the timestamps of all recorded responses returned within the block, including in `gather` threads."""
     times: list[float] = []
     token = _response_times.set(times)
@@ -66,8 +66,8 @@ def collect_response_times() -> Iterator[list[float]]:
         _response_times.reset(token)
 
 
-def response_time() -> float:
-    """Return when the data just read was current: now, or the oldest time that `collect_response_times` has seen."""
+def oldest_response_timestamp() -> float:
+    """Return when the data just read was current: now, or during playback, when its oldest part was recorded."""
     return min(_response_times.get() or (), default=wall_time())
 
 

@@ -10,7 +10,14 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import short_time
 
 
-@stored_as(other_plan_count="more", user="who", instance_id="instance", resource_path="lane", plan_id="plan")
+@stored_as(
+    plan_title="title",
+    other_plan_count="more",
+    user="who",
+    instance_id="instance",
+    resource_path="lane",
+    plan_id="plan",
+)
 @dataclass(frozen=True)
 class LockHolder:
     """The holder of the cluster lock.
@@ -18,20 +25,20 @@ class LockHolder:
     Attributes:
         user: For example "anna@desk-3".
         instance_id: The ID of the holder's process, which is new at each start.
-        title: The title of its longest-running plan.
+        plan_title: The title of its longest-running plan.
         resource_path: That plan's first resource path.
         plan_id: That plan's ID in the audit log.
-        started: Unix time on the holder's clock, or 0.0 if unknown.
+        started_at: Unix time on the holder's clock, or 0.0 if unknown.
         other_plan_count: The number of other plans that the same process is running.
         create_revision: The revision of the lock's key, which distinguishes one acquisition from the next.
     """
 
     user: str
     instance_id: str
-    title: str = ""
+    plan_title: str = ""
     resource_path: str = ""
     plan_id: str = ""
-    started: float = 0.0
+    started_at: float = 0.0
     other_plan_count: int = 0
     create_revision: int = 0
 
@@ -40,14 +47,14 @@ class LockHolder:
         """A description such as "anna@desk-3 is running “Heal volume data” (since 14:02:11)." """
         user = _("Someone") if self.user == _("someone") else self.user
         return _("{who} is running “{title}” (since {time}).").format(
-            who=user, title=self.title, time=short_time(self.started or None)
+            who=user, title=self.plan_title, time=short_time(self.started_at or None)
         )
 
 
 class LockState(StrEnum):
     UNKNOWN = "unknown"  # Not read yet.
     FREE = "free"
-    OURS = "ours"
+    HELD_BY_US = "ours"
     HELD_BY_OTHER = "taken"
     UNAVAILABLE = "missing"  # No store, no response or no permission.
 

@@ -13,17 +13,17 @@ from nasclustergui.core.stored import stored_fields
 SCALAR_TYPES = frozenset({str, int, float, bool, NoneType})
 
 
-def to_plain(value: Any) -> Any:
+def to_json_data(value: Any) -> Any:
     """Convert a value to JSON-compatible data. Bytes become text, with non-UTF-8 bytes as surrogates."""
     kind: type = type(value)
     if kind in SCALAR_TYPES:
         return value
     if (fields := stored_fields(kind)) is not None:
-        return {stored: to_plain(getattr(value, name)) for stored, name in fields.items()}
+        return {stored: to_json_data(getattr(value, name)) for stored, name in fields.items()}
     if isinstance(value, tuple | list | frozenset):
-        return [to_plain(item) for item in (sorted(value) if isinstance(value, frozenset) else value)]
+        return [to_json_data(item) for item in (sorted(value) if isinstance(value, frozenset) else value)]
     if isinstance(value, Mapping):
-        return {name: to_plain(item) for name, item in value.items()}
+        return {name: to_json_data(item) for name, item in value.items()}
     if isinstance(value, Enum):
         return value.value
     if isinstance(value, bytes):
@@ -31,7 +31,7 @@ def to_plain(value: Any) -> Any:
     return str.__str__(value) if isinstance(value, str) else value
 
 
-def from_plain(kind: Any, data: Any) -> Any:
+def from_json_data(kind: Any, data: Any) -> Any:
     """Rebuild a value of the given type from plain data.
 
     Raises TypeError, KeyError or ValueError if it does not fit.
@@ -39,20 +39,20 @@ def from_plain(kind: Any, data: Any) -> Any:
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (Union, UnionType):
-        return None if data is None else from_plain(next(item for item in arguments if item is not NoneType), data)
+        return None if data is None else from_json_data(next(item for item in arguments if item is not NoneType), data)
     if origin in (tuple, frozenset):
         if not isinstance(data, list):
             raise TypeError(data)
         kinds = arguments[:1] * len(data) if origin is frozenset or arguments[-1:] == (...,) else arguments
-        return origin(from_plain(item, value) for item, value in zip(kinds, data, strict=True))
+        return origin(from_json_data(item, value) for item, value in zip(kinds, data, strict=True))
     if origin is Mapping:
-        return {name: from_plain(arguments[1], value) for name, value in data.items()}
+        return {name: from_json_data(arguments[1], value) for name, value in data.items()}
     if isinstance(kind, type) and issubclass(kind, Enum):
         return kind(data)
     if isinstance(kind, type) and (fields := stored_fields(kind)):
         field_types = type_hints(kind)
         values = {fields[stored]: value for stored, value in data.items() if stored in fields}
-        return kind(**{name: from_plain(field_types[name], value) for name, value in values.items()})
+        return kind(**{name: from_json_data(field_types[name], value) for name, value in values.items()})
     if kind in SCALAR_TYPES and not isinstance(data, (int, float) if kind is float else kind):
         raise TypeError(data)
     return data.encode("utf-8", "surrogateescape") if kind is bytes else data

@@ -11,6 +11,7 @@ from nasclustergui import deprecated_names
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.masking import mask_arguments
 from nasclustergui.core.secret import Secret, hide_secrets, secrets_held
+from nasclustergui.core.stored import stored_as
 
 __all__ = ["DEFAULT_TIMEOUT", "Command", "Query", "Result", "Secret", "check_result", "hide_secrets", "secrets_held"]
 
@@ -27,6 +28,7 @@ class LocalFile:
     sha256: str
 
 
+@stored_as(lock_name="lock", needs_root="root")
 @dataclass(frozen=True)
 class Command:
     """A command as a list of arguments, so that nothing needs to be quoted by hand.
@@ -34,23 +36,23 @@ class Command:
     Attributes:
         argv: The arguments. `str(command)` quotes them for the shell and for display.
         timeout: Seconds until `CommandTimeout`. None waits until the job is cancelled.
-        root: Whether it needs root privileges. sudo is used if the login user is not root.
-        lock: The cluster-wide lock that it takes, such as "gluster", or "" for none.
+        needs_root: Whether it needs root privileges. sudo is used if the login user is not root.
+        lock_name: The cluster-wide lock that it takes, such as "gluster", or "" for none.
         stdin: Its standard input.
-        secret: An extra input line after `stdin` that is never shown. Use it instead of passing secrets in `argv`.
-        recorded: Whether its result is stored in recordings. Logs are not, as they are large and stay on the nodes.
-        only_reads: Whether it changes nothing and leaves no process running, so that it can share an SSH session.
+        stdin_secret: An extra input line after `stdin` that is never shown. It keeps secrets out of `argv`.
+        include_in_recording: False for logs, which are large and stay on the nodes.
+        read_only: Whether it changes nothing and leaves no process running, so that it can share an SSH session.
         stdin_file: A file that the driver "nodes" sends as its standard input. See `machines.upload`.
     """
 
     argv: tuple[str, ...]
     timeout: float | None = DEFAULT_TIMEOUT
-    root: bool = True
-    lock: str = ""
+    needs_root: bool = True
+    lock_name: str = ""
     stdin: bytes = field(default=b"", repr=False)
-    secret: Secret | None = field(default=None, repr=False)
-    recorded: bool = True
-    only_reads: bool = field(default=False, compare=False)
+    stdin_secret: Secret | None = field(default=None, repr=False)
+    include_in_recording: bool = True
+    read_only: bool = field(default=False, compare=False)
     stdin_file: LocalFile | None = None
 
     @property
@@ -60,7 +62,7 @@ class Command:
 
     @property
     def has_declared_secret(self) -> bool:
-        return self.secret is not None or any(isinstance(argument, Secret) for argument in self.argv)
+        return self.stdin_secret is not None or any(isinstance(argument, Secret) for argument in self.argv)
 
     @property
     def masked_argv(self) -> tuple[str, ...]:
@@ -72,14 +74,16 @@ class Command:
 
     def as_read_only(self) -> Command:
         """Return a copy that is marked as read-only."""
-        return replace(self, only_reads=True)
+        return replace(self, read_only=True)
 
-    def line(self) -> str:
+    def unmasked_command_line(self) -> str:
         """Return the command line to execute. Unlike `str()`, it contains secrets in plain text."""
         return shlex.join(argument.reveal() if isinstance(argument, Secret) else argument for argument in self.argv)
 
-    def input(self) -> bytes:
-        return self.stdin + (self.secret.reveal().encode("utf-8", "surrogateescape") + b"\n" if self.secret else b"")
+    def stdin_with_secret(self) -> bytes:
+        return self.stdin + (
+            self.stdin_secret.reveal().encode("utf-8", "surrogateescape") + b"\n" if self.stdin_secret else b""
+        )
 
 
 @dataclass(frozen=True)

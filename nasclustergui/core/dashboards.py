@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
+
+from nasclustergui import deprecated_names
 
 RATE_INTERVAL = "$__rate_interval"  # Grafana substitutes an interval that is long enough at any zoom level
 
@@ -41,12 +43,16 @@ class GrafanaPanel(NamedTuple):
 class GrafanaDashboard(NamedTuple):
     """A dashboard.
 
-    `requirement` names any metrics source other than the node exporter; `has_node_selector` adds a list of nodes to
-    choose from.
+    `requirement_text` names any metrics source other than the node exporter; `has_node_selector` adds a list of nodes
+    to choose from.
     """
 
     name: str
     title: str
     panels: Iterable[GrafanaPanel]
-    requirement: str = ""
+    requirement_text: str = ""
     has_node_selector: bool = False
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

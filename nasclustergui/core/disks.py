@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from nasclustergui import deprecated_names
 
 
 @dataclass(frozen=True)
@@ -18,7 +21,7 @@ class Disk:
         free: The free space in bytes.
         rack: The node's failure domain, or "" if none is set.
         kind: "SSD", "HDD", or "" if unknown.
-        used_by: The volumes that have bricks on it.
+        used_by_volumes: The volumes that have bricks on it.
         unusable_reason: A clause on why it cannot hold a brick, or "".
         warning: A clause on why it is a poor choice, such as "it holds the operating system".
         planned_mount: For a blank disk, where it will be mounted once it is prepared; otherwise "".
@@ -32,7 +35,7 @@ class Disk:
     free: int
     rack: str = ""
     kind: str = ""
-    used_by: tuple[str, ...] = ()
+    used_by_volumes: tuple[str, ...] = ()
     unusable_reason: str = ""
     warning: str = ""
     planned_mount: str = ""
@@ -64,3 +67,7 @@ def find_mount_point(path: str, mounts: Iterable[str]) -> str | None:
     """Return the longest mount point that contains the path, or None."""
     candidates = [mount for mount in mounts if mount and (path == mount or path.startswith(mount.rstrip("/") + "/"))]
     return max(candidates, key=len, default=None)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -15,7 +15,7 @@ H = TypeVar("H", bound=Hashable)
 DriftPlanner = Callable[[str], Plan]  # Takes the cluster's name. Raises NasError if the change is not possible now.
 
 
-class Ignored(NamedTuple):
+class DriftIgnoreEntry(NamedTuple):
     """A decision to ignore a drift. The drift is reported again if its `values` change."""
 
     by: str  # The administrator who ignored it.
@@ -24,7 +24,17 @@ class Ignored(NamedTuple):
     values: tuple[str, ...] = ()
 
 
-@stored_as(setting="what", desired_value="wanted", file_value="file", running_value="running", explanation="why")
+@stored_as(
+    first_seen_at="since",
+    adopt_plan_factory="adopt",
+    enforce_plan_factory="enforce",
+    ignore_entry="ignored",
+    setting="what",
+    desired_value="wanted",
+    file_value="file",
+    running_value="running",
+    explanation="why",
+)
 class Drift(NamedTuple):
     """A setting on a node that differs from the desired state.
 
@@ -35,10 +45,10 @@ class Drift(NamedTuple):
         file_value: A short form of the value on disk, or "".
         running_value: A short form of the running value, or "".
         explanation: Why the difference matters.
-        enforce: Plans a change to the desired state, or None if that is not possible.
-        adopt: Plans making this node's value the desired state, or None if that is not possible.
+        enforce_plan_factory: Plans a change to the desired state, or None if that is not possible.
+        adopt_plan_factory: Plans making this node's value the desired state, or None if that is not possible.
         repair_action: Opens another part of the application that can fix it.
-        since: The Unix time when it was first seen, or None if that is not tracked.
+        first_seen_at: The Unix time when it was first seen, or None if that is not tracked.
     """
 
     key: str
@@ -49,11 +59,11 @@ class Drift(NamedTuple):
     running_value: str = ""
     explanation: str = ""
     severity: Severity = Severity.WARN
-    enforce: DriftPlanner | None = None
-    adopt: DriftPlanner | None = None
+    enforce_plan_factory: DriftPlanner | None = None
+    adopt_plan_factory: DriftPlanner | None = None
     repair_action: Action | None = None
-    since: float | None = None
-    ignored: Ignored | None = None
+    first_seen_at: float | None = None
+    ignore_entry: DriftIgnoreEntry | None = None
 
     @property
     def name(self) -> str:

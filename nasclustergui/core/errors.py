@@ -23,7 +23,7 @@ class NasError(Exception):
         self.details = details
 
     @property
-    def with_hint(self) -> str:
+    def message_with_hint(self) -> str:
         """The message followed by the hint, if there is one, with a full stop between them."""
         return join_sentences(str(self), self.hint) if self.hint else str(self)
 
@@ -33,30 +33,30 @@ class NodeError(NasError):
 
     Attributes:
         node: The node's name in the profile.
-        sent: Set to False if the command certainly never reached the node. If the connection was lost after a change
-            was sent, the change may or may not have been made.
-        jump: The jump host on which the error occurred, or "" if it occurred on the node itself.
+        may_have_been_sent: False if the command certainly never reached the node. If the connection was lost after a
+            change was sent, the change may or may not have been made.
+        jump_host: The jump host on which the error occurred, or "" if it occurred on the node itself.
     """
 
-    sent = True
-    jump = ""
+    may_have_been_sent = True
+    jump_host = ""
 
     def __init__(self, node: str, message: str, *, hint: str = "", details: str = "") -> None:
         super().__init__(f"{node}: {message}", hint=hint, details=details)
         self.node = node
 
     @property
-    def machine(self) -> str:
+    def machine_label(self) -> str:
         """The machine on which the error occurred: the node or one of its jump hosts."""
-        return _("jump host {host}").format(host=self.jump) if self.jump else self.node
+        return _("jump host {host}").format(host=self.jump_host) if self.jump_host else self.node
 
     def via_jump_host(self, node: str, jump: str) -> Self:
         """Convert an error on a jump host into an error of the node that is reached through it."""
         text = str(self).removeprefix(f"{self.node}: ")
         error = type(self).__new__(type(self))  # copy() would call __init__ with the wrong arguments.
-        error.__dict__ |= self.__dict__ | {"node": node, "jump": self.jump or jump}
-        if not self.jump:
-            text = f"{error.machine}: {text}"
+        error.__dict__ |= self.__dict__ | {"node": node, "jump_host": self.jump_host or jump}
+        if not self.jump_host:
+            text = f"{error.machine_label}: {text}"
         error.args = (f"{node}: {text}",)
         return error
 
@@ -64,7 +64,7 @@ class NodeError(NasError):
 class NotRecorded(NodeError):
     """The recording has no result for this command up to the current playback position."""
 
-    sent = False
+    may_have_been_sent = False
 
     def __init__(self, node: str) -> None:
         super().__init__(node, _("this data is not in the recording"))
@@ -91,7 +91,7 @@ class CommandTimeout(NodeError):
 
 
 class LoginRefused(NodeError):
-    sent = False
+    may_have_been_sent = False
 
 
 class HostKeyUnknown(NodeError):
@@ -104,7 +104,7 @@ class HostKeyUnknown(NodeError):
         key_base64: The public key, to be stored once it is accepted.
     """
 
-    sent = False
+    may_have_been_sent = False
 
     def __init__(self, node: str, host: str, key_type: str, fingerprint: str, key_base64: str) -> None:
         text = _("the host key of {host} is unknown").format(host=host)
@@ -130,17 +130,17 @@ class HostKeyChanged(NodeError):
         file: The file that contains the stored key.
         line: The line number of the stored key.
         key_type: The type of the key that the host presents now.
-        stored: The fingerprint of the stored key.
-        shown: The fingerprint of the presented key.
+        stored_fingerprint: The fingerprint of the stored key.
+        presented_fingerprint: The fingerprint of the presented key.
     """
 
-    sent = False
-    host = file = key_type = stored = shown = ""
+    may_have_been_sent = False
+    host = file = key_type = stored_fingerprint = presented_fingerprint = ""
     line = 0
 
 
 class SudoRefused(NodeError):
-    sent = False
+    may_have_been_sent = False
 
 
 class CommandFailed(NasError):
@@ -187,7 +187,7 @@ class StoreError(NasError):
     """etcd or Consul rejected a request, has no quorum, or is unreachable.
 
     Attributes:
-        ambiguous: The change may or may not have been written. The message says so too.
+        outcome_unknown: The change may or may not have been written. The message says so too.
         login_failed: The user name or password is missing or was rejected.
         permission_denied: The user is authenticated but lacks the permission.
         request_rejected: The store responded and rejected the request.
@@ -199,13 +199,13 @@ class StoreError(NasError):
         *,
         hint: str = "",
         details: str = "",
-        ambiguous: bool = False,
+        outcome_unknown: bool = False,
         login_failed: bool = False,
         permission_denied: bool = False,
         request_rejected: bool = False,
     ) -> None:
         super().__init__(message, hint=hint, details=details)
-        self.ambiguous = ambiguous
+        self.outcome_unknown = outcome_unknown
         self.login_failed = login_failed
         self.permission_denied = permission_denied
         self.request_rejected = request_rejected

@@ -52,7 +52,7 @@ class Action:
         return f"{self.id}:{self.subject}" if self.subject else self.id
 
 
-@stored_as(silence_reason="quiet")
+@stored_as(responsible_nodes="nodes", advice="todo", silence_reason="quiet")
 @dataclass(frozen=True)
 class Problem:
     """A condition that needs attention.
@@ -62,39 +62,39 @@ class Problem:
             "gluster/data/brick/node3:/bricks/d1".
         title: A one-line summary.
         text: What it means for clients and what would make it worse.
-        todo: The recommended steps.
+        advice: The recommended steps.
         action: Its button, or None if the application has nothing to offer.
         subject: The affected node, volume or service.
         since: The Unix time when it began, if the service reports it. Otherwise the session uses the time it was first
             seen.
         urgency: Orders problems of equal severity, highest first. See `Urgency` for the levels.
         unreachable_node: The node that this problem reports as unreachable. Its workload determines the severity.
-        hidden_if_unreachable: A node whose outage would explain the problem, which is then not shown separately.
-        nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
+        hidden_by_outage_of: A node whose outage would explain the problem, which is then not shown separately.
+        responsible_nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
         silence_reason: A sentence on why the problem is silenced. If set, the problem is only informational.
         caused_by_nodes: The nodes whose joint outage would explain the problem. While they are down, it is listed
             as a consequence of that outage.
         caused_by_problems: The keys of problems that would each explain this one. It is listed as a consequence of
             the first that exists.
-        planned: Whether it is a running maintenance, or is expected because of one.
+        due_to_maintenance: Whether it is a running maintenance, or is expected because of one.
     """
 
     key: str
     severity: Severity
     title: str
     text: str = ""
-    todo: tuple[str, ...] = ()
+    advice: tuple[str, ...] = ()
     action: Action | None = None
     subject: str = ""
     since: float | None = None
     urgency: int = Urgency.NORMAL
     unreachable_node: str = ""
-    hidden_if_unreachable: str = ""
-    nodes: tuple[str, ...] = ()
+    hidden_by_outage_of: str = ""
+    responsible_nodes: tuple[str, ...] = ()
     silence_reason: str = ""
     caused_by_nodes: tuple[str, ...] = ()
     caused_by_problems: tuple[str, ...] = ()
-    planned: bool = False
+    due_to_maintenance: bool = False
 
 
 class TimelineEventKind(StrEnum):

@@ -8,7 +8,7 @@ from typing import NamedTuple
 import numpy as np
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.series import Times, Values
+from nasclustergui.core.series import TimeArray, ValueArray
 
 _BUCKETS = 12  # The history is split into this many buckets. Using each bucket's median ignores short-lived files.
 _MIN_BUCKETS = 8  # The number of buckets that must have values.
@@ -23,18 +23,20 @@ class Forecast(NamedTuple):
     `history` is the length of the data, in seconds.
     """
 
-    low: float
-    likely: float
-    high: float
+    low_seconds: float
+    likely_seconds: float
+    high_seconds: float
     history: float
 
     def text(self) -> str:
         """Format the forecast, such as "full in about 5 weeks (4 to 7)"."""
-        likely_days = self.likely / 86400
+        likely_days = self.likely_seconds / 86400
         if likely_days < 2 / 24:
             return _("full in less than 2 h")
         template, days_per_unit = _template_and_unit(likely_days)
-        low, likely, high = (seconds / 86400 / days_per_unit for seconds in (self.low, self.likely, self.high))
+        low, likely, high = (
+            seconds / 86400 / days_per_unit for seconds in (self.low_seconds, self.likely_seconds, self.high_seconds)
+        )
         return template.format(n=round(likely), low=math.floor(low), high=math.ceil(high))
 
 
@@ -49,7 +51,7 @@ def _template_and_unit(days: float) -> tuple[str, float]:
     return _("full in about {n} h ({low} to {high})"), 1 / 24
 
 
-def forecast(times: Times, values: Values, full: float = 100.0) -> Forecast | None:
+def forecast_time_until_full(times: TimeArray, values: ValueArray, full: float = 100.0) -> Forecast | None:
     """Forecast when the values reach `full`, or return None if growth is uncertain or that point is too far away.
 
     Uses the Theil-Sen slope and its confidence interval, so that a short burst of writes does not count as growth.

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 import numpy.typing as npt
 
-from nasclustergui.core.series import Series, Times
+from nasclustergui.core.series import Series, TimeArray
 
 MAX_READINGS = 600  # Half an hour at one reading every three seconds.
 
@@ -25,9 +25,9 @@ class MetricReading(NamedTuple):
     at: float
     source: object = None
     rows: Mapping[str, int] = {}
-    values: Times = np.empty((0, 0))
+    values: TimeArray = np.empty((0, 0))
 
-    def values_of(self, name: str) -> Times | float:
+    def values_of(self, name: str) -> TimeArray | float:
         return self.values[self.rows[name]] if name in self.rows else math.nan
 
 
@@ -58,7 +58,9 @@ class MetricHistory:
         same_objects = [*objects] == [*previous.rows]
         rows = previous.rows if same_objects else {name: row for row, name in enumerate(objects)}
         values = np.fromiter(chain.from_iterable(objects.values()), np.float64).reshape(-1, len(self._names))
-        current = MetricReading(at, source, rows, np.asfortranarray(values))  # `recent_values` reads whole columns.
+        current = MetricReading(
+            at, source, rows, np.asfortranarray(values)
+        )  # `recent_values_getter` reads whole columns.
         self._readings.append(current)
         for name, series_by_metric in self._series.items():
             self._append_points(series_by_metric, name, previous, current)
@@ -71,7 +73,7 @@ class MetricHistory:
                 self._append_points(series_by_metric, name, previous, current)
         return self._series[name]
 
-    def recent_values(self, metric: str, count: int) -> Callable[[str], tuple[float, ...]]:
+    def recent_values_getter(self, metric: str, count: int) -> Callable[[str], tuple[float, ...]]:
         """Return a function that gives an object's last `count` values of a gauge, with NaN where it was not read."""
         readings = [reading for reading in list(self._readings)[-count:] if reading.at]
         rows = next((reading.rows for reading in reversed(readings) if reading.rows), {})

@@ -8,10 +8,10 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 
 DOMAIN = "nasclustergui"
-LOCALES = resource("locale")
+LOCALES = bundled_path("locale")
 
 _translations = gettext.NullTranslations()
 _language = "en"
@@ -59,7 +59,7 @@ def _note_source(message: str, translation: str) -> str:
     return translation
 
 
-def source_text(translation: str) -> str:
+def untranslated_text(translation: str) -> str:
     """Return the English original of a text that has just been translated, as an ID for all languages."""
     return _source_texts.get(translation, translation)
 

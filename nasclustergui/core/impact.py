@@ -51,64 +51,66 @@ class FailureScenario:
     """The nodes and disks whose failure is simulated.
 
     Attributes:
-        nodes: Names of nodes, which are assumed to come back.
-        disks: Pairs such as ("node1", "/dev/sdb1"), which are assumed to be lost permanently.
-        unreachable: Nodes that are already unreachable. They count as failed, but their own effects are not reported.
+        failed_nodes: Names of nodes, which are assumed to come back.
+        failed_disks: Pairs such as ("node1", "/dev/sdb1"), which are assumed to be lost permanently.
+        already_unreachable_nodes: They count as failed, but their own effects are not reported.
     """
 
-    nodes: frozenset[str] = frozenset()
-    disks: frozenset[tuple[str, str]] = frozenset()
-    unreachable: frozenset[str] = frozenset()
+    failed_nodes: frozenset[str] = frozenset()
+    failed_disks: frozenset[tuple[str, str]] = frozenset()
+    already_unreachable_nodes: frozenset[str] = frozenset()
 
     @property
     def offline_nodes(self) -> frozenset[str]:
         """All nodes that are offline in this scenario."""
-        return self.nodes | self.unreachable
+        return self.failed_nodes | self.already_unreachable_nodes
 
 
 @dataclass(frozen=True)
-class Effect:
+class FailureEffect:
     """The effect of a failure on one object.
 
     Attributes:
         title: A sentence without a full stop, such as "etcd would lose quorum". A prediction says "would", so that it
             is not mistaken for the present state.
         text: The cause and what it means.
-        todo: How to avoid it.
+        advice: How to avoid it.
         temporary: Whether the condition ends by itself.
-        seconds_left: When it will end, as (low, likely, high), or None if unknown.
+        seconds_left_range: When it will end, as (low, likely, high), or None if unknown.
         last_good_bricks: Failed bricks that hold the last good replica of some data.
-        related_nodes: The surviving nodes that run the same object. In an outage, they are affected too, such as the
+        surviving_nodes: The surviving nodes that run the same object. In an outage, they are affected too, such as the
             remaining etcd members without a quorum. Otherwise, they keep it working and must stay up.
-        remedy: Builds a plan that removes the cause, if there is one.
+        remedy_plan_factory: Builds a plan that removes the cause, if there is one.
         avoided_by_switchover: Whether the subsystem's `switchover_steps` remove the cause.
     """
 
     harm: Harm
     title: str
     text: str = ""
-    todo: str = ""
+    advice: str = ""
     temporary: bool = False
-    seconds_left: tuple[float, float, float] | None = None
+    seconds_left_range: tuple[float, float, float] | None = None
     last_good_bricks: tuple[str, ...] = ()
-    related_nodes: frozenset[str] = frozenset()
-    remedy: Callable[[], Plan] | None = field(default=None, compare=False)
+    surviving_nodes: frozenset[str] = frozenset()
+    remedy_plan_factory: Callable[[], Plan] | None = field(default=None, compare=False)
     avoided_by_switchover: bool = False
 
     @property
     def explanation(self) -> str:
         """The text followed by the estimated remaining time."""
-        time = estimate_text(*self.seconds_left) if self.seconds_left else ""
+        time = estimate_text(*self.seconds_left_range) if self.seconds_left_range else ""
         return join_sentences(self.text, time[:1].upper() + time[1:])
 
 
-def quorum_breaking_sets(voters: Collection[str], spare: int, losses: int) -> Iterator[frozenset[str]]:
-    """Yield each minimal set of at most `losses` voters whose failure breaks the quorum.
+def quorum_breaking_sets(
+    voters: Collection[str], tolerated_failures: int, max_failures: int
+) -> Iterator[frozenset[str]]:
+    """Yield each minimal set of at most `max_failures` voters whose failure breaks the quorum.
 
-    `spare` voters can be lost safely.
+    `tolerated_failures` voters can be lost safely.
     """
-    if voters and spare < losses:
-        yield from map(frozenset, combinations(voters, min(max(spare, 0) + 1, len(voters))))
+    if voters and tolerated_failures < max_failures:
+        yield from map(frozenset, combinations(voters, min(max(tolerated_failures, 0) + 1, len(voters))))
 
 
 def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
@@ -120,28 +122,28 @@ def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
     return tuple(sorted(minimal, key=lambda nodes: (len(nodes), sorted(nodes))))
 
 
-def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
+def tolerated_failures_text(critical_node_sets: Collection[frozenset[str]], node_count: int) -> str:
     """Describe which node failures are tolerated, as a sentence without a full stop.
 
     Args:
-        broken: Not nodes that are down now, but the minimal sets of one or two nodes whose failure would cause an
+        critical_node_sets: The minimal sets of one or two nodes whose failure would cause an
             outage.
-        nodes: The number of nodes in the cluster.
+        node_count: The number of nodes in the cluster.
     """
-    if single_points := sorted(name for names in broken if len(names) == 1 for name in names):
+    if single_points := sorted(name for names in critical_node_sets if len(names) == 1 for name in names):
         text = ngettext(
             "Does not tolerate the failure of {nodes}",
             "Does not tolerate the failure of any of {nodes}",
             len(single_points),
         )
         return text.format(nodes=summarize_names(map(_display_name, single_points), limit=3))
-    if nodes < 3:
+    if node_count < 3:
         return _("Tolerates 1 node failure")
-    if not broken:
+    if not critical_node_sets:
         return _("Tolerates 2 node failures")
-    if len(broken) > 2:
+    if len(critical_node_sets) > 2:
         return _("Tolerates 1 node failure, but not always 2")
-    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*broken))
+    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*critical_node_sets))
 
 
 def format_node_sets(*sets: Collection[str]) -> str:

@@ -42,47 +42,53 @@ class Job:
 
     Attributes:
         number: Unique within this process.
-        touches: The resource paths that it changes. Jobs with overlapping paths run one after another.
-        by: The user who started it.
-        quiet: True for background polling, which is not shown in the job list.
-        step: The current activity.
+        affected_resources: The resource paths that it changes. Jobs with overlapping paths run one after another.
+        started_by: The user who started it.
+        unlisted: True for background polling, which is not shown in the job list.
+        activity_text: The current activity.
         step_number: The current step, or 0 if unknown.
         step_count: The number of steps, or 0 if unknown.
         progress: From 0 to 1, or None if unknown.
         node_progress: The progress of each node while steps run in parallel. It is replaced, never modified.
-        seconds_left: An estimate as (low, likely, high), or None.
-        cancel_effect: A sentence on what cancelling leaves behind, shown when asking for confirmation.
+        seconds_left_range: An estimate as (low, likely, high), or None.
+        cancel_effect_text: A sentence on what cancelling leaves behind, shown when asking for confirmation.
         result: What the task returned.
         error: What the task raised.
-        waits_for: A description of the earlier job or the cluster lock that it is waiting for.
-        remarks: Notices for the user that are not errors. They are also part of the output.
+        waiting_for_text: A description of the earlier job or the cluster lock that it is waiting for.
+        notices: Notices for the user that are not errors. They are also part of the output.
         result_text: For a job that checks or measures something, the result as text.
         result_data: The same result for scripts, with stable keys.
     """
 
     def __init__(
-        self, title: str, touches: tuple[str, ...] = (), *, by: str = "", quiet: bool = False, icon: str = "list-checks"
+        self,
+        title: str,
+        affected_resources: tuple[str, ...] = (),
+        *,
+        started_by: str = "",
+        unlisted: bool = False,
+        icon: str = "list-checks",
     ) -> None:
         self.number = next(_job_numbers)
         self.title = title
-        self.touches = touches
-        self.by = by
-        self.quiet = quiet
+        self.affected_resources = affected_resources
+        self.started_by = started_by
+        self.unlisted = unlisted
         self.icon = icon
         self.state = JobState.WAITING
-        self.created = time.time()
-        self.started: float | None = None
-        self.ended: float | None = None
-        self.step = ""
+        self.created_at = time.time()
+        self.started_at: float | None = None
+        self.ended_at: float | None = None
+        self.activity_text = ""
         self.step_number = self.step_count = 0
         self.progress: float | None = None
         self.node_progress: Mapping[str, NodeProgress] = {}
-        self.seconds_left: tuple[float, float, float] | None = None
-        self.waits_for = ""
-        self.cancel_effect = ""
+        self.seconds_left_range: tuple[float, float, float] | None = None
+        self.waiting_for_text = ""
+        self.cancel_effect_text = ""
         self.error: BaseException | None = None
         self.result: object = None
-        self.remarks: list[str] = []
+        self.notices: list[str] = []
         self.result_text = ""
         self.result_data: dict[str, object] = {}
         self._stop = threading.Event()
@@ -90,30 +96,30 @@ class Job:
         self._callbacks_lock = threading.Lock()
         self._output: deque[tuple[float, str, str]] = deque(maxlen=OUTPUT_LINES)
 
-    def report(self, step: str, progress: float | None = None) -> None:
+    def report_progress(self, step: str, progress: float | None = None) -> None:
         """Set the current activity and its progress (0 to 1, or None if unknown)."""
-        self.step = step
+        self.activity_text = step
         self.progress = progress
 
-    def write(self, node: str, line: str) -> None:
+    def write_output(self, node: str, line: str) -> None:
         """Add a line to the output. `node` is where it comes from, or "" for this workstation."""
         self._output.append((time.time(), node, line))
 
-    def remark(self, text: str) -> None:
+    def add_notice(self, text: str) -> None:
         """Add a notice for the user, unless it was already added."""
-        if text not in self.remarks:
-            self.remarks.append(text)
-            self.write("", text)
+        if text not in self.notices:
+            self.notices.append(text)
+            self.write_output("", text)
 
     def set_result_summary(self, text: str, facts: dict[str, object]) -> None:
         self.result_text = text
         self.result_data = facts
-        self.write("", text)
+        self.write_output("", text)
 
     @property
     def elapsed(self) -> float:
         """The seconds that the job has been running or, if it has not started, waiting."""
-        return max(0.0, (self.ended or time.time()) - (self.started or self.created))
+        return max(0.0, (self.ended_at or time.time()) - (self.started_at or self.created_at))
 
     @property
     def output(self) -> tuple[tuple[float, str, str], ...]:
@@ -136,7 +142,7 @@ class Job:
     def cancelled(self) -> bool:
         return self._stop.is_set()
 
-    def check(self) -> None:
+    def raise_if_cancelled(self) -> None:
         """Raise Cancelled if the job has been cancelled."""
         if self._stop.is_set():
             raise Cancelled

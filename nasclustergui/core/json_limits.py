@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 
 MAX_DEPTH = 50
 MAX_VALUES = 3_000_000  # This many values take a few hundred megabytes once parsed.
@@ -23,12 +23,12 @@ def check_json_limits(document: bytes, max_values: int = MAX_VALUES) -> None:
         return
     structure = _structure(document)
     if structure.count(b",") + structure.count(b"[") > max_values:
-        raise LimitExceeded(_("It has more than {n} values.").format(n=count(max_values)))
+        raise LimitExceeded(_("The JSON document has more than {n} values.").format(n=format_count(max_values)))
     brackets = structure.replace(b",", b"")
     for _level in range(MAX_DEPTH):
         brackets = brackets.replace(b"[]", b"")  # removes the innermost level
     if b"[]" in brackets or brackets.count(b"[") > MAX_DEPTH:
-        raise LimitExceeded(_("It is nested more than {n} levels deep.").format(n=MAX_DEPTH))
+        raise LimitExceeded(_("The JSON document is nested more than {n} levels deep.").format(n=MAX_DEPTH))
 
 
 def _structure(document: bytes) -> bytes:

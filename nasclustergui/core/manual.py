@@ -12,7 +12,7 @@ from urllib.parse import unquote
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 
 HOME_TOPIC = "index"
 FOLDERS = {"en": "user", "de": "de"}  # The manual of each language
@@ -91,8 +91,8 @@ class ManualLocation:
 
 def manual_root() -> Path:
     """Return the folder with the manuals and their pictures: a resource if installed, `docs` in a checkout."""
-    installed = resource("manual")
-    return installed if installed.is_dir() else resource().parent / "docs"
+    installed = bundled_path("manual")
+    return installed if installed.is_dir() else bundled_path().parent / "docs"
 
 
 @cache

@@ -12,7 +12,7 @@ from functools import lru_cache
 
 from nasclustergui.core.secret import hide_secrets
 
-HIDDEN = "***"
+SECRET_MASK = "***"
 _MAX_NAME_LENGTH = 200  # Characters of a name that are considered before its keyword.
 
 _SECRET_WORDS = (
@@ -129,14 +129,14 @@ _PASSWORD_OPTIONS = {"redis-cli": "-a", "sshpass": "-p"}
 
 def mask_secrets(text: str) -> str:
     """Replace the secrets that the application knows, and anything that looks like a secret, with ***."""
-    return mask_text(hide_secrets(text))
+    return mask_secret_patterns(hide_secrets(text))
 
 
-def mask_text(text: str) -> str:
+def mask_secret_patterns(text: str) -> str:
     """Replace anything that looks like a secret with ***, leaving the rest unchanged."""
     if "://" in text:
         text = _URL_PATTERN.sub(_mask_url, text)
-        text = _FAILED_NOTIFICATION.sub(lambda line: _URL_AFTER_HOST.sub(rf"\1{HIDDEN}", line[0]), text)
+        text = _FAILED_NOTIFICATION.sub(lambda line: _URL_AFTER_HOST.sub(rf"\1{SECRET_MASK}", line[0]), text)
     return _mask_named(_mask_unnamed(text))
 
 
@@ -154,13 +154,13 @@ def mask_arguments(arguments: Sequence[str]) -> tuple[str, ...]:
         if names_docker_secret or (index < docker_at and _is_own_script(words, index)):
             masked.append(word)
         elif _is_secret_value(words, index, assigns) or (previous and previous == _PASSWORD_OPTIONS.get(program)):
-            masked.append(HIDDEN)
+            masked.append(SECRET_MASK)
         elif program == "curl" and previous in ("-u", "--user") and ":" in word:
-            masked.append(f"{word.partition(':')[0]}:{HIDDEN}")
+            masked.append(f"{word.partition(':')[0]}:{SECRET_MASK}")
         elif program.startswith(("mysql", "mariadb")) and word.startswith("-p") and word != "-p":
-            masked.append(f"-p{HIDDEN}")
+            masked.append(f"-p{SECRET_MASK}")
         else:
-            masked.append(mask_word(word))
+            masked.append(mask_argument(word))
         name = word.rpartition("/")[2]
         is_value = previous.startswith("--") or "=" in word or ":" in word
         if not is_value and (name in _PASSWORD_OPTIONS or name.startswith(("curl", "mysql", "mariadb"))):
@@ -168,20 +168,20 @@ def mask_arguments(arguments: Sequence[str]) -> tuple[str, ...]:
     return tuple(masked)
 
 
-def mask_word(word: str) -> str:
+def mask_argument(word: str) -> str:
     """Mask a single argument or environment entry. In "NAME=value", the name decides about the whole value."""
     if not _STRUCTURED_TEXT_HINT.search(word):  # a name, a path or an image such as "secret-store:2"
         return _mask_unnamed(word)
     assignment = _ASSIGNMENT_PATTERN.fullmatch(word)
     if assignment is None:
-        return mask_text(word)
+        return mask_secret_patterns(word)
     flag, name, value = assignment.groups()
     if flag and _is_secret_flag(flag[:-1], f"{name}={value}"):
-        return flag + HIDDEN
+        return flag + SECRET_MASK
     secret = _is_secret_flag(name, value) if name.startswith("-") else is_secret_name(name)
     if secret and not _BOOLEAN_VALUE.fullmatch(value):
-        return f"{flag}{name}={HIDDEN}"
-    return f"{flag}{name}={mask_text(value)}"
+        return f"{flag}{name}={SECRET_MASK}"
+    return f"{flag}{name}={mask_secret_patterns(value)}"
 
 
 def is_secret_name(name: str) -> bool:
@@ -240,23 +240,23 @@ def _is_key_file(name: str, value: str) -> bool:
 
 
 def _mask_url(match: re.Match[str]) -> str:
-    url = _URL_PASSWORD.sub(rf"\1{HIDDEN}", match[0])
-    url = _URL_TOKEN.sub(HIDDEN, url)
-    url = _URL_WEBHOOK.sub(rf"\1{HIDDEN}", url)
-    return _URL_PARAMETER.sub(rf"\1{HIDDEN}", url)
+    url = _URL_PASSWORD.sub(rf"\1{SECRET_MASK}", match[0])
+    url = _URL_TOKEN.sub(SECRET_MASK, url)
+    url = _URL_WEBHOOK.sub(rf"\1{SECRET_MASK}", url)
+    return _URL_PARAMETER.sub(rf"\1{SECRET_MASK}", url)
 
 
 def _mask_unnamed(text: str) -> str:
     """Mask secrets that are recognizable without a name: private keys, password hashes and known token formats."""
     if "PRIVATE KEY" in text:
-        text = _PRIVATE_KEY.sub(rf"\1{HIDDEN}", text)
+        text = _PRIVATE_KEY.sub(rf"\1{SECRET_MASK}", text)
         parts = _PRIVATE_KEY_END.split(text)
         for index in range(0, len(parts) - 1, 2):  # The end of a key whose beginning was cut off.
             if lines := _REVERSED_KEY_LINES.match(parts[index][::-1]):
-                parts[index] = parts[index][: -lines.end()] + HIDDEN
+                parts[index] = parts[index][: -lines.end()] + SECRET_MASK
         text = "".join(parts)
     if any(prefix in text for prefix in _TOKEN_PREFIXES):
-        text = _KNOWN_TOKEN.sub(HIDDEN, text)
+        text = _KNOWN_TOKEN.sub(SECRET_MASK, text)
     return text
 
 
@@ -295,11 +295,11 @@ def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
 
 def _values_after_keywords(text: str, first: int, last: int) -> Iterator[tuple[int, int, str]]:
     for pattern in (_AUTHORIZATION_PATTERN, re.compile(_AFTER_KEYWORD)):
-        yield from ((match.end(1), match.end(), HIDDEN) for match in pattern.finditer(text, first, last))
+        yield from ((match.end(1), match.end(), SECRET_MASK) for match in pattern.finditer(text, first, last))
     for pattern in (_NAME_VALUE_PAIR, _QUOTED_PAIR):
         for match in pattern.finditer(text, first, last):
             if match["value"] and is_secret_name(match["name"]):
-                yield match.start("value"), match.end(), HIDDEN
+                yield match.start("value"), match.end(), SECRET_MASK
 
 
 class _LineScanner:
@@ -328,23 +328,23 @@ class _LineScanner:
         before = text[first - 1 : first]
         if text.startswith(">", last) and before == "<" and text[first] != "/":  # <password>…</password>
             end = text.find("</", last)
-            return last + 1, end if end >= 0 else len(text), HIDDEN
+            return last + 1, end if end >= 0 else len(text), SECRET_MASK
         equals = _ASSIGNMENT_OPERATOR.match(text, last)
         if equals is None or _HARMLESS_VALUE.match(text, equals.end()) or _COMPOSE_SECRETS.match(text, first):
             return None
         start = equals.end()
         if opened := re.compile(r"""(\\*+)("{3}|'{3}|["'`])""").match(text, start):
-            return opened.end(), _quote_end(text, opened.end(), opened[0]), HIDDEN
+            return opened.end(), _quote_end(text, opened.end(), opened[0]), SECRET_MASK
         if text[start] in "[{":
-            return start, _bracket_end(text, start), f'"{HIDDEN}"'
+            return start, _bracket_end(text, start), f'"{SECRET_MASK}"'
         if block := _TEXT_BLOCK.match(text, start):
             return _yaml_block(text, first, block.end())
         if equals[1]:  # a number in JSON
-            return start, _find_or_end(text, start, r"[\s,}\]]"), f'"{HIDDEN}"'
+            return start, _find_or_end(text, start, r"[\s,}\]]"), f'"{SECRET_MASK}"'
         if before and before in "\"'":  # The whole "PASSWORD=…" is quoted.
-            return start, _quote_end(text, start, before), HIDDEN
+            return start, _quote_end(text, start, before), SECRET_MASK
         in_yaml = equals[0].strip() == ":"  # An unquoted * is an alias in YAML.
-        return start, self._unquoted_end(first, start), f'"{HIDDEN}"' if in_yaml else HIDDEN
+        return start, self._unquoted_end(first, start), f'"{SECRET_MASK}"' if in_yaml else SECRET_MASK
 
     def _unquoted_end(self, name: int, start: int) -> int:
         """Return where an unquoted value ends.
@@ -401,4 +401,4 @@ def _yaml_block(text: str, name: int, start: int) -> tuple[int, int, str]:
     indentation = " " * (column + 1)
     while end < len(text) and (text[end] == "\n" or text.startswith(indentation, end)):
         end = text.find("\n", end) + 1 or len(text)
-    return start, end, f"{first[0]}{HIDDEN}\n"
+    return start, end, f"{first[0]}{SECRET_MASK}\n"

@@ -22,7 +22,7 @@ class FileSystem:
 
 
 @dataclass(frozen=True, slots=True)
-class Sample:
+class NodeMetricsSample:
     """A node's metrics at one point in time. Rates are averages since the previous sample, and NaN in the first one.
 
     Attributes:

@@ -40,7 +40,7 @@ class StepOutcome:
     output: str = ""
 
 
-def progress_text(outcomes: Sequence[StepOutcome]) -> str:
+def aborted_plan_summary(outcomes: Sequence[StepOutcome]) -> str:
     """Summarize which steps of an aborted plan were done.
 
     Return "" if its only step failed, since the error says it all.

@@ -24,5 +24,5 @@ class Pacer:
         """Call this between small units of work. Raises Cancelled."""
         if time.perf_counter() >= self._slice_end:
             time.sleep(SLICE_SECONDS)
-            self._job.check()
+            self._job.raise_if_cancelled()
             self._slice_end = time.perf_counter() + SLICE_SECONDS

@@ -14,14 +14,14 @@ from nasclustergui.core.threads import wake_on_cancel
 T = TypeVar("T")
 
 
-def gather(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T | NasError]:
+def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T | NasError]:
     """Run each task in its own thread and return the results and NasErrors by name, in the order given.
 
     Each task receives a job that is cancelled along with `job`. In that case Cancelled is raised immediately and the
     threads finish on their own. A task that raises Cancelled by itself is left out of the result. Any other exception
     that is not a NasError is re-raised.
     """
-    inner = Job("gather", quiet=True)
+    inner = Job("gather", unlisted=True)
     results: dict[str, Any] = {}
     changed = threading.Condition()
 
@@ -48,7 +48,7 @@ def gather(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> d
         with changed:
             changed.wait_for(lambda: len(results) == len(tasks) or inner.cancelled)
     if job is not None:
-        job.check()
+        job.raise_if_cancelled()
     for result in results.values():
         if isinstance(result, Exception) and not isinstance(result, NasError | Cancelled):
             raise result
@@ -56,9 +56,9 @@ def gather(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> d
 
 
 def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T]:
-    """Like `gather`, but raise the first NasError once all tasks have ended."""
+    """Like `gather_outcomes`, but raise the first NasError once all tasks have ended."""
     results = {}
-    for name, result in gather(tasks, job).items():
+    for name, result in gather_outcomes(tasks, job).items():
         if isinstance(result, NasError):
             raise result
         results[name] = result

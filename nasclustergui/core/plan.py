@@ -15,7 +15,7 @@ from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Environment, Profile
 from nasclustergui.core.stored import stored_as
@@ -44,13 +44,14 @@ class Risk(StrEnum):
 class Consequence:
     """One entry in a plan's list of consequences, with a severity, a headline and optional details.
 
-    With `quotes_diff`, the details are an excerpt of the steps' file changes, which the window shows in full instead.
+    With `is_diff_excerpt`, the details are an excerpt of the steps' file changes, which the window shows in full
+    instead.
     """
 
     severity: Severity
     title: str
     text: str = ""
-    quotes_diff: bool = field(default=False, compare=False)
+    is_diff_excerpt: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True)
@@ -65,7 +66,7 @@ class FileChange:
         """Return the hunks of the unified diff, with secrets masked and control characters escaped."""
         before, after = (_split_lines(content) for content in (self.old, self.new))
         hunks = islice(unified_diff(before, after, lineterm=""), 2, None)  # Without the two file names
-        return tuple(line[0] + printable_lines(mask_text(line[1:])) for line in hunks)
+        return tuple(line[0] + printable_lines(mask_secret_patterns(line[1:])) for line in hunks)
 
 
 def _split_lines(content: bytes) -> list[str]:
@@ -73,7 +74,16 @@ def _split_lines(content: bytes) -> list[str]:
     return content.decode("utf-8", "surrogateescape").removesuffix("\n").split("\n") if content else []
 
 
-@stored_as(is_cleanup="closing")
+@stored_as(
+    auto_confirmed_prompts="prompts",
+    unverified_reason="unverified",
+    undo_command="undo",
+    driver_args="args",
+    expected_output="expect",
+    background_task="follow",
+    precondition="check",
+    is_cleanup="closing",
+)
 @dataclass(frozen=True)
 class Step:
     """One command of a plan.
@@ -82,21 +92,23 @@ class Step:
         title: For example "Stop volume scratch".
         node: The node's name in the profile. A driver may fall back to another node and notes that in the output. Empty
             if this workstation sends the request itself, as with etcd.
-        driver: The subsystem that runs the step and handles its `check` and `follow`, such as "gluster".
+        driver: The subsystem that runs the step, its `precondition` and its `background_task`, such as "gluster".
         undo_text: A short note beside the step, such as "Can be undone".
-        undo: The command that reverses the step if the job is cancelled during it, or later if the plan has `rollback`.
-        check: The name of a precondition that the driver checks against fresh state just before the step.
-        follow: The name of the background work that the command starts and the driver waits for.
-        prompts: The confirmation prompts that the tool's script mode answers with yes.
-        args: Plain data for `check` and `follow`, or `SHOW_STDIN`.
-        expect: Text that the output must contain, for tools that fail with exit status 0. Only the exported shell
-            script uses it; a driver parses the output itself.
+        undo_command: The command that reverses the step if the job is cancelled during it, or later if the plan has
+            `rollback_on_failure`.
+        precondition: The name of a precondition that the driver checks against fresh state just before the step.
+        background_task: The name of the background work that the command starts and the driver waits for.
+        auto_confirmed_prompts: The confirmation prompts that the tool's script mode answers with yes.
+        driver_args: Plain data for `precondition` and `background_task`, or `SHOW_STDIN`.
+        expected_output: Text that the output must contain, for tools that fail with exit status 0. Only the exported
+            shell script uses it; a driver parses the output itself.
         is_cleanup: Whether it undoes an earlier, temporary step. If that step was done, it runs
             even when the plan fails or is cancelled. See `core.undo`.
-        postconditions: What the executor must observe after the command and its `follow` for the step to count as done.
-        undo_postconditions: The same for `undo`.
-        unverified: A sentence on why the step's effect cannot be verified.
-        bookkeeping: Whether it only writes the application's own records, such as a silence. The window groups these.
+        postconditions: What the executor must observe after the command and its `background_task` for the step to count
+            as done.
+        undo_postconditions: The same for `undo_command`.
+        unverified_reason: A sentence on why the step's effect cannot be verified.
+        is_bookkeeping: Whether it only writes the application's records, such as a silence. The window groups these.
         file_change: The file that it rewrites, which the window shows as a diff.
         parallel_group: The title of the group in which it runs in parallel with other nodes' steps. See `in_parallel`.
     """
@@ -107,26 +119,26 @@ class Step:
     driver: str
     risk: Risk = Risk.SAFE
     undo_text: str = ""
-    undo: Command | None = None
-    check: str = ""
-    follow: str = ""
-    prompts: tuple[str, ...] = ()
-    args: Mapping[str, str] = field(default_factory=dict)
-    expect: str = ""
+    undo_command: Command | None = None
+    precondition: str = ""
+    background_task: str = ""
+    auto_confirmed_prompts: tuple[str, ...] = ()
+    driver_args: Mapping[str, str] = field(default_factory=dict)
+    expected_output: str = ""
     is_cleanup: bool = False
     postconditions: tuple[Postcondition, ...] = ()
     undo_postconditions: tuple[Postcondition, ...] = ()
-    unverified: str = ""
-    bookkeeping: bool = field(default=False, compare=False)
+    unverified_reason: str = ""
+    is_bookkeeping: bool = field(default=False, compare=False)
     file_change: FileChange | None = field(default=None, compare=False)
     parallel_group: str = ""
 
-    def verified_by(self, *conditions: Postcondition, undo: Iterable[Postcondition] = ()) -> Step:
+    def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
         return replace(
             self,
             postconditions=(*self.postconditions, *conditions),
-            undo_postconditions=(*self.undo_postconditions, *undo),
+            undo_postconditions=(*self.undo_postconditions, *after_undo),
         )
 
     @property
@@ -135,30 +147,30 @@ class Step:
         return location_label(self.node)
 
     @property
-    def shows_input(self) -> bool:
+    def shows_stdin(self) -> bool:
         """Whether its standard input is marked with `SHOW_STDIN`."""
-        return self.args.get("input") == "shown"
+        return self.driver_args.get("input") == "shown"
 
     @property
-    def line(self) -> str:
+    def command_text(self) -> str:
         """The command for display, with a key-value transaction or file content as a here-document.
 
-        File content is included only if `args` is `SHOW_STDIN`. Other input is never shown, as it may be a
+        File content is included only if `driver_args` is `SHOW_STDIN`. Other input is never shown, as it may be a
         password.
         """
         if self.command.stdin_file:
             return f"{self.command} < {shlex.quote(self.command.stdin_file.path)}"
         argv = self.command.argv
         transaction = not self.node and (argv[-1:] == ("txn",) or argv[1:3] == ("consul", "txn"))
-        if not transaction and not self.shows_input:
+        if not transaction and not self.shows_stdin:
             return str(self.command)
-        secret = f"{self.command.secret}\n" if self.command.secret else ""
-        text = mask_text(self.command.stdin.decode("utf-8", "backslashreplace"))
+        secret = f"{self.command.stdin_secret}\n" if self.command.stdin_secret else ""
+        text = mask_secret_patterns(self.command.stdin.decode("utf-8", "backslashreplace"))
         return f"{self.command} <<'END'\n{text}{secret}END"
 
 
 def as_bookkeeping(step: Step) -> Step:
-    return replace(step, bookkeeping=True)
+    return replace(step, is_bookkeeping=True)
 
 
 def in_parallel(group: str, steps: Iterable[Step]) -> tuple[Step, ...]:
@@ -179,23 +191,34 @@ class Recipe:
     """The pure function that built a plan, with the states and arguments it was called with. See `core.recipe`.
 
     Attributes:
-        at: The Unix time for timestamps in the plan, such as in backup names, so that a rebuilt plan has the same ones.
-        read_at: The monotonic time at which all states were read for this plan, or 0 if unknown.
+        planned_at: The Unix time for timestamps in the plan, such as in backup names, so that a rebuilt plan has the
+            same ones.
+        inputs_read_at: The monotonic time at which all states were read for this plan, or 0 if unknown.
     """
 
-    function: Callable[..., Plan]
+    plan_function: Callable[..., Plan]
     args: tuple[object, ...]
     kwargs: Mapping[str, object]
-    at: float
-    read_at: float = 0.0
+    planned_at: float
+    inputs_read_at: float = 0.0
 
     @property
-    def fresh(self) -> bool:
+    def inputs_just_read(self) -> bool:
         """Whether the states were read just now, in response to the request for this plan."""
-        return bool(self.read_at) and time.monotonic() - self.read_at < FRESH_SECONDS
+        return bool(self.inputs_read_at) and time.monotonic() - self.inputs_read_at < FRESH_SECONDS
 
 
-@stored_as(confirmation_name="confirm", takes_cluster_lock="guarded")
+@stored_as(
+    rollback_on_failure="rollback",
+    author="by",
+    created_at="created",
+    cancel_effect_text="cancel_effect",
+    estimated_seconds="seconds",
+    undo_text="undo",
+    affected_resources="touches",
+    confirmation_name="confirm",
+    takes_cluster_lock="guarded",
+)
 @dataclass(frozen=True)
 class Plan:
     """A change to the cluster: its steps, and everything the user must know before it runs.
@@ -205,18 +228,18 @@ class Plan:
         cluster: The name of the only profile that it may run on.
         steps: Run in order until one fails.
         consequences: What the change means for data and clients, most severe first.
-        undo: Sentences on how to reverse the change.
+        undo_text: Sentences on how to reverse the change.
         confirmation_name: The name that the user must type to confirm a risky plan.
-        touches: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping paths run
-            one after another.
-        seconds: The estimated duration, or None if unknown.
-        cancel_effect: What cancelling it partway leaves behind.
-        rollback: Whether completed steps are undone, newest first, after a failure or cancellation.
+        affected_resources: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping
+            paths run one after another.
+        estimated_seconds: The estimated duration, or None if unknown.
+        cancel_effect_text: What cancelling it partway leaves behind.
+        rollback_on_failure: Whether completed steps are undone, newest first, after a failure or cancellation.
         takes_cluster_lock: False for plans that only create keys of their own (such as a
             possibly long wait for an etcd lock) and for breaking the cluster lock itself.
-        recipe: How to rebuild it from fresh state. None for stored plans and for plans whose steps check their own
-            assumptions.
-        follow_up: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
+        rebuild_recipe: How to rebuild it from fresh state. None for stored plans and for plans whose steps check their
+            own assumptions.
+        follow_up_recipe: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
             its turn comes; others may change the cluster in between. See `recipe.with_follow_ups`.
     """
 
@@ -224,18 +247,18 @@ class Plan:
     cluster: str
     steps: tuple[Step, ...]
     consequences: tuple[Consequence, ...] = ()
-    undo: str = ""
+    undo_text: str = ""
     confirmation_name: str = ""
-    touches: tuple[str, ...] = ()
-    seconds: float | None = None
-    cancel_effect: str = ""
+    affected_resources: tuple[str, ...] = ()
+    estimated_seconds: float | None = None
+    cancel_effect_text: str = ""
     icon: str = "list-checks"
-    created: float = field(default_factory=time.time)  # Unix time.
-    by: str = ""  # The administrator who runs it.
-    rollback: bool = False
+    created_at: float = field(default_factory=time.time)  # Unix time.
+    author: str = ""  # The administrator who runs it.
+    rollback_on_failure: bool = False
     takes_cluster_lock: bool = True
-    recipe: Recipe | None = field(default=None, compare=False, repr=False)
-    follow_up: Recipe | None = field(default=None, compare=False, repr=False)
+    rebuild_recipe: Recipe | None = field(default=None, compare=False, repr=False)
+    follow_up_recipe: Recipe | None = field(default=None, compare=False, repr=False)
 
     @property
     def risk(self) -> Risk:
@@ -247,9 +270,9 @@ class Plan:
         return tuple(dict.fromkeys(step.node for step in self.steps if step.node))
 
     @property
-    def prompts(self) -> tuple[str, ...]:
+    def auto_confirmed_prompts(self) -> tuple[str, ...]:
         """The prompts of all steps, without duplicates."""
-        return tuple(dict.fromkeys(prompt for step in self.steps for prompt in step.prompts))
+        return tuple(dict.fromkeys(prompt for step in self.steps for prompt in step.auto_confirmed_prompts))
 
     @property
     def expected_results(self) -> tuple[str, ...]:
@@ -259,26 +282,26 @@ class Plan:
     @property
     def unverified_reasons(self) -> tuple[str, ...]:
         """The reasons why steps cannot be verified, without duplicates."""
-        return tuple(dict.fromkeys(step.unverified for step in self.steps if step.unverified))
+        return tuple(dict.fromkeys(step.unverified_reason for step in self.steps if step.unverified_reason))
 
     @property
-    def lane(self) -> str:
+    def first_affected_resource(self) -> str:
         """The first resource path. Earlier releases use it to decide which plans must not run concurrently."""
-        return self.touches[0] if self.touches else ""
+        return self.affected_resources[0] if self.affected_resources else ""
 
-    def verified_by(self, *conditions: Postcondition, undo: Iterable[Postcondition] = ()) -> Plan:
+    def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Plan:
         """Return the plan with postconditions for its completion and for the completion of its rollback.
 
         They are attached to the last step that is not a cleanup step, and to the first step, whose undo runs last.
         """
         steps = list(self.steps)
         last = max(index for index, step in enumerate(steps) if not step.is_cleanup)
-        steps[last] = steps[last].verified_by(*conditions)
-        steps[0] = steps[0].verified_by(undo=undo)
+        steps[last] = steps[last].with_postconditions(*conditions)
+        steps[0] = steps[0].with_postconditions(after_undo=after_undo)
         return replace(self, steps=tuple(steps))
 
-    def with_author(self, by: str) -> Plan:
-        return replace(self, by=by)
+    def with_author(self, author: str) -> Plan:
+        return replace(self, author=author)
 
 
 def required_confirmation(plan: Plan, profile: Profile) -> str:

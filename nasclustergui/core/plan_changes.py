@@ -85,13 +85,13 @@ def _step_key(step: Step) -> tuple[object, ...]:
     return (
         node,
         _command_key(step.command),
-        _command_key(step.undo),
+        _command_key(step.undo_command),
         step.risk,
-        step.check,
-        step.follow,
-        dict(step.args),
+        step.precondition,
+        step.background_task,
+        dict(step.driver_args),
     )
 
 
 def _command_key(command: Command | None) -> tuple[object, ...]:
-    return () if command is None else (command.argv, command.stdin, command.secret)
+    return () if command is None else (command.argv, command.stdin, command.stdin_secret)

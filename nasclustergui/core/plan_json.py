@@ -12,7 +12,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.stored import field_name
@@ -42,19 +42,19 @@ def plan_data(plan: Plan) -> dict[str, Any]:
             {"severity": consequence.severity.name.lower(), "title": consequence.title, "text": consequence.text}
             for consequence in plan.consequences
         ],
-        "touches": list(plan.touches),
-        # "lane" is the first resource path, for earlier releases; "guarded" is `takes_cluster_lock`.
-        **_stored_attributes(plan, ("lane", "seconds", "created", "rollback", "guarded")),
+        "touches": list(plan.affected_resources),
+        "lane": plan.first_affected_resource,  # For earlier releases.
+        **_stored_attributes(plan, ("seconds", "created", "rollback", "guarded")),
     }
 
 
 def _is_complete(step: Step) -> bool:
     """Return whether the step can be stored without omitting or masking anything."""
     conditions = (*step.postconditions, *step.undo_postconditions)
-    commands = (step.command, step.undo, *(condition.command for condition in conditions))
+    commands = (step.command, step.undo_command, *(condition.command for condition in conditions))
     if any(command.stdin or command.stdin_file or command.has_secret for command in commands if command is not None):
         return False
-    return all(_mask_values(args) == args for args in (step.args, *(condition.args for condition in conditions)))
+    return all(_mask_values(args) == args for args in (step.driver_args, *(condition.args for condition in conditions)))
 
 
 def _stored_attributes(source: Plan | Step | Command, names: tuple[str, ...]) -> dict[str, Any]:
@@ -62,7 +62,7 @@ def _stored_attributes(source: Plan | Step | Command, names: tuple[str, ...]) ->
     return {name: getattr(source, field_name(type(source), name)) for name in names}
 
 
-def stored_undo(plan: Plan) -> str:
+def undo_plan_json(plan: Plan) -> str:
     """Return the undo plan as compact JSON, or "" if there is none or it cannot be stored completely."""
     undo = undo_plan(plan)
     data = plan_data(undo) if undo is not None else {"complete": False}
@@ -74,9 +74,9 @@ def _step_data(step: Step) -> dict[str, Any]:
         **_stored_attributes(step, _STEP_STRING_KEYS),
         "command": _command_data(step.command),
         "risk": step.risk.value,
-        "undo": _command_data(step.undo) if step.undo else None,
-        "prompts": list(step.prompts),
-        "args": _mask_values(step.args),
+        "undo": _command_data(step.undo_command) if step.undo_command else None,
+        "prompts": list(step.auto_confirmed_prompts),
+        "args": _mask_values(step.driver_args),
         **({"closing": True} if step.is_cleanup else {}),
         **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
         **_verification_data(step),
@@ -91,7 +91,7 @@ def _verification_data(step: Step) -> dict[str, Any]:
     data = {
         "postconditions": [_postcondition_data(condition) for condition in step.postconditions],
         "undo_postconditions": [_postcondition_data(condition) for condition in step.undo_postconditions],
-        "unverified": step.unverified,
+        "unverified": step.unverified_reason,
     }
     return {name: value for name, value in data.items() if value}
 
@@ -108,7 +108,7 @@ def _postcondition_data(condition: Postcondition) -> dict[str, Any]:
 
 
 def _mask_values(args: Mapping[str, str]) -> dict[str, str]:
-    return {name: mask_text(value) for name, value in args.items()}
+    return {name: mask_secret_patterns(value) for name, value in args.items()}
 
 
 def _command_data(command: Command) -> dict[str, Any]:
@@ -139,19 +139,19 @@ def _parse_plan(data: Mapping[str, Any]) -> Plan:
     return Plan(
         **texts,
         steps=steps,
-        touches=_parse_touches(data),
+        affected_resources=_parse_affected_resources(data),
         consequences=tuple(
             _parse_consequence(_as_dict(consequence)) for consequence in _typed_value(data, "meaning", list)
         ),
-        seconds=_parse_seconds(data["seconds"]),
-        created=_parse_number(data["created"]),
-        rollback=_typed_value(data, "rollback", bool),
+        estimated_seconds=_parse_seconds(data["seconds"]),
+        created_at=_parse_number(data["created"]),
+        rollback_on_failure=_typed_value(data, "rollback", bool),
         # Missing in plans that predate the cluster lock.
         takes_cluster_lock=_typed_value(data, "guarded", bool) if "guarded" in data else True,
     )
 
 
-def _parse_touches(data: Mapping[str, Any]) -> tuple[str, ...]:
+def _parse_affected_resources(data: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the plan's resource paths. Earlier releases stored a single one, as "lane"."""
     lane = _typed_value(data, "lane", str)
     if "touches" in data:
@@ -173,13 +173,13 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         **texts,
         command=_parse_command(_as_dict(data["command"])),
         risk=Risk(data["risk"]),
-        undo=None if data["undo"] is None else _parse_command(_as_dict(data["undo"])),
-        prompts=_parse_strings(data["prompts"]),
-        args=_parse_args(data["args"]),
+        undo_command=None if data["undo"] is None else _parse_command(_as_dict(data["undo"])),
+        auto_confirmed_prompts=_parse_strings(data["prompts"]),
+        driver_args=_parse_args(data["args"]),
         is_cleanup="closing" in data,
         postconditions=_parse_postconditions(data, "postconditions"),
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
-        unverified=_typed_value(data, "unverified", str) if "unverified" in data else "",
+        unverified_reason=_typed_value(data, "unverified", str) if "unverified" in data else "",
         parallel_group=_typed_value(data, "parallel_group", str) if "parallel_group" in data else "",
     )
 
@@ -211,8 +211,8 @@ def _parse_command(data: Mapping[str, Any]) -> Command:
     return Command(
         argv,
         timeout=_parse_seconds(data["timeout"]),
-        root=_typed_value(data, "root", bool),
-        lock=_typed_value(data, "lock", str),
+        needs_root=_typed_value(data, "root", bool),
+        lock_name=_typed_value(data, "lock", str),
     )
 
 

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 
 DEFAULT_TIMEOUT = 20.0  # seconds
 # Special values of `Postcondition.verifier`
-BY_COMMAND = "command"  # The executor runs the postcondition's `command`.
-BY_FOLLOW = "follow"  # Already checked while the driver waited for the step's background work (`Step.follow`).
+COMMAND_VERIFIER = "command"  # The executor runs the postcondition's `command`.
+TASK_WAITER_VERIFIER = "follow"  # Already checked while the driver waited for `Step.background_task`.
 
 
 @dataclass(frozen=True)
@@ -40,47 +42,47 @@ def command_succeeds(
     description: str,
     command: Command,
     *,
-    output: str | None = None,
+    expected_output: str | None = None,
     node: str = "",
     timeout: float = DEFAULT_TIMEOUT,
 ) -> Postcondition:
     """Require that a read-only command exits with status 0.
 
-    If `output` is given, the command must also print it. Surrounding whitespace is ignored.
+    If `expected_output` is given, the command must also print it. Surrounding whitespace is ignored.
 
     It runs on `node`, or by default on the step's node.
     """
     args = {}
     if node:
         args["node"] = node
-    if output is not None:
-        args["output"] = output
-    return Postcondition(description, BY_COMMAND, args, timeout=timeout, command=command)
+    if expected_output is not None:
+        args["output"] = expected_output
+    return Postcondition(description, COMMAND_VERIFIER, args, timeout=timeout, command=command)
 
 
-def observed_by_follow(description: str) -> Postcondition:
+def verified_by_task_waiter(description: str) -> Postcondition:
     """Document a postcondition that the driver already checks while it waits for the step's background work."""
-    return Postcondition(description, BY_FOLLOW)
+    return Postcondition(description, TASK_WAITER_VERIFIER)
 
 
 def unit_is_active(unit: str, *, node: str = "") -> Postcondition:
     """Require that the systemd unit is running."""
     description = _("{unit} is running").format(unit=unit)
-    return command_succeeds(description, Command(("systemctl", "is-active", "--", unit), root=False), node=node)
+    return command_succeeds(description, Command(("systemctl", "is-active", "--", unit), needs_root=False), node=node)
 
 
 def unit_is_enabled(unit: str, *, node: str = "") -> Postcondition:
     """Require that the systemd unit is permanently enabled."""
     description = _("{unit} starts at boot").format(unit=unit)
-    command = Command(("systemctl", "is-enabled", "--", unit), root=False)
-    return command_succeeds(description, command, output="enabled", node=node)
+    command = Command(("systemctl", "is-enabled", "--", unit), needs_root=False)
+    return command_succeeds(description, command, expected_output="enabled", node=node)
 
 
-class PermanentDifference(NasError):
+class PostconditionUnsatisfiable(NasError):
     """Raised by a verifier when waiting longer cannot make its postcondition true."""
 
 
-class NotInEffect(NasError):
+class PostconditionFailed(NasError):
     """A step's command succeeded, but its effect was not observed."""
 
     def __init__(self, title: str, expected: str, differences: Sequence[str]) -> None:
@@ -88,3 +90,7 @@ class NotInEffect(NasError):
         expectation = _("Expected: {expected}.").format(expected=expected)
         hint = _("Find the cause of the difference before you try again.")
         super().__init__(join_sentences(summary, expectation, *differences), hint=hint)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -192,7 +192,7 @@ class Profile:
         read_only: Whether the executor refuses all plans.
         location: Free text, such as "Frankfurt".
         balancers: The names of the HAProxy nodes.
-        recording_notice: For a recording, a sentence that says so. Empty for a real cluster.
+        playback_mode_message: For a recording, a sentence that says so. Empty for a real cluster.
         gluster: Whether the cluster uses GlusterFS.
     """
 
@@ -205,7 +205,7 @@ class Profile:
     balancers: tuple[str, ...] = ()
     ssh: SshDefaults = field(default_factory=SshDefaults)
     etcd: EtcdProfile = field(default_factory=EtcdProfile)
-    recording_notice: str = ""
+    playback_mode_message: str = ""
     prometheus: ServerProfile = field(default_factory=ServerProfile)
     loki: ServerProfile = field(default_factory=ServerProfile)
     ceph: CephProfile = field(default_factory=CephProfile)
@@ -218,8 +218,8 @@ class Profile:
     @property
     def read_only_reason(self) -> str:
         """A sentence on why changes are not allowed, or "" if they are."""
-        if self.recording_notice or not self.read_only:
-            return self.recording_notice
+        if self.playback_mode_message or not self.read_only:
+            return self.playback_mode_message
         return _("The profile of {cluster} is read-only.").format(cluster=self.name)
 
     def server(self, kind: ServerKind) -> ServerProfile:
@@ -233,17 +233,17 @@ class Profile:
         return next((node for node in self.nodes if node.name == name), None)
 
     @property
-    def hosts(self) -> dict[str, str]:
+    def node_names_by_host(self) -> dict[str, str]:
         """A mapping from each node's address and name to its name."""
         return {host: node.name for node in self.nodes for host in (node.host, node.name)}
 
 
-def with_endpoint(profile: Profile, url: str) -> Profile:
+def with_etcd_endpoint(profile: Profile, url: str) -> Profile:
     known = profile.etcd.endpoints
     return profile if url in known else replace(profile, etcd=replace(profile.etcd, endpoints=(*known, url)))
 
 
-def without_endpoint(profile: Profile, url: str) -> Profile:
+def without_etcd_endpoint(profile: Profile, url: str) -> Profile:
     """Remove an etcd endpoint, unless it is the last one: a profile without endpoints means a cluster without etcd."""
     remaining = tuple(known for known in profile.etcd.endpoints if known != url)
     return replace(profile, etcd=replace(profile.etcd, endpoints=remaining)) if remaining else profile

@@ -34,9 +34,9 @@ def plan_time() -> float:
 
 def build_plan(recipe: Recipe) -> Plan:
     """Build the plan from a recipe, with `plan_time` fixed to the recipe's time."""
-    token = _plan_time.set(recipe.at)
+    token = _plan_time.set(recipe.planned_at)
     try:
-        return replace(recipe.function(*recipe.args, **recipe.kwargs), recipe=recipe)
+        return replace(recipe.plan_function(*recipe.args, **recipe.kwargs), rebuild_recipe=recipe)
     finally:
         _plan_time.reset(token)
 
@@ -45,10 +45,10 @@ def with_follow_ups(plan: Plan) -> Plan:
     """Return the plan for display, extended by the steps of all follow-up plans as they would be built now."""
     steps = list(plan.steps)
     last = plan
-    while last.follow_up is not None:
-        last = build_plan(last.follow_up)
+    while last.follow_up_recipe is not None:
+        last = build_plan(last.follow_up_recipe)
         steps += last.steps
-    return replace(plan, steps=tuple(steps), follow_up=None)
+    return replace(plan, steps=tuple(steps), follow_up_recipe=None)
 
 
 def replannable(function: Callable[P, Plan]) -> Callable[P, Plan]:
@@ -67,7 +67,7 @@ class Replanner:
     Data that several of its inputs share is read only once.
     """
 
-    def __init__(self, readers: Mapping[type, Reader], job: Job) -> None:
+    def __init__(self, readers: Mapping[type, PlanInputReader], job: Job) -> None:
         """`readers` maps each type of state to a function that re-reads it.
 
         Arguments of other types are kept as they are.
@@ -99,17 +99,17 @@ class Replanner:
 
         Raises NasError or whatever the planning function raises.
         """
-        recipe = plan.recipe
+        recipe = plan.rebuild_recipe
         if recipe is None:
             return plan
         args = tuple(self(argument) for argument in recipe.args)
         kwargs = {name: self(argument) for name, argument in recipe.kwargs.items()}
-        fresh_recipe = replace(recipe, args=args, kwargs=kwargs, read_at=time.monotonic())
-        return build_plan(fresh_recipe).with_author(plan.by)
+        fresh_recipe = replace(recipe, args=args, kwargs=kwargs, inputs_read_at=time.monotonic())
+        return build_plan(fresh_recipe).with_author(plan.author)
 
 
 # Takes an earlier reading and returns the current one. Raises NasError, or InvalidInput if the object no longer exists.
-Reader = Callable[[Any, Replanner], object]
+PlanInputReader = Callable[[Any, Replanner], object]
 
 
 if not TYPE_CHECKING:

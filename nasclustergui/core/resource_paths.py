@@ -13,7 +13,7 @@ def resource_path(*names: str) -> str:
     return "/".join(name.replace("/", "%2F") for name in names)
 
 
-def overlap(paths: Iterable[str], others: Collection[str]) -> bool:
+def resources_overlap(paths: Iterable[str], others: Collection[str]) -> bool:
     """Return whether any of the paths equals, contains or lies within one of the others."""
     return any(
         f"{path}/".startswith(f"{other}/") or f"{other}/".startswith(f"{path}/") for path in paths for other in others

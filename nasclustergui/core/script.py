@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.plan import Plan, Risk, Step, required_confirmation
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
@@ -53,7 +53,7 @@ def _has_exportable_input(step: Step, command: Command) -> bool:
     if not stdin or (not step.node and stdin.isascii()):
         return True
     text = stdin.decode("utf-8", "surrogateescape")
-    return step.shows_input and mask_text(text) == text
+    return step.shows_stdin and mask_secret_patterns(text) == text
 
 
 def _comment(text: str) -> Iterator[str]:
@@ -74,8 +74,8 @@ def _header_lines(plan: Plan) -> Iterator[str]:
         yield from _comment(
             f"- {consequence.title}: {consequence.text}" if consequence.text else f"- {consequence.title}"
         )
-    if plan.undo:
-        yield from _comment(_("Undo: {undo}").format(undo=plan.undo))
+    if plan.undo_text:
+        yield from _comment(_("Undo: {undo}").format(undo=plan.undo_text))
     if any(not step.node and step.command.argv[0] != "nasclustergui" for step in plan.steps):
         notice = _("Set the ETCDCTL_… variables for endpoints, certificates and user before you run this script.")
         yield from _comment(notice)
@@ -101,14 +101,14 @@ def _step_lines(plan: Plan, profile: Profile, number: int, step: Step) -> Iterat
     headline = _("Step {number} of {count}: {title} ({node})")
     headline = headline.format(number=number, count=len(plan.steps), title=step.title, node=step.location)
     yield from _comment(headline)
-    for prompt in step.prompts:
+    for prompt in step.auto_confirmed_prompts:
         yield from _comment(_("Automatically confirmed: {prompt}").format(prompt=prompt))
-    if step.undo and (not step.node or _has_exportable_input(step, step.undo)):
-        yield from _comment(_("To undo: {command}").format(command=command_line(step.undo, profile, step.node)))
+    if step.undo_command and (not step.node or _has_exportable_input(step, step.undo_command)):
+        yield from _comment(_("To undo: {command}").format(command=command_line(step.undo_command, profile, step.node)))
     yield f"printf '%s\\n' {shlex.quote(headline)} >&2"
     line = command_line(step.command, profile, step.node)
-    yield from _run_lines(line, step.expect or _expected_txn_output(step))
-    if step.follow:  # The command starts background work.
+    yield from _run_lines(line, step.expected_output or _expected_txn_output(step))
+    if step.background_task:  # The command starts background work.
         yield from _wait_lines(step, last=number == len(plan.steps))
 
 
@@ -203,4 +203,7 @@ def ssh_destination(profile: Profile, node: str) -> tuple[str, ...]:
 def _sudo_prefix(profile: Profile, node: str, command: Command) -> str:
     node_profile = profile.node(node)
     user = node_profile.user if node_profile and node_profile.user else profile.ssh.user
-    return "sudo -n -- " if command.root and user not in ("", "root") else ""
+    if not command.needs_root or user == "root":
+        return ""
+    # Without a user in the profile, ssh chooses one, so only the node can tell whether it is root.
+    return "sudo -n -- " if user else '$([ "$(id -u)" = 0 ] || echo sudo -n --) '

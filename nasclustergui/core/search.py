@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import IntEnum
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.job import Job
 
 
@@ -30,8 +31,9 @@ class SearchItem(NamedTuple):
 
     Attributes:
         title: An object's name, or an action's translated label, such as "Rebalance…".
-        command: The action ID that the window runs when the item is chosen, such as "gluster.open:data".
-        subject: The name of the object that an action or setting belongs to. It is shown after the title and searched.
+        action_id: The action ID that the window runs when the item is chosen, such as "gluster.open:data".
+        parent_name: The name of the object that an action or setting belongs to. It is shown after the title and
+            searched.
         category: A translated noun for the type of item, such as "Volume". It is shown and searched.
         keywords: Further words that find the item, separated by spaces. Leave them in English, so that English words
             work in every language, and include the English title if the title is translated.
@@ -40,10 +42,10 @@ class SearchItem(NamedTuple):
     """
 
     title: str
-    command: str
+    action_id: str
     kind: SearchKind = SearchKind.OBJECT
     icon: str = "search"
-    subject: str = ""
+    parent_name: str = ""
     category: str = ""
     keywords: str = ""
     unavailable_reason: str = ""
@@ -61,3 +63,7 @@ class SearchSource(NamedTuple):
 
     title: str
     load: Callable[[Job], Iterable[SearchItem]]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

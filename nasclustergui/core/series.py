@@ -8,10 +8,10 @@ from collections.abc import Iterator
 import numpy as np
 import numpy.typing as npt
 
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 
-Times = npt.NDArray[np.float64]
-Values = npt.NDArray[np.float32]
+TimeArray = npt.NDArray[np.float64]
+ValueArray = npt.NDArray[np.float32]
 
 # The `Sample` fields and properties that a SeriesStore keeps.
 METRICS = (
@@ -35,7 +35,7 @@ class Series:
     is more precise than any chart.
 
     Attributes:
-        total: The number of values ever appended. Readers use it to draw only what is new.
+        appended_count: The number of values ever appended. Readers use it to draw only what is new.
         generation: Changes when stored values are dropped because the clock was set back.
     """
 
@@ -43,12 +43,12 @@ class Series:
         if capacity < 1:
             raise ValueError(capacity)
         self.capacity = capacity
-        self.total = 0
+        self.appended_count = 0
         self.generation = 0
         self._start = self._end = 0
         size = min(_INITIAL_SIZE, self._full_size)
-        self._times: Times = np.empty(size, np.float64)
-        self._values: Values = np.empty(size, np.float32)
+        self._times: TimeArray = np.empty(size, np.float64)
+        self._values: ValueArray = np.empty(size, np.float32)
 
     @property
     def _full_size(self) -> int:
@@ -70,7 +70,7 @@ class Series:
         self._times[self._end] = at
         self._values[self._end] = value
         self._end += 1
-        self.total += 1
+        self.appended_count += 1
         if self._end - self._start > self.capacity:
             self._start += 1
 
@@ -99,27 +99,27 @@ class Series:
         self._end = n
 
     @property
-    def times(self) -> Times:
+    def times(self) -> TimeArray:
         """The Unix times in increasing order, as a view that is valid until the next append."""
         return self._times[self._start : self._end]
 
     @property
-    def values(self) -> Values:
+    def values(self) -> ValueArray:
         """The values, as a view that is valid until the next append."""
         return self._values[self._start : self._end]
 
-    def since(self, start: float) -> tuple[Times, Values]:
+    def points_since(self, start: float) -> tuple[TimeArray, ValueArray]:
         """Return the times and values from Unix time `start` on, as views that are valid until the next append."""
         first = self._start + int(np.searchsorted(self.times, start))
         return self._times[first : self._end], self._values[first : self._end]
 
-    def newest(self, count: int) -> tuple[Times, Values]:
+    def newest_points(self, count: int) -> tuple[TimeArray, ValueArray]:
         """Return up to `count` of the newest times and values, as views that are valid until the next append."""
         first = max(self._start, self._end - count) if count > 0 else self._end
         return self._times[first : self._end], self._values[first : self._end]
 
     @property
-    def last(self) -> float:
+    def last_value(self) -> float:
         """The newest value, or NaN if there is none or the last reading failed."""
         return float(self._values[self._end - 1]) if self._end > self._start else math.nan
 
@@ -135,15 +135,17 @@ class Series:
         return float(self.times[valid[-1]]) if len(valid) else None
 
 
-def min_max(times: Times, values: Values, start: float, end: float, count: int) -> tuple[Values, Values]:
-    """Return the minimum and maximum in each of `count` equal intervals of [start, end).
+def min_max_per_bucket(
+    times: TimeArray, values: ValueArray, start: float, end: float, bucket_count: int
+) -> tuple[ValueArray, ValueArray]:
+    """Return the minimum and maximum in each of `bucket_count` equal intervals of [start, end).
 
     Unlike averaging, this preserves peaks. An interval without valid values gives NaN. `times` must be increasing. Both
     results have the shape (count,).
     """
-    low: Values = np.full(count, np.nan, np.float32)
-    high: Values = low.copy()
-    cuts = np.searchsorted(times, np.linspace(start, end, count + 1))
+    low: ValueArray = np.full(bucket_count, np.nan, np.float32)
+    high: ValueArray = low.copy()
+    cuts = np.searchsorted(times, np.linspace(start, end, bucket_count + 1))
     filled = cuts[1:] > cuts[:-1]
     if filled.any():
         # Empty intervals have no elements, so each non-empty one ends where the next one begins.
@@ -172,7 +174,7 @@ class SeriesStore:
     def append(self, node: str, metric: str, at: float, value: float) -> None:
         self.series(node, metric).append(at, value)
 
-    def record(self, node: str, sample: Sample) -> None:
+    def record(self, node: str, sample: NodeMetricsSample) -> None:
         """Store each of the sample's `METRICS` at the time it arrived."""
         for metric in METRICS:
             self.append(node, metric, sample.at, getattr(sample, metric))

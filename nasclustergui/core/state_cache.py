@@ -7,23 +7,24 @@ from functools import wraps
 from typing import Any, TypeVar, TypeVarTuple
 
 from nasclustergui.core.i18n import language
-from nasclustergui.core.unchanged import LastResult
+from nasclustergui.core.unchanged import LastResultCache
 
 S = TypeVar("S")
 T = TypeVar("T")
 Arguments = TypeVarTuple("Arguments")
 
-TIME_FIELDS = ("read_at", "status_at", "swarm_read_at")  # The fields of a state that only say when it was read.
+# The fields of a state that only say when it was read.
+READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at")
 
 
-def state_content(state: Any) -> dict[str, object]:
+def comparable_fields(state: Any) -> dict[str, object]:
     """Return a state's fields. Of its read times, only whether they are set is kept."""
     values = {name: getattr(state, name) for name in state.__dataclass_fields__}
-    return values | {name: bool(values[name]) for name in TIME_FIELDS if name in values}
+    return values | {name: bool(values[name]) for name in READ_TIME_FIELDS if name in values}
 
 
 def cached_while_unchanged(
-    derive: Callable[[S, *Arguments], Iterable[T]], key: Callable[[S], object] = state_content
+    derive: Callable[[S, *Arguments], Iterable[T]], key: Callable[[S], object] = comparable_fields
 ) -> Callable[[S, *Arguments], tuple[T, ...]]:
     """Wrap a pure function so that it runs only if the state's content or another argument differs from the last call.
 
@@ -33,10 +34,10 @@ def cached_while_unchanged(
         derive: Takes a state and any further positional arguments.
         key: Returns everything in the state that the result depends on.
     """
-    cache = LastResult[tuple[T, ...]]()
+    cache = LastResultCache[tuple[T, ...]]()
 
     @wraps(derive)
     def wrapper(state: S, /, *arguments: *Arguments) -> tuple[T, ...]:
-        return cache.get((key(state), arguments, language()), lambda: tuple(derive(state, *arguments)))
+        return cache.get_or_compute((key(state), arguments, language()), lambda: tuple(derive(state, *arguments)))
 
     return wrapper

@@ -57,10 +57,12 @@ class StoreKind(StrEnum):
 def configured_stores(profile: Profile) -> list[StoreKind]:
     """Return the cluster's stores, the one with its own keys first."""
     settings = {StoreKind.ETCD: profile.etcd.endpoints, StoreKind.CONSUL: profile.consul.nodes}
-    return sorted((kind for kind in StoreKind if settings[kind]), key=lambda kind: kind is not cluster_store(profile))
+    return sorted(
+        (kind for kind in StoreKind if settings[kind]), key=lambda kind: kind is not cluster_store_kind(profile)
+    )
 
 
-def cluster_store(profile: Profile) -> StoreKind | None:
+def cluster_store_kind(profile: Profile) -> StoreKind | None:
     """Return the store that holds the keys under /cluster/, or None if the cluster has neither."""
     if profile.consul.nodes and (profile.consul.cluster_store or not profile.etcd.endpoints):
         return StoreKind.CONSUL
@@ -70,14 +72,14 @@ def cluster_store(profile: Profile) -> StoreKind | None:
 def with_cluster_store(profile: Profile, store: StoreKind) -> Profile:
     """Select the store for the keys under /cluster/. Raises InvalidInput if the profile does not have it."""
     changed = replace(profile, consul=replace(profile.consul, cluster_store=store is StoreKind.CONSUL))
-    if cluster_store(changed) is not store:
+    if cluster_store_kind(changed) is not store:
         raise InvalidInput(_("Add {store} to the profile first.").format(store=store.label))
     return changed
 
 
-def require_cluster_store(profile: Profile) -> StoreKind:
-    """Like `cluster_store`, but raise InvalidInput if there is none."""
-    kind = cluster_store(profile)
+def require_cluster_store_kind(profile: Profile) -> StoreKind:
+    """Like `cluster_store_kind`, but raise InvalidInput if there is none."""
+    kind = cluster_store_kind(profile)
     if kind is None:
         raise no_store_error()
     return kind

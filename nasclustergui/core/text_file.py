@@ -31,7 +31,7 @@ class TextFile:
         return "\r\n" if self.raw.partition(b"\n")[0].endswith(b"\r") else "\n"
 
     @cached_property
-    def texts(self) -> list[str]:
+    def raw_lines(self) -> list[str]:
         """The lines, including their endings."""
         return re.findall(r"[^\n]*\n|[^\n]+", self.raw.decode(self.encoding))
 
@@ -44,15 +44,15 @@ class LineEdits(Generic[F]):
 
     def __init__(self, file: F) -> None:
         self.file = file
-        self._lines = dict(enumerate(file.texts))
+        self._lines = dict(enumerate(file.raw_lines))
         self._insertions: dict[int, list[str]] = defaultdict(list)
 
-    def text(self, index: int) -> str:
+    def line_text(self, index: int) -> str:
         """Return the current text of a line, or "" if there is none."""
         return self._lines.get(index, "")
 
     def replace_line(self, index: int, text: str = "") -> None:
-        """Replace a line, or delete it if `text` is empty."""
+        """Replace a line, or delete it if `line_text` is empty."""
         self._lines[index] = text
 
     def insert_after(self, index: int, *lines: str) -> None:
@@ -64,8 +64,10 @@ class LineEdits(Generic[F]):
 
         Raises InvalidInput for a character that the file's encoding cannot represent.
         """
-        indexes = range(-1, len(self.file.texts))
-        texts = [text for index in indexes for text in (self.text(index), *self._insertions.get(index, ())) if text]
+        indexes = range(-1, len(self.file.raw_lines))
+        texts = [
+            text for index in indexes for text in (self.line_text(index), *self._insertions.get(index, ())) if text
+        ]
         terminated = [text if text.endswith("\n") else text + self.file.eol for text in texts[:-1]]
         try:
             return "".join([*terminated, *texts[-1:]]).encode(self.file.encoding)

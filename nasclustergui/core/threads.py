@@ -25,10 +25,10 @@ def wake_on_cancel(job: Job | None, wake: Callable[[], None]) -> Iterator[None]:
 class DeadlineExceeded(Exception):
     """A `Deadline` has passed.
 
-    `remote/` turns this into CommandTimeout. `sent` says whether the command had been sent.
+    `remote/` turns this into CommandTimeout. `command_was_sent` says whether the command had been sent.
     """
 
-    sent = False
+    command_was_sent = False
 
 
 class WakeupEvent(threading.Event):
@@ -70,16 +70,16 @@ class Deadline:
         if self._unregister is not None:
             self._unregister()
 
-    def check(self) -> None:
+    def raise_if_expired_or_cancelled(self) -> None:
         if self.job is not None:
-            self.job.check()
+            self.job.raise_if_cancelled()
         if self._end is not None and time.monotonic() >= self._end:
             raise DeadlineExceeded
 
     def wait_until(self, condition: Callable[[], bool]) -> None:
         """Wait until `condition()` is true, checking it after every wakeup. Raises Cancelled or DeadlineExceeded."""
         while not condition():
-            self.check()
+            self.raise_if_expired_or_cancelled()
             self.wakeup.wait(None if self._end is None else max(0.0, self._end - time.monotonic()))
 
     def extend(self, seconds: float) -> None:
@@ -113,7 +113,7 @@ class AdaptiveSemaphore:
                 self._waiting.discard(deadline.wakeup)
 
     @contextmanager
-    def held(self, job: Job) -> Iterator[None]:
+    def hold_slot(self, job: Job) -> Iterator[None]:
         """Hold a slot for the duration of the block, waiting as long as necessary. Raises Cancelled."""
         with Deadline(job=job) as deadline:
             self.acquire(deadline)
@@ -142,7 +142,7 @@ class AdaptiveSemaphore:
         for wakeup in waiting:
             wakeup.set()
 
-    def shrink(self) -> bool:
+    def try_lower_limit(self) -> bool:
         """Lower the limit for a while because the peer refused a request. Return False if only one slot was in use."""
         with self._lock:
             if self._used <= 1:

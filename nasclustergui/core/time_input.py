@@ -11,7 +11,7 @@ from itertools import count, takewhile
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import day_time, month
+from nasclustergui.core.units import format_day_and_time, month_abbreviation
 
 _TIME_OF_DAY = re.compile(r"(?:^|[\sT])(\d{1,2})[:.](\d{2})(?:[:.](\d{2}))?(?:\s*Uhr)?$", re.IGNORECASE)
 _ISO_DATE = re.compile(r"(\d{4})-(\d{1,2})-(\d{1,2})")
@@ -36,7 +36,9 @@ def parse_time(text: str, first: float, last: float, *, is_recording: bool = Tru
         else _("The time must be between {first} and {last}.")
     )
     hint = _("Select a time within this range.")
-    raise InvalidInput(message.format(first=day_time(first), last=day_time(last)), field="at", hint=hint)
+    raise InvalidInput(
+        message.format(first=format_day_and_time(first), last=format_day_and_time(last)), field="at", hint=hint
+    )
 
 
 def _parse_unchecked(text: str, first: float, last: float) -> float:
@@ -79,7 +81,7 @@ def _parse_date(text: str, last: float, full_text: str) -> tuple[int, int, int]:
         mday = int(match[1])
         month_name = match[2].strip(".").casefold()
         names = {name: number for number, name in enumerate(_ENGLISH_MONTHS, 1)}
-        names |= {month(number).casefold()[:3]: number for number in range(1, 13)}
+        names |= {month_abbreviation(number).casefold()[:3]: number for number in range(1, 13)}
         month_number = int(month_name) if month_name.isdecimal() else names.get(month_name[:3], 0)
         end = time.localtime(last)
         is_after_end = (month_number, mday) > (end.tm_mon, end.tm_mday)

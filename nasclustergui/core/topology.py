@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import percent
+from nasclustergui.core.units import format_percent
 
 # The display (theme) states, which select icon and colour, of members, rows and nodes, most urgent first.
 STATES_BY_URGENCY = ("critical", "warn", "wait", "drain", "stale", "unknown", "busy", "maint", "info", "ok", "stopped")
 # The states that need no attention. Only what is in one of them is ever collapsed.
-QUIET_STATES = frozenset({"info", "ok", "stopped"})
+NO_ATTENTION_STATES = frozenset({"info", "ok", "stopped"})
 # The states that say that something works, and so must not be shown from old data.
 _WORKING_STATES = frozenset({"info", "ok", "busy"})
 
@@ -54,7 +54,7 @@ class TopologyNode:
 
     Attributes:
         key: A stable, unique identifier. Members refer to the node by it.
-        group: Its failure domain, such as "Rack A", or "" if unknown.
+        failure_domain: Its failure domain, such as "Rack A", or "" if unknown.
         state: A theme state, such as "ok", "warn", "critical" or "stale".
         status_text: The status label, such as "Online" or "Disk failed".
         cpu_percent: From 0 to 100, or None if currently unknown.
@@ -65,23 +65,23 @@ class TopologyNode:
     name: str
     address: str = ""
     role: str = ""
-    group: str = ""
+    failure_domain: str = ""
     state: str = "ok"
     status_text: str = ""
     cpu_percent: float | None = None
-    leader: bool = False
-    virtual_ip: bool = False
+    is_leader: bool = False
+    holds_virtual_ip: bool = False
     in_profile: bool = True
 
     def description(self) -> str:
         """Describe the node in text, such as "node3, manager, 10.20.0.13, Rack C, Disk failed, CPU 29 %"."""
-        parts = [self.name, self.role, self.address, self.group, self.status_text]
-        if self.leader:
+        parts = [self.name, self.role, self.address, self.failure_domain, self.status_text]
+        if self.is_leader:
             parts.append(_("Leader"))
-        if self.virtual_ip:
+        if self.holds_virtual_ip:
             parts.append(_("holds the virtual IP"))
         if self.cpu_percent is not None:
-            parts.append(_("CPU {percent}").format(percent=percent(self.cpu_percent)))
+            parts.append(_("CPU {percent}").format(percent=format_percent(self.cpu_percent)))
         return ", ".join(part for part in parts if part)
 
 
@@ -114,32 +114,34 @@ class TopologyRow:
     Attributes:
         key: A stable identifier that starts with the subsystem's ID, such as "gluster/data/1".
         name: The object's name.
-        kind: What it is, such as "replica 3" or "virtual IP".
+        type_label: What it is, such as "replica 3" or "virtual IP".
         state: The theme state of the whole.
         status_text: What is wrong, such as "No quorum". Required unless the state is "ok".
-        action: The action ID that opens the object, such as "gluster.open:data".
-        part: Tells apart the rows of one object, such as "set 2". Such rows have the same action and can be collapsed
-            into one.
+        open_action_id: The action ID that opens the object, such as "gluster.open:data".
+        part_label: Tells apart the rows of one object, such as "set 2". Such rows have the same action and can be
+            collapsed into one.
     """
 
     key: str
     layer: Layer
     name: str
     members: tuple[TopologyMember, ...] = ()
-    kind: str = ""
+    type_label: str = ""
     icon: str = "layers"
     state: str = "ok"
     status_text: str = ""
-    action: str = ""
-    part: str = ""
+    open_action_id: str = ""
+    part_label: str = ""
 
     @cached_property
     def needs_attention(self) -> bool:
-        return self.state not in QUIET_STATES or any(member.state not in QUIET_STATES for member in self.members)
+        return self.state not in NO_ATTENTION_STATES or any(
+            member.state not in NO_ATTENTION_STATES for member in self.members
+        )
 
     @property
     def full_name(self) -> str:
-        return f"{self.name}, {self.part}" if self.part else self.name
+        return f"{self.name}, {self.part_label}" if self.part_label else self.name
 
     def with_stale_status(self) -> TopologyRow:
         """Return the row without the claim that the whole works. A fault stays visible."""
@@ -171,9 +173,9 @@ class Topology:
     edges: tuple[Edge, ...] = ()
     rows: tuple[TopologyRow, ...] = ()
 
-    def groups(self) -> tuple[str, ...]:
+    def failure_domains(self) -> tuple[str, ...]:
         """Return the failure domains in order of first appearance."""
-        return tuple(dict.fromkeys(node.group for node in self.nodes))
+        return tuple(dict.fromkeys(node.failure_domain for node in self.nodes))
 
 
 def online_count_text(online: int, total: int) -> str:

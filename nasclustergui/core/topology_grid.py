@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.topology import (
-    QUIET_STATES,
+    NO_ATTENTION_STATES,
     STATES_BY_URGENCY,
     Layer,
     Topology,
@@ -32,14 +32,14 @@ class Rack:
 
     Attributes:
         name: The rack's name, or "" for the nodes without a rack and the hosts outside the profile.
-        columns: The indexes of its columns.
+        column_indexes: The indexes of its columns.
     """
 
     key: str
     name: str
     title: str
     nodes: tuple[TopologyNode, ...]
-    columns: range
+    column_indexes: range
     is_expanded: bool
 
 
@@ -94,7 +94,7 @@ class TopologyGrid:
         by_key = {node.key: node for node in nodes}
         self.columns = [column._replace(node=by_key.get(column.node.key, column.node)) for column in self.columns]
 
-    def cells(self, row: int) -> Mapping[int, Sequence[TopologyMember]]:
+    def members_by_column(self, row: int) -> Mapping[int, Sequence[TopologyMember]]:
         """Return the members of a row by column index, the most urgent first within a column."""
         if row not in self._cells:
             cells: dict[int, list[TopologyMember]] = {}
@@ -106,8 +106,8 @@ class TopologyGrid:
 
     def _add_racks(self, topology: Topology, max_columns: int, expanded: Mapping[str, bool]) -> None:
         groups: dict[str, list[TopologyNode]] = {}
-        for node in sorted(topology.nodes, key=lambda node: (not node.in_profile, not node.group)):
-            groups.setdefault(f"rack/{node.group}" if node.in_profile else EXTERNAL_HOSTS_KEY, []).append(node)
+        for node in sorted(topology.nodes, key=lambda node: (not node.in_profile, not node.failure_domain)):
+            groups.setdefault(f"rack/{node.failure_domain}" if node.in_profile else EXTERNAL_HOSTS_KEY, []).append(node)
         unhealthy = _unhealthy_nodes(topology)
         expanded_by_default = _default_expanded_racks(groups, unhealthy, max_columns)
         for key, nodes in groups.items():
@@ -119,14 +119,14 @@ class TopologyGrid:
             has_summary = len(shown) < len(nodes)
             rack = Rack(
                 key=key,
-                name=nodes[0].group,
-                title=_rack_title(nodes[0], has_racks=any(topology.groups())),
+                name=nodes[0].failure_domain,
+                title=_rack_title(nodes[0], has_racks=any(topology.failure_domains())),
                 nodes=tuple(nodes),
-                columns=range(first, first + len(shown) + has_summary),
+                column_indexes=range(first, first + len(shown) + has_summary),
                 is_expanded=is_expanded,
             )
             self.racks.append(rack)
-            self._column_of |= {node.key: rack.columns[-1] for node in nodes}
+            self._column_of |= {node.key: rack.column_indexes[-1] for node in nodes}
             self._column_of |= {node.key: index for index, node in enumerate(shown, first)}
             self.columns += [GridColumn(node, rack) for node in shown]
             if has_summary:
@@ -137,7 +137,7 @@ def _unhealthy_nodes(topology: Topology) -> set[str]:
     """Return the keys of the nodes that need attention, themselves or because of one of their members."""
     keys = {node.key for node in topology.nodes if node.in_profile and node.state != "ok"}
     members = (member for row in topology.rows if row.needs_attention for member in row.members)
-    return keys | {member.node for member in members if member.state not in QUIET_STATES}
+    return keys | {member.node for member in members if member.state not in NO_ATTENTION_STATES}
 
 
 def _default_expanded_racks(
@@ -158,7 +158,7 @@ def _default_expanded_racks(
 def _rack_title(node: TopologyNode, *, has_racks: bool) -> str:
     if not node.in_profile:
         return _("Not in profile")
-    return node.group or (_("No rack") if has_racks else _("Nodes"))
+    return node.failure_domain or (_("No rack") if has_racks else _("Nodes"))
 
 
 def _summary_column(rack: Rack, nodes: Sequence[TopologyNode]) -> GridColumn:
@@ -171,7 +171,7 @@ def _summary_column(rack: Rack, nodes: Sequence[TopologyNode]) -> GridColumn:
     summary = TopologyNode(
         key=rack.key,
         name=name.format(n=count),
-        group=rack.name,
+        failure_domain=rack.name,
         state=nodes[0].state,
         status_text=nodes[0].status_text,
         in_profile=nodes[0].in_profile,
@@ -202,7 +202,7 @@ def _layer_rows(layer: Layer, rows: Sequence[TopologyRow], expanded: Mapping[str
         return
     objects: dict[str, list[TopologyRow]] = {}
     for row in rows:
-        objects.setdefault(f"parts/{row.action}/{row.name}" if row.part else row.key, []).append(row)
+        objects.setdefault(f"parts/{row.open_action_id}/{row.name}" if row.part_label else row.key, []).append(row)
     key = layer_key(layer)
     is_expanded = expanded.get(key, len(objects) <= MAX_OBJECTS)
     yield GridRow(TopologyRow(key, layer, layer.heading), RowKind.LAYER, key, is_expanded)
@@ -232,7 +232,7 @@ def _collapsed_layer_rows(key: str, rows: Sequence[TopologyRow]) -> Iterator[Gri
         layer=rows[0].layer,
         name=ngettext("{n} collapsed row", "{n} collapsed rows", len(quiet)).format(n=len(quiet)),
         members=tuple(member for row in quiet for member in row.members),
-        kind=", ".join(counts),
+        type_label=", ".join(counts),
         state="ok" if healthy else quiet[0].state,
     )
     yield GridRow(summary, RowKind.SUMMARY, key)
@@ -245,9 +245,9 @@ def _object_rows(key: str, parts: Sequence[TopologyRow], *, is_expanded: bool) -
         worst,
         key=key,
         members=tuple(member for row in parts for member in row.members),
-        kind=f"{len(parts)} × {worst.kind}",
-        status_text=worst.status_text if worst.state in QUIET_STATES else "",  # the part below says it
-        part="",
+        type_label=f"{len(parts)} × {worst.type_label}",
+        status_text=worst.status_text if worst.state in NO_ATTENTION_STATES else "",  # the part below says it
+        part_label="",
     )
     yield GridRow(summary, RowKind.SUMMARY, key, is_expanded)
     yield from (GridRow(row, is_nested=True) for row in parts if is_expanded or row.needs_attention)

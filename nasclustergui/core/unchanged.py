@@ -9,7 +9,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 
-class LastResult(Generic[T]):
+class LastResultCache(Generic[T]):
     """A thread-safe cache of one result.
 
     Unlike `functools.lru_cache`, it needs no hashable inputs, and compares identical ones in constant time.
@@ -18,7 +18,7 @@ class LastResult(Generic[T]):
     def __init__(self) -> None:
         self._last: tuple[object, T] | None = None
 
-    def get(self, inputs: object, compute: Callable[[], T]) -> T:
+    def get_or_compute(self, inputs: object, compute: Callable[[], T]) -> T:
         """Return the last result if it had equal inputs, or else compute it. The inputs must not be modified later."""
         last = self._last
         result = last[1] if last is not None and last[0] == inputs else compute()
@@ -31,9 +31,9 @@ def reuse_last_result(function: Callable[P, T]) -> Callable[P, T]:
 
     Create one wrapper for each source of data.
     """
-    cache = LastResult[T]()
+    cache = LastResultCache[T]()
 
     def call(*args: P.args, **kwargs: P.kwargs) -> T:
-        return cache.get((args, kwargs), lambda: function(*args, **kwargs))
+        return cache.get_or_compute((args, kwargs), lambda: function(*args, **kwargs))
 
     return call

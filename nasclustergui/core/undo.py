@@ -2,7 +2,7 @@
 
 Two entries in a step's `args` affect its undo:
 
-- "undo": `ONLY_WHILE_IT_RUNS` if the undo only stops work in progress, such as a rebalance.
+- "undo": `UNDO_ONLY_WHILE_RUNNING` if the undo only stops work in progress, such as a rebalance.
 - "undo_check": the precondition that the driver checks before the undo, with "old" and "new" swapped.
 """
 
@@ -15,9 +15,9 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import BY_FOLLOW
+from nasclustergui.core.postcondition import TASK_WAITER_VERIFIER
 
-ONLY_WHILE_IT_RUNS = "only while it runs"
+UNDO_ONLY_WHILE_RUNNING = "only while it runs"
 _DESTRUCTIVE_VERBS = frozenset({"delete", "detach", "disable"})  # Disabling quotas discards their limits.
 _INTERRUPTING_VERBS = frozenset({"stop", "pause", "deactivate", "remove", "revoke", "off"})
 
@@ -27,23 +27,23 @@ def undo_plan(plan: Plan) -> Plan | None:
 
     Undo commands that are shell scripts do not qualify: they clean up after a cancelled plan, and only then.
     """
-    steps = tuple(_undo_step(step) for step in reversed(plan.steps) if step.undo is not None)
+    steps = tuple(_undo_step(step) for step in reversed(plan.steps) if step.undo_command is not None)
     if not steps or len(steps) != len(plan.steps) or not all(map(_is_undoable_later, plan.steps)):
         return None
     if not any(step.postconditions for step in steps):
         reason = _("The original plan does not say how to verify its undo.")
-        steps = (*steps[:-1], replace(steps[-1], unverified=reason))
-    can_redo = all(step.undo is not None for step in steps)
+        steps = (*steps[:-1], replace(steps[-1], unverified_reason=reason))
+    can_redo = all(step.undo_command is not None for step in steps)
     undo = _("Apply the change again.") if can_redo else _("The change must be planned again.")
     return Plan(
         title=_undo_title(plan.title),
         cluster=plan.cluster,
         steps=steps,
         consequences=_consequences(Risk.worst(*(step.risk for step in steps))),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=plan.confirmation_name,
-        touches=plan.touches,
-        seconds=plan.seconds,
+        affected_resources=plan.affected_resources,
+        estimated_seconds=plan.estimated_seconds,
         icon="undo-2",
         takes_cluster_lock=plan.takes_cluster_lock,
     )
@@ -51,45 +51,46 @@ def undo_plan(plan: Plan) -> Plan | None:
 
 def cleanup_steps(steps: Sequence[Step]) -> tuple[Step, ...]:
     """Return steps that undo the given ones in reverse order. They run however the plan ends."""
-    undo_steps = (_undo_step(step) for step in reversed(steps) if step.undo is not None)
+    undo_steps = (_undo_step(step) for step in reversed(steps) if step.undo_command is not None)
     return tuple(
-        replace(step, undo=None, undo_text="", undo_postconditions=(), check="", is_cleanup=True) for step in undo_steps
+        replace(step, undo_command=None, undo_text="", undo_postconditions=(), precondition="", is_cleanup=True)
+        for step in undo_steps
     )
 
 
 def _is_undoable_later(step: Step) -> bool:
-    script = step.undo is not None and step.undo.argv[:1] == ("sh",)
-    return not script and step.args.get("undo") != ONLY_WHILE_IT_RUNS
+    script = step.undo_command is not None and step.undo_command.argv[:1] == ("sh",)
+    return not script and step.driver_args.get("undo") != UNDO_ONLY_WHILE_RUNNING
 
 
 def _undo_step(step: Step) -> Step:
-    assert step.undo is not None
-    risk = _undo_risk(step, step.undo)
+    assert step.undo_command is not None
+    risk = _undo_risk(step, step.undo_command)
     has_hidden_input = step.command.has_secret or step.command.stdin  # Input that is not in the arguments.
-    # An undo step never waits for background work (`follow`), so it cannot verify what only that wait observes.
-    verifiable = tuple(condition for condition in step.postconditions if condition.verifier != BY_FOLLOW)
+    # An undo step never waits for a background task, so it cannot verify what only that wait observes.
+    verifiable = tuple(condition for condition in step.postconditions if condition.verifier != TASK_WAITER_VERIFIER)
     redo = None if has_hidden_input or risk is Risk.DESTRUCTIVE else step.command
     return replace(
         step,
         title=_undo_title(step.title),
         file_change=None,
-        command=step.undo,
+        command=step.undo_command,
         risk=risk,
         undo_text=_("Undo: apply the change again") if redo else _("Cannot be undone"),
-        undo=redo,
-        check=step.args.get("undo_check", ""),
-        follow="",
-        prompts=(),
-        args=_swap_old_and_new(step.args),
+        undo_command=redo,
+        precondition=step.driver_args.get("undo_check", ""),
+        background_task="",
+        auto_confirmed_prompts=(),
+        driver_args=_swap_old_and_new(step.driver_args),
         postconditions=step.undo_postconditions,
         undo_postconditions=verifiable if redo else (),
-        unverified="",
+        unverified_reason="",
         parallel_group="",
     )
 
 
 def _undo_risk(step: Step, undo: Command) -> Risk:
-    if "new" in step.args:  # A setting, whose value could be mistaken for a verb.
+    if "new" in step.driver_args:  # A setting, whose value could be mistaken for a verb.
         return step.risk
     arguments = {str(word) for word in undo.argv}
     if arguments & _DESTRUCTIVE_VERBS:
@@ -117,8 +118,8 @@ def _undo_title(title: str) -> str:
 def _consequences(risk: Risk) -> tuple[Consequence, ...]:
     restored = Consequence(Severity.INFO, _("The previous state is restored"))
     if risk is Risk.DESTRUCTIVE:
-        title = _("What the change created is deleted")
-        return (Consequence(Severity.CRITICAL, title, _("Everything stored there since then is lost as well.")),)
+        title = _("The resources that the change created are deleted")
+        return (Consequence(Severity.CRITICAL, title, _("All data stored in these resources is lost as well.")),)
     if risk is Risk.CAUTION:
-        return (Consequence(Severity.WARN, _("Users of the affected objects may be interrupted")), restored)
+        return (Consequence(Severity.WARN, _("Access to the affected resources may be interrupted")), restored)
     return (restored,)

@@ -21,38 +21,40 @@ def _localize(text: str) -> str:
     return text
 
 
-def count(n: float | None) -> str:
+def format_count(n: float | None) -> str:
     """Format an integer: 1284 → "1,284"."""
     if type(n) is int and 0 <= n < 1000:  # Most numbers in tables need no separator, and this is much faster
         return str(n)
     return DASH if n is None or math.isnan(n) else _localize(f"{n:,.0f}")
 
 
-def decimal(value: float | None, digits: int = 1) -> str:
+def format_decimal(value: float | None, digits: int = 1) -> str:
     """Format a decimal number: 61.44 → "61.4"."""
     return DASH if value is None or math.isnan(value) else _localize(f"{value:,.{digits}f}")
 
 
-def percent(value: float | None) -> str:
+def format_percent(value: float | None) -> str:
     """Format a percentage: 64.4 → "64 %"."""
     return DASH if value is None or math.isnan(value) else _localize(f"{value:.0f}") + NBSP + "%"
 
 
-def size(n: float | None) -> str:
+def format_size(n: float | None) -> str:
     """Format bytes in binary units: 67508431618867 → "61.4 TiB"."""
     return DASH if n is None or math.isnan(n) else _scaled(n, 1024, _BINARY_UNITS)
 
 
-def rate(n: float | None) -> str:
+def format_byte_rate(n: float | None) -> str:
     """Format bytes per second in decimal units: 412e6 → "412 MB/s"."""
     return DASH if n is None or math.isnan(n) else _scaled(n, 1000, _DECIMAL_UNITS, no_decimals_from=100) + "/s"
 
 
-def size_parts(n: float, total: float) -> tuple[str, str]:
+def format_size_pair(n: float, total: float) -> tuple[str, str]:
     """Format two sizes in the unit of the larger one: ("61.4", "96.0 TiB")."""
     exponent = _unit_index(max(n, total), 1024, len(_BINARY_UNITS))
     digits = 0 if exponent == 0 else 1
-    return decimal(n / 1024**exponent, digits), decimal(total / 1024**exponent, digits) + NBSP + _BINARY_UNITS[exponent]
+    return format_decimal(n / 1024**exponent, digits), format_decimal(
+        total / 1024**exponent, digits
+    ) + NBSP + _BINARY_UNITS[exponent]
 
 
 def _unit_index(n: float, base: int, limit: int) -> int:
@@ -68,7 +70,7 @@ def _scaled(n: float, base: int, units: tuple[str, ...], no_decimals_from: float
     exponent = _unit_index(n, base, len(units))
     value = n / base**exponent
     digits = 0 if exponent == 0 or abs(value) >= no_decimals_from else 1
-    return decimal(value, digits) + NBSP + units[exponent]
+    return format_decimal(value, digits) + NBSP + units[exponent]
 
 
 def parse_size(text: str) -> int:
@@ -83,7 +85,7 @@ def parse_size(text: str) -> int:
     return int(value)
 
 
-def duration(seconds: float | None) -> str:
+def format_duration(seconds: float | None) -> str:
     """Format a duration in its two largest units, such as "1 h 24 min" or "42 s".
 
     Below ten seconds, a float has one decimal ("2.4 s") and an int has none ("2 s").
@@ -91,7 +93,7 @@ def duration(seconds: float | None) -> str:
     if seconds is None or math.isnan(seconds):
         return DASH
     if seconds < 9.95:
-        return decimal(max(seconds, 0.0), 0 if isinstance(seconds, int) else 1) + NBSP + "s"
+        return format_decimal(max(seconds, 0.0), 0 if isinstance(seconds, int) else 1) + NBSP + "s"
     total_seconds = round(seconds)
     for unit, name, small, small_name in ((86400, "d", 3600, "h"), (3600, "h", 60, "min")):
         if total_seconds >= unit:
@@ -105,9 +107,9 @@ def duration(seconds: float | None) -> str:
 
 def estimate_text(low: float, likely: float, high: float) -> str:
     """Format an estimate as "about 6 min", adding the range if it is wide: "about 6 min (4 to 11 min)"."""
-    text = _("about {time}").format(time=duration(round(likely)))
-    first = duration(round(low))
-    last = duration(round(high))
+    text = _("about {time}").format(time=format_duration(round(likely)))
+    first = format_duration(round(low))
+    last = format_duration(round(high))
     if high - low > 0.5 * likely and first != last:
         text += " " + _("({low} to {high})").format(low=first, high=last)
     return text
@@ -122,7 +124,7 @@ def short_time(at: float | None, now: float | None = None) -> str:
     if (local_time.tm_year, local_time.tm_yday) == (today.tm_year, today.tm_yday):
         return time.strftime("%H:%M:%S", local_time)
     if local_time.tm_year == today.tm_year:
-        return f"{day_month(local_time)} {time.strftime('%H:%M', local_time)}"
+        return f"{format_day_month(local_time)} {time.strftime('%H:%M', local_time)}"
     return time.strftime("%Y-%m-%d", local_time)
 
 
@@ -135,27 +137,27 @@ def exact_time(at: float | None, now: float | None = None) -> str:
     clock_time = time.strftime("%H:%M:%S", local_time)
     if local_time.tm_year != today.tm_year:
         return f"{time.strftime('%Y-%m-%d', local_time)} {clock_time}"
-    return clock_time if local_time.tm_yday == today.tm_yday else f"{day_month(local_time)} {clock_time}"
+    return clock_time if local_time.tm_yday == today.tm_yday else f"{format_day_month(local_time)} {clock_time}"
 
 
-def day_month(date: time.struct_time) -> str:
+def format_day_month(date: time.struct_time) -> str:
     """Format a date as "12 Mar"."""
-    return _("{day} {month}").format(day=date.tm_mday, month=month(date.tm_mon))
+    return _("{day} {month}").format(day=date.tm_mday, month=month_abbreviation(date.tm_mon))
 
 
-def day_time(at: float) -> str:
+def format_day_and_time(at: float) -> str:
     """Format a local date and time as "12 Mar 03:12:40"."""
-    return f"{day(at)} {exact_time(at, now=at)}"
+    return f"{format_date(at)} {exact_time(at, now=at)}"
 
 
-def day(at: float) -> str:
+def format_date(at: float) -> str:
     """Format a local date as "12 Mar", or "12 Mar 2025" if it is not in the current year."""
     local_time = time.localtime(at)
-    text = day_month(local_time)
+    text = format_day_month(local_time)
     return text if local_time.tm_year == time.localtime().tm_year else f"{text} {local_time.tm_year}"
 
 
-def month(number: int) -> str:
+def month_abbreviation(number: int) -> str:
     """Return the short name of month 1 to 12, independently of the C locale."""
     names = _("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec").split()
     return names[number - 1]

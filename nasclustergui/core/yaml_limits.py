@@ -9,10 +9,10 @@ import yaml
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 
 MAX_DEPTH = 50
-MAX_VALUES = 100_000  # Counted once for each repetition by an alias.
+DEFAULT_MAX_YAML_VALUES = 100_000  # Counted once for each repetition by an alias.
 MAX_REPEATED_TEXT = 16 * 2**20  # Characters that aliases may add.
 
 
@@ -45,7 +45,7 @@ class _OpenCollection:
         return self.is_mapping and self.children % 2 == 0
 
 
-def check_yaml_limits(text: str, max_values: int = MAX_VALUES, loader: Any = yaml.CSafeLoader) -> None:
+def check_yaml_limits(text: str, max_values: int = DEFAULT_MAX_YAML_VALUES, loader: Any = yaml.CSafeLoader) -> None:
     """Raise YamlLimitExceeded as soon as the text exceeds a limit, or YAMLError if it is not valid YAML.
 
     PyYAML has no limits of its own: a file with enough opening brackets would crash the application.
@@ -89,7 +89,7 @@ class _LimitChecker:
         self._repeated_characters += extent.characters
         if self._repeated_characters > MAX_REPEATED_TEXT:
             message = _("The file's aliases repeat more than {size} of text.")
-            raise YamlLimitExceeded(message.format(size=size(MAX_REPEATED_TEXT)), event)
+            raise YamlLimitExceeded(message.format(size=format_size(MAX_REPEATED_TEXT)), event)
         self._close(extent, anchor=None)
 
     def _count(self, event: Any, values: int, levels: int = 0) -> None:
@@ -99,7 +99,7 @@ class _LimitChecker:
             raise YamlLimitExceeded(message.format(n=MAX_DEPTH), event)
         if self._values > self._max_values:
             message = _("With its aliases expanded, the file has more than {n} values.")
-            raise YamlLimitExceeded(message.format(n=count(self._max_values)), event)
+            raise YamlLimitExceeded(message.format(n=format_count(self._max_values)), event)
 
     def _close(self, extent: _Extent, anchor: str | None, *, is_scalar_key: bool = False) -> None:
         """Add a complete node to its parent collection."""

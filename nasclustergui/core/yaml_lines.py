@@ -9,9 +9,9 @@ import yaml
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.yaml_limits import MAX_VALUES, YamlLimitExceeded, check_yaml_limits
+from nasclustergui.core.yaml_limits import DEFAULT_MAX_YAML_VALUES, YamlLimitExceeded, check_yaml_limits
 
-Path = tuple[str | int, ...]
+YamlPath = tuple[str | int, ...]
 
 
 class LineMessage(NamedTuple):
@@ -34,15 +34,15 @@ def yaml_error(*messages: LineMessage) -> InvalidInput:
     return InvalidYaml(messages[0], details="\n".join(map(str, messages)))
 
 
-class YamlLines:
+class YamlDocument:
     """A parsed YAML document.
 
     `data` holds lists, mappings and strings; subclasses may convert scalars to other types.
     """
 
-    def __init__(self, text: str, max_values: int = MAX_VALUES) -> None:
+    def __init__(self, text: str, max_values: int = DEFAULT_MAX_YAML_VALUES) -> None:
         """Parse the text. Raises InvalidInput, which names the line."""
-        self.lines: dict[Path, int] = {}
+        self.line_numbers: dict[YamlPath, int] = {}
         try:
             check_yaml_limits(text, max_values)
             self.data = self._value(self.compose(text), ())
@@ -62,11 +62,11 @@ class YamlLines:
             )
             raise yaml_error(LineMessage(mark.line + 1, message.format(reason=error.problem))) from None
 
-    def message_at(self, path: Path, text: str) -> LineMessage:
+    def message_at(self, path: YamlPath, text: str) -> LineMessage:
         """Return a message for the line of `path`, or of its nearest ancestor."""
-        while path and path not in self.lines:
+        while path and path not in self.line_numbers:
             path = path[:-1]
-        return LineMessage(self.lines.get(path, 0), text)
+        return LineMessage(self.line_numbers.get(path, 0), text)
 
     def compose(self, text: str) -> Any:
         """Return the root node."""
@@ -75,19 +75,19 @@ class YamlLines:
     def key_name(self, node: Any) -> str:
         return str(node.value)
 
-    def scalar(self, node: Any, path: Path) -> Any:
+    def scalar(self, node: Any, path: YamlPath) -> Any:
         """Convert a scalar node to its value."""
         return node.value
 
-    def _value(self, node: Any, path: Path) -> Any:
+    def _value(self, node: Any, path: YamlPath) -> Any:
         if node is None:
             return None
-        self.lines[path] = node.start_mark.line + 1
+        self.line_numbers[path] = node.start_mark.line + 1
         if isinstance(node, yaml.SequenceNode):
             return [self._value(item, (*path, n)) for n, item in enumerate(node.value)]
         return self._mapping(node, path) if isinstance(node, yaml.MappingNode) else self.scalar(node, path)
 
-    def _mapping(self, node: Any, path: Path) -> dict[str, Any]:
+    def _mapping(self, node: Any, path: YamlPath) -> dict[str, Any]:
         merged: dict[str, Any] = {}
         own_entries: dict[str, Any] = {}
         for key, value in sorted(node.value, key=lambda pair: not pair[0].tag.endswith(":merge")):
@@ -104,5 +104,5 @@ class YamlLines:
             if name in own_entries:
                 raise yaml_error(LineMessage(line, _("The key “{name}” appears twice.").format(name=name)))
             own_entries[name] = self._value(value, (*path, name))
-            self.lines[*path, name] = line
+            self.line_numbers[*path, name] = line
         return merged | own_entries

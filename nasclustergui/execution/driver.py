@@ -17,8 +17,8 @@ class Driver(Protocol):
     `runs_on_workstation` contacts its service from this workstation, so its steps need not name a node.
     """
 
-    def check(self, step: Step, job: Job) -> None:
-        """Read fresh state and raise PlanOutdated if the precondition `step.check` no longer holds."""
+    def check_precondition(self, step: Step, job: Job) -> None:
+        """Read fresh state and raise PlanOutdated if `step.precondition` no longer holds."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a command with the subsystem's locking and retries.
@@ -26,8 +26,8 @@ class Driver(Protocol):
         Raise CommandFailed if it is rejected, whatever its exit status.
         """
 
-    def follow(self, step: Step, job: Job) -> None:
-        """Poll the background work named by `step.follow` until it succeeds, and raise if it fails.
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        """Poll the background work named by `step.background_task` until it succeeds, and raise if it fails.
 
         Report progress, the remaining time and output to the job.
         """

@@ -6,12 +6,14 @@ import threading
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import AuditFailed, InvalidInput, NasError, NotConfirmed, PlanOutdated, ReadOnly
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.outcome import StepOutcome, progress_text
+from nasclustergui.core.outcome import StepOutcome, aborted_plan_summary
 from nasclustergui.core.plan import Plan, Recipe, is_confirmed, required_confirmation
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import plan_id
@@ -19,8 +21,8 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import build_plan, with_follow_ups
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver
-from nasclustergui.execution.guard import Guard, NoLockHold
-from nasclustergui.execution.plan_run import PlanRecord, PlanRun, initial_outcomes
+from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
+from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
 from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
 
 
@@ -35,31 +37,31 @@ class Executor:
         drivers: Mapping[str, Driver],
         audit: AuditLog,
         profile: Profile,
-        guard: Guard | None = None,
+        cluster_lock_guard: ClusterLockGuard | None = None,
         replan: Callable[[Plan, Job], Plan] | None = None,
     ) -> None:
         """Create an executor.
 
         Args:
-            guard: Provides the cluster lock. Without it, plans run unlocked.
+            cluster_lock_guard: Provides the cluster lock. Without it, plans run unlocked.
             replan: Rebuilds a plan from fresh state. Without it, plans run as they were shown.
         """
         self.profile = profile
         self._replan = replan
-        self._guard = guard
+        self._guard = cluster_lock_guard
         self._drivers = drivers
         self._audit = audit
         self._shutting_down = threading.Event()
 
-    def check(self, plan: Plan, *, confirmed: str = "") -> None:
+    def require_runnable(self, plan: Plan, *, typed_confirmation: str = "") -> None:
         """Raise ReadOnly, InvalidInput or NotConfirmed if the plan may not run. Does no I/O."""
-        if self.profile.recording_notice:
-            raise ReadOnly(self.profile.recording_notice, hint=_("Connect to the cluster to make changes."))
+        if self.profile.playback_mode_message:
+            raise ReadOnly(self.profile.playback_mode_message, hint=_("Connect to the cluster to make changes."))
         if self.profile.read_only:
             text = _("The profile of {cluster} is read-only. Nothing was done.").format(cluster=self.profile.name)
             raise ReadOnly(text, hint=_("Allow changes in the cluster's settings first."))
         self._check_matches_cluster(plan)
-        if not is_confirmed(plan, self.profile, confirmed):
+        if not is_confirmed(plan, self.profile, typed_confirmation):
             raise NotConfirmed(required_confirmation(plan, self.profile))
 
     def _check_matches_cluster(self, plan: Plan) -> None:
@@ -81,36 +83,36 @@ class Executor:
         plan: Plan,
         job: Job,
         *,
-        confirmed: str = "",
+        typed_confirmation: str = "",
         outcomes: list[StepOutcome] | None = None,
-        wait_lock: float | None = 0.0,
+        lock_timeout: float | None = 0.0,
     ) -> tuple[StepOutcome, ...]:
         """Run the plan's steps in order and return their outcomes.
 
         Args:
-            confirmed: The name that the user typed.
+            typed_confirmation: The name that the user typed.
             outcomes: Filled while the plan runs, so that the caller has the outcomes even after an error.
-            wait_lock: Seconds to wait for the cluster lock, or None to wait indefinitely.
+            lock_timeout: Seconds to wait for the cluster lock, or None to wait indefinitely.
 
         Raises:
-            NasError: The errors of `check`; LockHeld; PlanChanged if the rebuilt plan differs; PlanOutdated;
+            NasError: The errors of `require_runnable`; LockHeld; PlanChanged if the rebuilt plan differs; PlanOutdated;
                 AuditFailed, before anything runs unlogged; OutcomeUnknown; LockLost; or the failing step's error, whose
                 hint lists what was done.
             Cancelled: If the job is cancelled.
         """
-        self.check(plan, confirmed=confirmed)
+        self.require_runnable(plan, typed_confirmation=typed_confirmation)
         all_outcomes = [] if outcomes is None else outcomes
         follow_up = self._run_locked(
-            plan, job, all_outcomes, confirmed, wait_lock=wait_lock, refresh=self._check_unchanged
+            plan, job, all_outcomes, typed_confirmation, wait_lock=lock_timeout, refresh=self._check_unchanged
         )
         while follow_up is not None:
-            job.check()
-            recipe = replace(follow_up, at=wall_time())
+            job.raise_if_cancelled()
+            recipe = replace(follow_up, planned_at=wall_time())
             follow_up_outcomes: list[StepOutcome] = []
             try:
-                plan = _build_or_outdated(partial(build_plan, recipe)).with_author(plan.by)
+                plan = _build_or_outdated(partial(build_plan, recipe)).with_author(plan.author)
                 follow_up = self._run_locked(
-                    plan, job, follow_up_outcomes, confirmed, wait_lock=None, refresh=self._rebuild
+                    plan, job, follow_up_outcomes, typed_confirmation, wait_lock=None, refresh=self._rebuild
                 )
             except NasError as error:
                 _mention_earlier_steps(error, all_outcomes)
@@ -136,16 +138,18 @@ class Executor:
         """
         outcomes[:] = initial_outcomes(plan)
         hold = (
-            self._guard.hold(plan, job, wait_lock)
+            self._guard.acquire(plan, job, wait_lock)
             if self._guard is not None and plan.takes_cluster_lock
-            else NoLockHold()
+            else NullLockHandle()
         )
         try:
             plan = refresh(plan, job)
-            self.check(plan, confirmed=confirmed)
-            record = PlanRecord(plan=plan, job=job, profile=self.profile, audit=self._audit.write, outcomes=outcomes)
+            self.require_runnable(plan, typed_confirmation=confirmed)
+            record = PlanRunRecorder(
+                plan=plan, job=job, profile=self.profile, write_audit_entry=self._audit.write, outcomes=outcomes
+            )
             PlanRun(record, self._drivers, self._shutting_down, hold).run(confirmed.strip())
-            return plan.follow_up
+            return plan.follow_up_recipe
         finally:
             hold.release()
 
@@ -158,9 +162,9 @@ class Executor:
 
     def _rebuild(self, plan: Plan, job: Job) -> Plan:
         """Rebuild the plan from fresh state, if possible."""
-        if self._replan is None or plan.recipe is None:
+        if self._replan is None or plan.rebuild_recipe is None:
             return plan
-        job.report(_("Checking the plan against the current state"))
+        job.report_progress(_("Checking the plan against the current state"))
         return _build_or_outdated(partial(self._replan, plan, job))
 
     def _precondition_failure(self, plan: Plan, job: Job) -> tuple[str, ...]:
@@ -169,7 +173,7 @@ class Executor:
         Later steps are not checked, because their preconditions depend on the first step having run.
         """
         try:
-            self._drivers[plan.steps[0].driver].check(plan.steps[0], job)
+            self._drivers[plan.steps[0].driver].check_precondition(plan.steps[0], job)
         except PlanOutdated as error:
             return (str(error),)
         return ()
@@ -185,11 +189,11 @@ class Executor:
             AuditKind.DRY_RUN, plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps), dry_run=True
         )
         for number, step in enumerate(plan.steps, 1):
-            job.write(step.node, f"$ {elide_scripts(str(step.command))}")
+            job.write_output(step.node, f"$ {elide_scripts(str(step.command))}")
             try:
                 self._audit.write(replace(entry, step=number, node=step.node, command=str(step.command)))
             except AuditFailed as error:  # A dry run changes nothing, so it may continue.
-                job.write("", str(error))
+                job.write_output("", str(error))
         return initial_outcomes(plan)
 
     def begin_shutdown(self) -> None:
@@ -200,7 +204,7 @@ class Executor:
 def _mention_earlier_steps(error: NasError, earlier: list[StepOutcome]) -> None:
     """Correct the hint of a follow-up plan's error, which knows nothing of the plans that ran before it."""
     own_hint = error.hint.replace(_("Nothing was done."), "").strip()
-    error.hint = f"{progress_text(earlier)} {own_hint}".strip()
+    error.hint = f"{aborted_plan_summary(earlier)} {own_hint}".strip()
 
 
 def _build_or_outdated(build: Callable[[], Plan]) -> Plan:
@@ -209,3 +213,7 @@ def _build_or_outdated(build: Callable[[], Plan]) -> Plan:
         return build()
     except InvalidInput as error:
         raise PlanOutdated(str(error), hint=error.hint or _("Nothing was done."), details=error.details) from error
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -12,10 +13,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 
 
-class LockHold(Protocol):
+class LockHandle(Protocol):
     """The cluster lock, as held for one plan."""
 
-    def check(self, job: Job) -> None:
+    def ensure_held(self, job: Job) -> None:
         """Confirm between two steps that the lock is still held, reacquiring it if it expired and is free.
 
         Raises LockLost. If the state of the lock is unknown, the job gets a notice and continues.
@@ -25,7 +26,7 @@ class LockHold(Protocol):
         """Release the lock. Never raises, and blocks for at most 2 s."""
 
 
-class Guard(Protocol):
+class ClusterLockGuard(Protocol):
     """Provides the cluster lock.
 
     Attributes:
@@ -41,10 +42,10 @@ class Guard(Protocol):
     def lock_status(self) -> LockStatus:
         """The last known state of the lock. Does no I/O."""
 
-    def plan_break(self, cluster: str) -> Plan:
+    def plan_break_lock(self, cluster: str) -> Plan:
         """Plan to take the lock away from its last known holder."""
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> LockHandle:
         """Acquire the lock, waiting up to `wait` seconds, or until the job is cancelled if that is None.
 
         Raises LockHeld or Cancelled. If the lock is unavailable (no store, no response, no permission), this returns
@@ -52,17 +53,17 @@ class Guard(Protocol):
         """
 
 
-class NoLockHold:
+class NullLockHandle:
     """Stands in for a lock that is not held."""
 
-    def check(self, job: Job) -> None:
+    def ensure_held(self, job: Job) -> None:
         """Do nothing."""
 
     def release(self) -> None:
         """Do nothing."""
 
 
-class NoGuard:
+class NullLockGuard:
     """The guard of a cluster that has no lock. `reason` gives the reason as a sentence."""
 
     def __init__(self, reason: str) -> None:
@@ -70,14 +71,18 @@ class NoGuard:
         self.on_change: Callable[[], None] = lambda: None
         self.show_lock_action = ""
 
-    def plan_break(self, cluster: str) -> Plan:
+    def plan_break_lock(self, cluster: str) -> Plan:
         raise InvalidInput(self.lock_status.unavailable_reason)
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
-        job.remark(lock_unavailable_text(self.lock_status.unavailable_reason))
-        return NoLockHold()
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> LockHandle:
+        job.add_notice(lock_unavailable_text(self.lock_status.unavailable_reason))
+        return NullLockHandle()
 
 
 def lock_unavailable_text(reason: str) -> str:
     """Return the notice that the lock is unavailable. `reason` is a sentence."""
     return f"{_('Cluster lock unavailable.')} {reason}"
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

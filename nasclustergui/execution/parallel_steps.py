@@ -8,7 +8,7 @@ from functools import partial
 
 from nasclustergui.core.errors import AuditFailed, Cancelled, LockLost, NasError
 from nasclustergui.core.job import Job, NodeProgress
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.threads import wake_on_cancel
 
@@ -35,7 +35,7 @@ class ParallelSteps:
             node: NodeProgress(self._steps[indexes[0]].title, done=0, total=len(indexes))
             for node, indexes in by_node.items()
         }
-        results = gather({node: partial(self._run_node, node, indexes) for node, indexes in by_node.items()})
+        results = gather_outcomes({node: partial(self._run_node, node, indexes) for node, indexes in by_node.items()})
         errors = [result for result in results.values() if result is not None]
         if errors:
             raise _combine_errors(errors)
@@ -72,14 +72,14 @@ class _NodeJob(Job):
     """The job of one node. It passes on its output and results, but not its activity, which would hide the others'."""
 
     def __init__(self, parent: Job) -> None:
-        super().__init__(parent.title, parent.touches, by=parent.by)
+        super().__init__(parent.title, parent.affected_resources, started_by=parent.started_by)
         self._parent = parent
 
-    def write(self, node: str, line: str) -> None:
-        self._parent.write(node, line)
+    def write_output(self, node: str, line: str) -> None:
+        self._parent.write_output(node, line)
 
-    def remark(self, text: str) -> None:
-        self._parent.remark(text)
+    def add_notice(self, text: str) -> None:
+        self._parent.add_notice(text)
 
     def set_result_summary(self, text: str, facts: dict[str, object]) -> None:
         self._parent.set_result_summary(text, facts)

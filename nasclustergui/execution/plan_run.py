@@ -20,17 +20,17 @@ from nasclustergui.core.errors import (
 )
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import mask_text
-from nasclustergui.core.outcome import StepOutcome, StepState, progress_text, shorten_output
+from nasclustergui.core.masking import mask_secret_patterns
+from nasclustergui.core.outcome import StepOutcome, StepState, aborted_plan_summary, shorten_output
 from nasclustergui.core.plan import Plan, Step
-from nasclustergui.core.plan_json import plan_id, stored_undo
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.plan_json import plan_id, undo_plan_json
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver, ResultDescriber
-from nasclustergui.execution.guard import LockHold
+from nasclustergui.execution.guard import LockHandle
 from nasclustergui.execution.parallel_steps import ParallelSteps
-from nasclustergui.execution.verification import verify
+from nasclustergui.execution.verification import wait_for_postconditions
 from nasclustergui.local.audit import AuditEntry, AuditKind
 
 UNDO_TIMEOUT = 120.0  # Seconds. Applies to an undo command without a timeout, since it cannot be cancelled.
@@ -40,22 +40,31 @@ def initial_outcomes(plan: Plan) -> tuple[StepOutcome, ...]:
     return tuple(StepOutcome(n, step.title, step.node) for n, step in enumerate(plan.steps, 1))
 
 
-class PlanRecord:
+class PlanRunRecorder:
     """Keeps the step outcomes, the audit log and the job's output of one run up to date, with secrets masked."""
 
     def __init__(
-        self, plan: Plan, job: Job, profile: Profile, audit: Callable[[AuditEntry], None], outcomes: list[StepOutcome]
+        self,
+        plan: Plan,
+        job: Job,
+        profile: Profile,
+        write_audit_entry: Callable[[AuditEntry], None],
+        outcomes: list[StepOutcome],
     ) -> None:
         self.plan = plan
         self.job = job
-        self._audit = audit
+        self._audit = write_audit_entry
         self._logins = {node.name: node.user or profile.ssh.user for node in profile.nodes}
-        self._undo_json = stored_undo(plan)
+        self._undo_json = undo_plan_json(plan)
         self._entry = AuditEntry(
             kind="", cluster=plan.cluster, plan=plan_id(plan), title=plan.title, steps=len(plan.steps)
         )
         arguments = (
-            word for step in plan.steps for command in (step.command, step.undo) if command for word in command.argv
+            word
+            for step in plan.steps
+            for command in (step.command, step.undo_command)
+            if command
+            for word in command.argv
         )
         secrets = {word.reveal() for word in arguments if isinstance(word, Secret)} - {""}
         self._secrets = sorted(secrets, key=len, reverse=True)
@@ -65,17 +74,17 @@ class PlanRecord:
     def mask(self, text: str) -> str:
         for secret in self._secrets:
             text = text.replace(secret, "***")
-        return mask_text(text)
+        return mask_secret_patterns(text)
 
-    def start(self, confirmed: str) -> None:
+    def start(self, typed_confirmation: str) -> None:
         """Log the start of the plan with the job's notices so far. If AuditFailed is raised, nothing may run.
 
-        `confirmed` is the name that the user typed to confirm a risky plan, or "".
+        `typed_confirmation` is the name that the user typed to confirm a risky plan, or "".
         """
-        remarks = "\n".join(self.job.remarks)
-        entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=confirmed, output=remarks)
+        remarks = "\n".join(self.job.notices)
+        entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=typed_confirmation, output=remarks)
         # `touches` are the resource paths that the plan changes, and `back` is its undo plan.
-        self._audit(replace(entry, touches=self.plan.touches, back=self._undo_json))
+        self._audit(replace(entry, touches=self.plan.affected_resources, back=self._undo_json))
 
     def finish(self, outcome: str) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""
@@ -125,13 +134,13 @@ class PlanRecord:
 
     def write_output(self, index: int, text: str) -> None:
         for line in text.splitlines():
-            self.job.write(self.outcomes[index].node, line)
+            self.job.write_output(self.outcomes[index].node, line)
 
     def annotate_error(self, error: NasError) -> None:
         """Mask secrets in the error, and prefix its hint with which steps were done."""
         error.args = tuple(self.mask(str(arg)) for arg in error.args)
         error.details = self.mask(error.details)
-        error.hint = " ".join(part for part in (progress_text(self.outcomes), self.mask(error.hint)) if part)
+        error.hint = " ".join(part for part in (aborted_plan_summary(self.outcomes), self.mask(error.hint)) if part)
 
     def _step_entry(self, kind: AuditKind, index: int, command: Command, *, undo: bool = False) -> AuditEntry:
         node = self.outcomes[index].node
@@ -142,7 +151,7 @@ class PlanRecord:
         try:
             self._audit(entry)
         except AuditFailed as error:  # The plan is ending anyway, possibly with another error.
-            self.job.write("", str(error))
+            self.job.write_output("", str(error))
 
 
 class PlanRun:
@@ -153,7 +162,7 @@ class PlanRun:
     """
 
     def __init__(
-        self, record: PlanRecord, drivers: Mapping[str, Driver], shutting_down: threading.Event, hold: LockHold
+        self, record: PlanRunRecorder, drivers: Mapping[str, Driver], shutting_down: threading.Event, hold: LockHandle
     ) -> None:
         self._plan = record.plan
         self._job = record.job
@@ -164,9 +173,9 @@ class PlanRun:
         self._lock_check_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
         self._applied_steps: list[int] = []  # The steps whose command took effect, in order.
 
-    def run(self, confirmed: str) -> tuple[StepOutcome, ...]:
-        """Run all steps. `confirmed` is the name that the user typed to confirm the plan, for the audit log."""
-        self._record.start(confirmed)
+    def run(self, typed_confirmation: str) -> tuple[StepOutcome, ...]:
+        """Run all steps. `typed_confirmation` is the name that the user typed, for the audit log."""
+        self._record.start(typed_confirmation)
         try:
             for group, steps in groupby(enumerate(self._plan.steps), key=lambda entry: entry[1].parallel_group):
                 self._run_group(group, dict(steps))
@@ -192,24 +201,24 @@ class PlanRun:
             return
         job.step_number = min(steps) + 1
         job.step_count = len(self._plan.steps)
-        job.report(group)
+        job.report_progress(group)
         ParallelSteps(steps, job, self._run_step).run()
 
     def _run_step(self, index: int, job: Job) -> None:
         if index > 0:
             with self._lock_check_mutex:
-                self._cluster_lock.check(job)
+                self._cluster_lock.ensure_held(job)
         step = self._plan.steps[index]
         driver = self._drivers[step.driver]
-        job.check()
+        job.raise_if_cancelled()
         job.step_number = index + 1
         job.step_count = len(self._plan.steps)
         if step.is_cleanup:
             self._run_cleanup_step(index, step)
             return
-        job.report(step.title)
-        driver.check(step, job)
-        job.check()
+        job.report_progress(step.title)
+        driver.check_precondition(step, job)
+        job.raise_if_cancelled()
         self._record.begin_step(index, step.command)
         try:
             result = driver.run(step.node, step.command, job)
@@ -217,9 +226,9 @@ class PlanRun:
             self._record.store_result(
                 index, result.status, _combined_output(result), _summarize(driver, step.command, result)
             )
-            if step.follow:
-                driver.follow(step, job)  # Waits for the background work that the command started.
-            verify(step.postconditions, step, self._drivers, job)
+            if step.background_task:
+                driver.wait_for_task(step, job)  # Waits for the background work that the command started.
+            wait_for_postconditions(step.postconditions, step, self._drivers, job)
         except Cancelled:
             self._record.step_aborted(index, step.command, "cancelled")
             raise
@@ -253,14 +262,14 @@ class PlanRun:
             ).strip()
         if may_run_commands and not unknown:
             try:
-                self._roll_back(self._applied_steps if self._plan.rollback else [])
+                self._roll_back(self._applied_steps if self._plan.rollback_on_failure else [])
             except NasError as undo_error:
                 error.details = f"{error.details}\n{undo_error}\n{undo_error.details}".strip()
         self._record.annotate_error(error)
         if unknown:
             self._record.finish("unknown")
         else:
-            self._record.finish(StepState.NOT_IN_EFFECT if isinstance(error, NotInEffect) else "failed")
+            self._record.finish(StepState.NOT_IN_EFFECT if isinstance(error, PostconditionFailed) else "failed")
 
     def _finish_cancelled(self) -> None:
         """Roll back the current step and, if the plan asks for that, the earlier ones."""
@@ -269,7 +278,7 @@ class PlanRun:
             self._record.finish("left running")
             return
         cleanup_failures = self._run_cleanup_steps(set(self._applied_steps) - set(current))
-        before = [index for index in self._applied_steps if index not in current and self._plan.rollback]
+        before = [index for index in self._applied_steps if index not in current and self._plan.rollback_on_failure]
         try:
             self._roll_back([*before, *current])
         except NasError as undo_error:
@@ -293,7 +302,7 @@ class PlanRun:
 
     def _run_cleanup_steps(self, done: set[int]) -> list[str]:
         """Run the cleanup steps of the completed steps, even if some fail. Return the failures."""
-        undo_commands = [self._plan.steps[index].undo for index in done]
+        undo_commands = [self._plan.steps[index].undo_command for index in done]
         failures = []
         for index in self._record.steps_in_state(StepState.NOT_RUN):
             step = self._plan.steps[index]
@@ -306,15 +315,15 @@ class PlanRun:
 
     def _run_cleanup_step(self, index: int, step: Step) -> None:
         """Run a cleanup step, which cannot be cancelled."""
-        self._job.report(step.title)
+        self._job.report_progress(step.title)
         self._record.begin_step(index, step.command)
         driver = self._drivers[step.driver]
         job = UndoJob(self._job, step.title)
         try:
             result = driver.run(step.node, step.command, job)
-            verify(step.postconditions, step, self._drivers, job)
+            wait_for_postconditions(step.postconditions, step, self._drivers, job)
         except NasError as error:
-            state = StepState.NOT_IN_EFFECT if isinstance(error, NotInEffect) else StepState.FAILED
+            state = StepState.NOT_IN_EFFECT if isinstance(error, PostconditionFailed) else StepState.FAILED
             self._record.set_state(index, state)
             self._record.step_aborted(index, step.command, state, note=str(error))
             raise
@@ -327,18 +336,24 @@ class PlanRun:
         """Run the undo commands of the steps, newest first, stopping at the first failure."""
         for index in reversed(indexes):
             step = self._plan.steps[index]
-            if step.undo is not None:
+            if step.undo_command is not None:
                 self._undo_step(index, step, UndoJob(self._job, _("Roll back: {title}").format(title=step.title)))
 
     def _undo_step(self, index: int, step: Step, job: Job) -> None:
-        assert step.undo is not None
-        undo = step.undo if step.undo.timeout is not None else replace(step.undo, timeout=UNDO_TIMEOUT)
-        self._job.report(job.title)
+        assert step.undo_command is not None
+        undo = (
+            step.undo_command
+            if step.undo_command.timeout is not None
+            else replace(step.undo_command, timeout=UNDO_TIMEOUT)
+        )
+        self._job.report_progress(job.title)
         self._record.begin_step(index, undo, undo=True)
         driver = self._drivers[step.driver]
         try:
             result = driver.run(step.node, undo, job)
-            verify(step.undo_postconditions, replace(step, title=job.title, command=undo), self._drivers, job)
+            wait_for_postconditions(
+                step.undo_postconditions, replace(step, title=job.title, command=undo), self._drivers, job
+            )
         except NasError as error:
             code = error.status if isinstance(error, CommandFailed) else None
             self._record.set_state(index, StepState.UNKNOWN)
@@ -367,11 +382,11 @@ class UndoJob(Job):
     """A separate job for rollback, which the parent's cancellation does not affect. Its output goes to the parent."""
 
     def __init__(self, parent: Job, title: str) -> None:
-        super().__init__(title, quiet=True)
+        super().__init__(title, unlisted=True)
         self._parent = parent
 
-    def write(self, node: str, line: str) -> None:
-        self._parent.write(node, line)
+    def write_output(self, node: str, line: str) -> None:
+        self._parent.write_output(node, line)
 
 
 def _combined_output(result: Result) -> str:
@@ -388,10 +403,10 @@ def _state_after(error: Exception, has_result: bool) -> StepState:
 
     `has_result` means that its command succeeded and a later phase failed.
     """
-    if isinstance(error, NotInEffect):
+    if isinstance(error, PostconditionFailed):
         return StepState.NOT_IN_EFFECT
     if isinstance(error, NodeError):
-        return StepState.UNKNOWN if error.sent or has_result else StepState.NOT_RUN
+        return StepState.UNKNOWN if error.may_have_been_sent or has_result else StepState.NOT_RUN
     if isinstance(error, OutcomeUnknown) or not isinstance(error, NasError):
         return StepState.UNKNOWN
     return StepState.UNKNOWN if isinstance(error, UnexpectedOutput) else StepState.FAILED

@@ -9,7 +9,13 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, Out
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import BY_COMMAND, BY_FOLLOW, NotInEffect, PermanentDifference, Postcondition
+from nasclustergui.core.postcondition import (
+    COMMAND_VERIFIER,
+    TASK_WAITER_VERIFIER,
+    Postcondition,
+    PostconditionFailed,
+    PostconditionUnsatisfiable,
+)
 from nasclustergui.execution.driver import Driver, Verifier
 
 FIRST_PAUSE = 0.25  # Seconds; doubled after each attempt.
@@ -17,7 +23,9 @@ LONGEST_PAUSE = 2.0
 MAX_QUOTED_OUTPUT = 200  # Characters of a command's output that are quoted in an error.
 
 
-def verify(conditions: Sequence[Postcondition], step: Step, drivers: Mapping[str, Driver], job: Job) -> None:
+def wait_for_postconditions(
+    conditions: Sequence[Postcondition], step: Step, drivers: Mapping[str, Driver], job: Job
+) -> None:
     """Return once every condition has been observed.
 
     Raises:
@@ -26,10 +34,12 @@ def verify(conditions: Sequence[Postcondition], step: Step, drivers: Mapping[str
         Cancelled: The job was cancelled.
     """
     for condition in conditions:
-        if condition.verifier != BY_FOLLOW:  # Otherwise the driver saw it while waiting for the step's background work.
-            job.report(_("Verifying: {condition}").format(condition=condition.description))
+        if (
+            condition.verifier != TASK_WAITER_VERIFIER
+        ):  # Otherwise the driver saw it while waiting for the step's background work.
+            job.report_progress(_("Verifying: {condition}").format(condition=condition.description))
             _wait_for(condition, step, drivers, job)
-        job.write(step.node, _("Verified: {condition}").format(condition=condition.description))
+        job.write_output(step.node, _("Verified: {condition}").format(condition=condition.description))
 
 
 def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver], job: Job) -> None:
@@ -40,8 +50,8 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
         is_last_attempt = time.monotonic() >= deadline
         try:
             difference = _difference(condition, step, drivers, job)
-        except PermanentDifference as error:
-            raise NotInEffect(step.title, condition.description, [error.with_hint]) from error
+        except PostconditionUnsatisfiable as error:
+            raise PostconditionFailed(step.title, condition.description, [error.message_with_hint]) from error
         except NasError as error:
             if is_last_attempt:
                 raise _not_verifiable(condition, step, error) from error
@@ -49,14 +59,14 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
             if not difference:
                 return
             if is_last_attempt:
-                raise NotInEffect(step.title, condition.description, [difference])
+                raise PostconditionFailed(step.title, condition.description, [difference])
         job.sleep(pause)
         pause = min(2 * pause, LONGEST_PAUSE)
 
 
 def _difference(condition: Postcondition, step: Step, drivers: Mapping[str, Driver], job: Job) -> str:
     """Check the condition once. Return "" if it holds, otherwise what was observed instead."""
-    if condition.verifier == BY_COMMAND:
+    if condition.verifier == COMMAND_VERIFIER:
         return _command_difference(condition, condition.args.get("node", step.node), drivers["nodes"], job)
     name = condition.driver or step.driver
     driver = drivers.get(name)

@@ -42,7 +42,9 @@ def add_delete_prefix_arguments(parser: ArgumentParser) -> None:
         "--backed-up",
         default="",
         metavar="FILE",
-        help=_("delete the keys in this existing backup instead of making a new one"),
+        help=_(
+            "use this existing backup instead of making a new one, and delete the keys that it lists from the store"
+        ),
     )
 
 

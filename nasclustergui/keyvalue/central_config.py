@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.drift import DriftPlanner
 from nasclustergui.core.job import Job
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.subsystem import Cluster
 
@@ -29,7 +29,7 @@ class CentralConfig(NamedTuple):
         """Return the key's value, or "" if it is not set."""
         return self.entries[key].text if key in self.entries else ""
 
-    def adopt_planner(self, key: str, value: str) -> DriftPlanner | None:
+    def write_plan_factory(self, key: str, value: str) -> DriftPlanner | None:
         """Return a function that plans to write `value` to the key, or None without a store."""
         from nasclustergui.keyvalue.keys.plans import plan_save
         from nasclustergui.keyvalue.location import StoreLocation
@@ -40,6 +40,6 @@ class CentralConfig(NamedTuple):
 
 
 def read_central_config(cluster: Cluster, job: Job) -> CentralConfig:
-    store = cluster_store(cluster.profile)
+    store = cluster_store_kind(cluster.profile)
     items = cluster.key_value_store().get_prefix(CONFIG_PREFIX, job=job).items if store else ()
     return CentralConfig({item.name: item for item in items}, store)

@@ -19,19 +19,19 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True)
-class KeyCommand:
+class KeyCommandContext:
     """One invocation of a command such as `etcd get` or `consul kv get`."""
 
     session: Session
     options: Namespace
-    store: StoreLocation
+    location: StoreLocation
     keyspace: Callable[[], KeySpace]
 
     @property
-    def cluster(self) -> str:
+    def cluster_name(self) -> str:
         return self.session.profile.name
 
-    def read(self, title: str, query: Callable[..., T], *args: object) -> T:
+    def run_query(self, title: str, query: Callable[..., T], *args: object) -> T:
         """Call `query(keyspace, *args, job)` in a job and return its result."""
         return run_without_progress(title, lambda job: query(self.keyspace(), *args, job))
 
@@ -39,4 +39,4 @@ class KeyCommand:
         return run_plan_command(self.session, plan, self.options)
 
 
-KeyHandler = Callable[[KeyCommand, Namespace], Exit]
+KeyHandler = Callable[[KeyCommandContext, Namespace], Exit]

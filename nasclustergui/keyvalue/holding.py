@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 
 from nasclustergui.console.job_runner import Interrupted, run_without_progress
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -37,7 +37,7 @@ class HeldKey:
         if self._key and not self._is_taken_away and time.monotonic() > self._next_check:
             self._next_check = time.monotonic() + _KEY_CHECK_INTERVAL
             with suppress(NasError):
-                current = self.store.get(self._key, seconds=1.0)
+                current = self.store.get(self._key, timeout_seconds=1.0)
                 self._is_taken_away = current is None or current.lease != self._lease
         return self._is_taken_away or self._is_lease_lost()
 
@@ -65,5 +65,5 @@ def _wait_until(is_over: Callable[[], bool]) -> None:
     try:
         run_without_progress("hold", wait)
     except Interrupted as stopped:
-        print_note(_("Released."))
-        raise Interrupted(stopped.code) from stopped
+        print_stderr(_("Released."))
+        raise Interrupted(stopped.exit_code) from stopped

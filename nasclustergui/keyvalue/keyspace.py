@@ -68,7 +68,7 @@ class ReadableRanges(NamedTuple):
         if self.unrestricted:
             return ""
         if self.may_hide_keys:
-            return _("The token may not read all keys, so some may be missing here.")
+            return _("The token is not allowed to read all keys, so some may be missing here.")
         shown = ", ".join(printable(span.start) for span in self.ranges)
         return _("User {user} may read only {keys}").format(user=self.user, keys=shown)
 
@@ -116,6 +116,6 @@ class KeySpace(Protocol):
 def hidden_keys_warning() -> str:
     """Return the warning for a listing that `may_be_filtered`."""
     return _(
-        "Keys that a deny rule hides from your token may be missing. Consul reports them only from version 1.11, and "
-        'only to a token. To be sure, use a token with acl = "read".'
+        "Keys that a deny rule hides from your token may be missing. Consul flags filtered results only "
+        'from version 1.11, and not for anonymous requests. To be sure, use a token with acl = "read".'
     )

@@ -8,8 +8,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import size
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.core.units import format_size
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import to_bytes
 
@@ -31,10 +31,10 @@ class StoreLocation:
 
     @property
     def keys_resource(self) -> str:
-        """The path that a plan `touches` to lock the keys against other plans."""
+        """The resource path that locks the keys against other plans."""
         return f"{self.kind.value}/keys"
 
-    def wording(self, *, etcd: str, consul: str) -> str:
+    def choose_text(self, *, etcd: str, consul: str) -> str:
         """Choose the text in the store's own terms, such as "lease" or "session"."""
         return consul if self.is_consul else etcd
 
@@ -56,14 +56,14 @@ class StoreLocation:
         try:
             require_valid(key)
         except InvalidInput as error:
-            return error.with_hint
+            return error.message_with_hint
         if len(value) > self.kind.max_value_bytes:
             text = _("The value is {size}; Consul accepts at most {maximum}.")
-            return text.format(size=size(len(value)), maximum=size(self.kind.max_value_bytes))
+            return text.format(size=format_size(len(value)), maximum=format_size(self.kind.max_value_bytes))
         return ""
 
     def write_step(self, title: str, change: Txn, *, undo: Txn | None = None, undo_text: str, risk: Risk) -> Step:
-        return write_step(
+        return store_write_step(
             self.kind, title, change, undo=undo, undo_text=undo_text, risk=risk, datacenter=self.datacenter
         )
 
@@ -78,4 +78,4 @@ class StoreLocation:
         return _("Consul keeps no history of keys. Export them to keep their current values.")
 
 
-IN_ETCD = StoreLocation(StoreKind.ETCD)
+ETCD_LOCATION = StoreLocation(StoreKind.ETCD)

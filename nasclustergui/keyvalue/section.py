@@ -13,7 +13,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.section import Section
 
 T = TypeVar("T")
@@ -26,14 +26,14 @@ class KeyReader(BackgroundReader[KeySpaceT]):
     def __init__(
         self,
         profile: Profile,
-        jobs: Jobs | None,
+        jobs: JobRunner | None,
         keyspace: Callable[[], KeySpaceT] | None,
         *,
         location: StoreLocation,
         page_id: str,
     ) -> None:
         super().__init__(jobs, keyspace)
-        self.cluster = profile.name
+        self.cluster_name = profile.name
         self.profile = profile
         self.location = location
         self.page_id = page_id
@@ -54,7 +54,7 @@ class KeySection(Section):
         self._query_number = 0  # identifies the latest query
 
     def run_query(
-        self, work: Callable[[Any, Job], T], done: Callable[[T], object], failed: Callable[..., object]
+        self, work: Callable[[Any, Job], T], on_done: Callable[[T], object], on_failed: Callable[..., object]
     ) -> None:
         """Run a query requested by the user, cancelling the previous one."""
         self.cancel_query()
@@ -65,7 +65,7 @@ class KeySection(Section):
                 self.query_job = None
                 callback(result)
 
-        self.query_job = self.reader.read(self, work, partial(on_finished, done), partial(on_finished, failed))
+        self.query_job = self.reader.read(self, work, partial(on_finished, on_done), partial(on_finished, on_failed))
 
     def cancel_query(self) -> None:
         self._query_number += 1

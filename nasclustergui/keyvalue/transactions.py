@@ -30,7 +30,7 @@ def verify_txn(store: KeyValueStore, step: Step, job: Job) -> str:
     transaction = parse_txn(step.command.stdin.decode("ascii"))
     prefixes = [op for op in transaction.success if isinstance(op, Delete) and op.prefix]
     single_key_operations = [op for op in transaction.success if op not in prefixes]
-    mismatched_keys = [op.key for op in prefixes if store.count(op.key, job=job)[0]]
+    mismatched_keys = [op.key for op in prefixes if store.count_and_revision(op.key, job=job)[0]]
     if single_key_operations:
         results = store.txn([], [Get(op.key) for op in single_key_operations], job=job).results
         for operation, keys in zip(single_key_operations, results, strict=True):

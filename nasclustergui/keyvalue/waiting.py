@@ -13,7 +13,9 @@ from nasclustergui.remote.node import Nodes
 POLL_INTERVAL = 0.5  # seconds
 
 
-def wait_until(pending: Callable[[], str], seconds: float, job: Job, timeout_error: Callable[[str], NasError]) -> None:
+def wait_while_pending(
+    pending: Callable[[], str], seconds: float, job: Job, timeout_error: Callable[[str], NasError]
+) -> None:
     """Poll until `pending` returns "" instead of a description of what is outstanding.
 
     StoreErrors, such as a brief loss of the leader, are retried. After `seconds`, the error that `timeout_error` builds
@@ -31,7 +33,7 @@ def wait_until(pending: Callable[[], str], seconds: float, job: Job, timeout_err
             return
         if time.monotonic() > deadline:
             raise timeout_error(outstanding)
-        job.report(outstanding)
+        job.report_progress(outstanding)
         job.sleep(POLL_INTERVAL)
 
 

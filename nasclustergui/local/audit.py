@@ -29,10 +29,10 @@ from typing import Any
 from nasclustergui.core.errors import AuditFailed
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import check_json_limits
-from nasclustergui.core.masking import mask_arguments, mask_secrets, mask_text, mask_word
+from nasclustergui.core.masking import mask_argument, mask_arguments, mask_secret_patterns, mask_secrets
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import size
-from nasclustergui.local.files import LOCK_SECONDS, FileRefused, file_lock, make_private_dir
+from nasclustergui.core.units import format_size
+from nasclustergui.local.files import LOCK_TIMEOUT_SECONDS, FileRefused, file_lock, make_private_dir
 
 GENESIS_HASH = "0" * 64
 MAX_LINE_BYTES = 16 * 2**20  # In bytes. Also applies to incomplete data left by a crash.
@@ -98,13 +98,13 @@ class AuditVerification:
     """The result of verifying the hash chain.
 
     Attributes:
-        entries: The number of valid lines.
+        entry_count: The number of valid lines.
         repaired_count: The number of lines that a crash left incomplete and that were accounted for afterwards.
         broken_line: The number of the first modified line, from 1, or None if the log is intact.
         reason: A sentence on what is wrong with that line.
     """
 
-    entries: int
+    entry_count: int
     repaired_count: int = 0
     broken_line: int | None = None
     reason: str = ""
@@ -117,10 +117,10 @@ class AuditVerification:
 class AuditLog:
     """Appends to the audit log. Safe for concurrent threads and processes.
 
-    `lock_seconds` is how long to wait for another process that is writing.
+    `lock_held_seconds` is how long to wait for another process that is writing.
     """
 
-    def __init__(self, path: Path, lock_seconds: float = LOCK_SECONDS) -> None:
+    def __init__(self, path: Path, lock_seconds: float = LOCK_TIMEOUT_SECONDS) -> None:
         self.path = path
         self._lock_seconds = lock_seconds
         self._lock = threading.Lock()
@@ -170,7 +170,7 @@ class AuditLog:
             text += line
         line = self._hashed_line(_fields(entry), prev)[0]
         if len(line) > MAX_LINE_BYTES:
-            raise line_too_long()
+            raise line_too_long_error()
         return text + line
 
     def _hashed_line(self, fields: dict[str, Any], prev: str) -> tuple[bytes, str]:
@@ -199,7 +199,7 @@ def _masked(entry: AuditEntry) -> AuditEntry:
     """
     return replace(
         entry,
-        title=" ".join(map(mask_word, entry.title.split(" "))),
+        title=" ".join(map(mask_argument, entry.title.split(" "))),
         command=_masked_command(entry.command),
         output=mask_secrets(entry.output),
         back="" if entry.back and _contains_secret(parse_line(entry.back.encode())) else entry.back,
@@ -212,7 +212,7 @@ def _masked_command(line: str) -> str:
     except ValueError:
         arguments = None
     if arguments is None:
-        return mask_text(line)
+        return mask_secret_patterns(line)
     masked = mask_arguments(arguments)
     return line if masked == arguments else shlex.join(masked)
 
@@ -220,7 +220,7 @@ def _masked_command(line: str) -> str:
 def _contains_secret(data: Any) -> bool:
     """Return whether a part of a stored plan contains a secret."""
     if isinstance(data, str):
-        return mask_word(data) != data
+        return mask_argument(data) != data
     if isinstance(data, list):
         return any(map(_contains_secret, data))
     if not isinstance(data, dict):
@@ -264,14 +264,14 @@ def _read_tail(handle: int) -> tuple[str, bytes, bool]:
         if start == 0:
             return GENESIS_HASH, tail.strip(b"\n"), not tail or tail.endswith(b"\n")
         if len(tail) > MAX_LINE_BYTES:
-            raise line_too_long()
+            raise line_too_long_error()
         length = min(max(_BLOCK_BYTES, len(tail)), start)
         start = os.lseek(handle, start - length, os.SEEK_SET)
         tail = _read(handle, length) + tail
 
 
-def line_too_long() -> FileRefused:
-    return FileRefused(_("An entry is longer than the limit of {size}").format(size=size(MAX_LINE_BYTES)))
+def line_too_long_error() -> FileRefused:
+    return FileRefused(_("An entry is longer than the limit of {size}").format(size=format_size(MAX_LINE_BYTES)))
 
 
 def _line_starts(tail: bytes, *, is_file_start: bool) -> Iterator[int]:
@@ -290,7 +290,7 @@ def _read(handle: int, size: int) -> bytes:
     return data
 
 
-def read_error(path: Path, error: OSError, hint: str = "") -> AuditFailed:
+def audit_read_error(path: Path, error: OSError, hint: str = "") -> AuditFailed:
     return audit_error(_("The audit log {file} cannot be read: {reason}."), path, error, hint)
 
 

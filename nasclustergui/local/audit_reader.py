@@ -19,12 +19,12 @@ from nasclustergui.local.audit import (
     MAX_LINE_BYTES,
     AuditKind,
     AuditVerification,
+    audit_read_error,
     line_hash,
-    line_too_long,
+    line_too_long_error,
     parse_line,
-    read_error,
 )
-from nasclustergui.local.files import open_regular
+from nasclustergui.local.files import open_regular_file
 
 _LINES_PER_PAUSE = 100
 _START_KINDS = (AuditKind.PLAN_START, AuditKind.TERMINAL)
@@ -33,7 +33,7 @@ _START_KINDS = (AuditKind.PLAN_START, AuditKind.TERMINAL)
 def pause_periodically(number: int, job: Job) -> None:
     """Pause briefly every few lines of a long file, so that the GUI thread can run. Raises Cancelled."""
     if number % _LINES_PER_PAUSE == 0:
-        job.check()
+        job.raise_if_cancelled()
         time.sleep(0.002)
 
 
@@ -55,7 +55,7 @@ def verify_log(path: Path, job: Job | None = None) -> AuditVerification:
     return AuditVerification(chain.entries, chain.repaired)
 
 
-def latest_entries(path: Path, count: int, cluster: str = "") -> tuple[dict[str, Any], ...]:
+def read_latest_entries(path: Path, count: int, cluster: str = "") -> tuple[dict[str, Any], ...]:
     """Return the last `count` entries, optionally of one cluster, oldest first. Raises AuditFailed.
 
     Unparsable lines are skipped; use `verify_log` to detect them.
@@ -70,19 +70,19 @@ def latest_entries(path: Path, count: int, cluster: str = "") -> tuple[dict[str,
 
 def _lines(path: Path) -> Iterator[bytes]:
     try:
-        with open_regular(path) as file:
+        with open_regular_file(path) as file:
             yield from _limited_lines(file)
     except FileNotFoundError:
         return
     except OSError as error:
-        raise read_error(path, error) from error
+        raise audit_read_error(path, error) from error
 
 
 def _limited_lines(file: BinaryIO) -> Iterator[bytes]:
     """Yield the lines of a file. Raises OSError, also for a line that is too long."""
     while line := file.readline(MAX_LINE_BYTES + 1):
         if len(line) > MAX_LINE_BYTES:
-            raise line_too_long()
+            raise line_too_long_error()
         yield line
 
 
@@ -121,7 +121,7 @@ class _ChainVerifier:
         if entry.get("hash") != line_hash(str(entry.get("prev")), body):
             return _("The line was modified after it was written.")
         if entry.get("prev") != self._prev:
-            return _("Lines before it were removed, added or reordered.")
+            return _("Earlier lines were removed, added or reordered.")
         if self.incomplete_data or entry.get("kind") == AuditKind.SEGMENT:
             if entry.get("cut") != hashlib.sha256(self.incomplete_data.strip(b"\n")).hexdigest():
                 self.broken_line = self.incomplete_line or self.line_number
@@ -140,10 +140,10 @@ class AuditedChange:
         at: The Unix time when it started.
         host: The user's workstation.
         nodes: The nodes on which commands ran, without duplicates.
-        touches: The resource paths that it changed.
+        affected_resources: The resource paths that it changed.
         outcome: "done", "failed", "unknown", "cancelled", "not in effect", "left running", or "" if no end is recorded.
             For a terminal: "opened" or "closed".
-        ended: The Unix time when it ended, or None if no end is recorded.
+        ended_at: The Unix time when it ended, or None if no end is recorded.
         offsets: The byte offsets of its lines in the file.
         search_text: The lower-case text that filters search.
     """
@@ -154,9 +154,9 @@ class AuditedChange:
     user: str = ""
     host: str = ""
     nodes: tuple[str, ...] = ()
-    touches: tuple[str, ...] = ()
+    affected_resources: tuple[str, ...] = ()
     outcome: str = ""
-    ended: float | None = None
+    ended_at: float | None = None
     offsets: tuple[int, ...] = ()
     search_text: str = ""
 
@@ -195,15 +195,15 @@ class _ChangeBuilder:
             user=user,
             host=host,
             nodes=tuple(self.nodes),
-            touches=tuple(map(str, touches)) if isinstance(touches, list) else (),
+            affected_resources=tuple(map(str, touches)) if isinstance(touches, list) else (),
             outcome=self.outcome,
-            ended=self.ended,
+            ended_at=self.ended,
             offsets=tuple(self.offsets),
             search_text="\n".join((title, user, host, *self.nodes, *self.commands)).casefold(),
         )
 
 
-class ChangeReader:
+class AuditChangeReader:
     """Reads the changes of one cluster incrementally. Not thread-safe.
 
     `tail_bytes` limits reading to the end of the file, for a quick first view of a long log. 0 reads everything.
@@ -229,13 +229,13 @@ class ChangeReader:
         Unparsable lines are skipped. Raises AuditFailed and Cancelled.
         """
         try:
-            with open_regular(self.path) as file:
+            with open_regular_file(self.path) as file:
                 self._read_new_lines(file, job)
         except FileNotFoundError:
             self._reset()
         except OSError as error:
             hint = _("Check the file's permissions. No changes can be made while it is not writable.")
-            raise read_error(self.path, error, hint) from error
+            raise audit_read_error(self.path, error, hint) from error
         return self._newest_first
 
     def _read_new_lines(self, file: Any, job: Job) -> None:
@@ -289,7 +289,7 @@ class ChangeReader:
             self._running[plan] = index
 
 
-def entries_at(path: Path, offsets: Sequence[int]) -> tuple[dict[str, Any], ...]:
+def read_entries_at(path: Path, offsets: Sequence[int]) -> tuple[dict[str, Any], ...]:
     """Return the entries at these byte offsets. Raises AuditFailed if one of them no longer exists."""
     try:
         return tuple(_entries(path, offsets))
@@ -300,7 +300,7 @@ def entries_at(path: Path, offsets: Sequence[int]) -> tuple[dict[str, Any], ...]
 
 
 def _entries(path: Path, offsets: Sequence[int]) -> Iterator[dict[str, Any]]:
-    with open_regular(path) as file:
+    with open_regular_file(path) as file:
         for offset in offsets:
             file.seek(offset)
             entry = parse_line(file.readline(MAX_LINE_BYTES))

@@ -44,14 +44,14 @@ class UnlockedAuthority:
             self.key,
             name,
             hosts,
-            seconds=CERTIFICATE_LIFETIME,
+            lifetime_seconds=CERTIFICATE_LIFETIME,
             usages=usages,
             passphrase=self.passphrase,
         )
 
     def renew(self, pem: bytes) -> bytes:
         return certificates.renew_certificate(
-            pem, self.certificate, self.key, seconds=CERTIFICATE_LIFETIME, passphrase=self.passphrase
+            pem, self.certificate, self.key, lifetime_seconds=CERTIFICATE_LIFETIME, passphrase=self.passphrase
         )
 
     def write_client_files(self, name: str, folder: Path) -> None:
@@ -71,7 +71,7 @@ class StoredAuthority:
 
     @classmethod
     def for_profile(cls, profile: Profile) -> StoredAuthority:
-        return cls(workstation_folder(profile) / "authority")
+        return cls(local_certificate_dir(profile) / "authority")
 
     @property
     def certificate_file(self) -> Path:
@@ -84,10 +84,10 @@ class StoredAuthority:
     def exists(self) -> bool:
         return os.path.exists(self.certificate_file) and os.path.exists(self.key_file)
 
-    def certificate(self) -> certificates.Certificate:
+    def load_certificate(self) -> certificates.Certificate:
         if not self.exists():
             raise missing_authority_error()
-        return certificates.read_certificate(read_file(self.certificate_file))
+        return certificates.parse_certificate(read_file(self.certificate_file))
 
     def create(self, cluster: str, credentials: Credentials) -> None:
         """Create the CA unless it exists. A key that an interrupted attempt left is used, never replaced."""
@@ -101,7 +101,7 @@ class StoredAuthority:
             passphrase = self._choose_passphrase(credentials)
             save_pem(self.key_file, certificates.create_encrypted_key(passphrase))
         certificate = certificates.create_authority(
-            f"etcd CA {cluster}", read_file(self.key_file), seconds=AUTHORITY_LIFETIME, passphrase=passphrase
+            f"etcd CA {cluster}", read_file(self.key_file), lifetime_seconds=AUTHORITY_LIFETIME, passphrase=passphrase
         )
         save_pem(self.certificate_file, certificate)
 
@@ -117,17 +117,17 @@ class StoredAuthority:
         if passphrase is None:
             key = certificates.encrypt_key(key, self._choose_passphrase(credentials))
         save_pem(self.key_file, key)
-        save_pem(self.certificate_file, certificates.only_certificates(certificate))
+        save_pem(self.certificate_file, certificates.certificate_blocks(certificate))
 
     def unlock(self, credentials: Credentials) -> UnlockedAuthority:
-        certificate = self.certificate()
+        certificate = self.load_certificate()
         return UnlockedAuthority(certificate.pem, read_file(self.key_file), _ask_passphrase(self.key_file, credentials))
 
-    def extend(self, credentials: Credentials) -> None:
+    def renew_ca_certificate(self, credentials: Credentials) -> None:
         """Renew the CA's own certificate."""
         authority = self.unlock(credentials)
         renewed = certificates.renew_authority(
-            authority.certificate, authority.key, seconds=AUTHORITY_LIFETIME, passphrase=authority.passphrase
+            authority.certificate, authority.key, lifetime_seconds=AUTHORITY_LIFETIME, passphrase=authority.passphrase
         )
         save_pem(self.certificate_file, renewed)
 
@@ -136,11 +136,11 @@ class StoredAuthority:
         if not os.path.exists(self.key_file):
             return False
         if self.exists():
-            public_key = self.certificate().public_key
+            public_key = self.load_certificate().public_key
         else:
             passphrase = passphrase_if_encrypted(str(self.key_file), credentials)
             public_key = certificates.public_key(read_file(self.key_file), passphrase)
-        return public_key != certificates.read_certificate(certificate).public_key
+        return public_key != certificates.parse_certificate(certificate).public_key
 
     def _choose_passphrase(self, credentials: Credentials) -> Secret:
         passphrase = _passphrase_from_environment() or credentials.new_ca_passphrase(
@@ -154,7 +154,7 @@ class StoredAuthority:
         return passphrase
 
 
-def workstation_folder(profile: Profile) -> Path:
+def local_certificate_dir(profile: Profile) -> Path:
     """Return the folder for the cluster's certificates. A renamed profile keeps the folder that it refers to."""
     current = Path(profile.etcd.ca).parent
     return current if current.parent == certificates_dir() else certificates_dir() / cluster_folder_name(profile.name)
@@ -171,7 +171,7 @@ def save_pem(path: str | Path, content: bytes) -> None:
 
 
 def missing_authority_error() -> InvalidInput:
-    hint = _("Import it from your backup: nasclustergui certificates import-ca CERTIFICATE KEY")
+    hint = _("Import the CA from your backup: nasclustergui certificates import-ca CERTIFICATE KEY")
     return InvalidInput(_("The cluster's CA is not stored on this workstation."), hint=hint)
 
 

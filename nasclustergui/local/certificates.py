@@ -33,7 +33,7 @@ _KEY_USAGE_NAMES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUs
 _USAGE_IDS = {word: oid for oid, word in _KEY_USAGE_NAMES.items()}
 
 
-@stored_as(not_before="begins", not_after="ends")
+@stored_as(alt_names="names", not_before="begins", not_after="ends")
 @dataclass(frozen=True)
 class Certificate:
     """The first certificate in a PEM file.
@@ -43,7 +43,7 @@ class Certificate:
         issuer: The issuer's common name.
         not_before: The Unix time from which it is valid.
         not_after: The Unix time at which it expires.
-        names: Its subject alternative names (DNS names and addresses).
+        alt_names: Its subject alternative names (DNS names and addresses).
         usages: "serverAuth" and "clientAuth", or empty if it has no extended key usage.
         public_key: In DER format, for comparison with a private key.
         pem: The whole file, which may continue with intermediate certificates.
@@ -53,7 +53,7 @@ class Certificate:
     issuer: str
     not_before: float
     not_after: float
-    names: tuple[str, ...]
+    alt_names: tuple[str, ...]
     usages: tuple[str, ...]
     public_key: bytes
     pem: bytes
@@ -65,7 +65,7 @@ class IssuedCertificate:
     key: bytes = field(repr=False)
 
 
-def read_certificate(pem: bytes) -> Certificate:
+def parse_certificate(pem: bytes) -> Certificate:
     """Parse the first certificate. Raises InvalidInput if there is none."""
     first = _load_certificates(pem)[0]
     names = _extension(first, x509.SubjectAlternativeName)
@@ -76,7 +76,7 @@ def read_certificate(pem: bytes) -> Certificate:
         issuer=_common_name(first.issuer),
         not_before=first.not_valid_before_utc.timestamp(),
         not_after=first.not_valid_after_utc.timestamp(),
-        names=(*(names.get_values_for_type(x509.DNSName) if names else ()), *addresses),
+        alt_names=(*(names.get_values_for_type(x509.DNSName) if names else ()), *addresses),
         usages=tuple(_KEY_USAGE_NAMES[oid] for oid in usages or () if oid in _KEY_USAGE_NAMES),
         public_key=_public_key_der(first.public_key()),
         pem=pem,
@@ -105,7 +105,7 @@ def is_signed_by(pem: bytes, authorities: bytes) -> bool:
 def covers_host(certificate: Certificate, host: str) -> bool:
     """Return whether the certificate is valid for the address or DNS name. "*.example.org" matches one label."""
     host_name = host.lower().rstrip(".")
-    names = [name.lower() for name in certificate.names]
+    names = [name.lower() for name in certificate.alt_names]
     wildcard = f"*.{host_name.partition('.')[2]}" if "." in host_name and not is_ip_address(host_name) else ""
     return _normalize(host_name) in map(_normalize, names) or (bool(wildcard) and wildcard in names)
 
@@ -130,14 +130,14 @@ def issue_certificate(
     common_name: str,
     hosts: Sequence[str],
     *,
-    seconds: float,
+    lifetime_seconds: float,
     usages: Iterable[str] = ("serverAuth", "clientAuth"),
     passphrase: Secret | None = None,
 ) -> IssuedCertificate:
     """Create a P-256 key and a certificate for `hosts` (addresses and DNS names).
 
-    It is valid from five minutes ago for `seconds`, but not beyond the CA's expiry. Raises InvalidInput if the CA's key
-    does not match or is encrypted, or if the certificate is not a CA.
+    It is valid from five minutes ago for `lifetime_seconds`, but not beyond the CA's expiry. Raises InvalidInput if the
+    CA's key does not match or is encrypted, or if the certificate is not a CA.
     """
     root, signer = _load_authority(authority, authority_key, passphrase)
     private_key = ec.generate_private_key(ec.SECP256R1())
@@ -146,11 +146,11 @@ def issue_certificate(
         .public_key(private_key.public_key())
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(private_key.public_key()), critical=False)
     )
-    return IssuedCertificate(_sign_with_authority(builder, root, signer, seconds), _key_pem(private_key))
+    return IssuedCertificate(_sign_with_authority(builder, root, signer, lifetime_seconds), _key_pem(private_key))
 
 
 def renew_certificate(
-    pem: bytes, authority: bytes, authority_key: bytes, *, seconds: float, passphrase: Secret | None
+    pem: bytes, authority: bytes, authority_key: bytes, *, lifetime_seconds: float, passphrase: Secret | None
 ) -> bytes:
     """Sign a certificate again, never shortening its validity. Its key, subject, extensions and chain are kept.
 
@@ -162,7 +162,7 @@ def renew_certificate(
         text = _("The certificate “{name}” was not issued by the stored CA.")
         raise InvalidInput(text.format(name=_common_name(old.subject)))
     remaining = old.not_valid_after_utc - datetime.datetime.now(datetime.UTC)
-    renewed = _sign_with_authority(_builder_from(old), root, signer, max(seconds, remaining.total_seconds()))
+    renewed = _sign_with_authority(_builder_from(old), root, signer, max(lifetime_seconds, remaining.total_seconds()))
     return renewed + b"".join(link.public_bytes(serialization.Encoding.PEM) for link in chain)
 
 
@@ -174,7 +174,7 @@ def encrypt_key(pem: bytes, passphrase: Secret) -> bytes:
     return _key_pem(_load_private_key(pem, passphrase=None), passphrase)
 
 
-def create_authority(common_name: str, key: bytes, *, seconds: float, passphrase: Secret) -> bytes:
+def create_authority(common_name: str, key: bytes, *, lifetime_seconds: float, passphrase: Secret) -> bytes:
     """Create a self-signed CA certificate for the key."""
     signer = _load_private_key(key, passphrase)
     name = _subject(common_name)
@@ -185,15 +185,15 @@ def create_authority(common_name: str, key: bytes, *, seconds: float, passphrase
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(signer.public_key()), critical=False)
     )
     now = datetime.datetime.now(datetime.UTC)
-    return _sign(builder, signer, now - _BACKDATED, now + datetime.timedelta(seconds=seconds))
+    return _sign(builder, signer, now - _BACKDATED, now + datetime.timedelta(seconds=lifetime_seconds))
 
 
-def renew_authority(authority: bytes, key: bytes, *, seconds: float, passphrase: Secret) -> bytes:
+def renew_authority(authority: bytes, key: bytes, *, lifetime_seconds: float, passphrase: Secret) -> bytes:
     """Extend a self-signed CA certificate. The key and subject are kept, so its certificates remain valid."""
     root, signer = _load_authority(authority, key, passphrase)
     if not _is_issued_by(root, root):
         raise InvalidInput(_("This is an intermediate CA. Only its issuer can renew it."), field="ca")
-    end = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)
+    end = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=lifetime_seconds)
     builder = _builder_from(root).issuer_name(root.subject)
     return _sign(builder, signer, root.not_valid_before_utc, max(end, root.not_valid_after_utc))
 
@@ -209,7 +209,7 @@ def replace_in_bundle(bundle: bytes, pem: bytes) -> bytes:
     )
 
 
-def only_certificates(pem: bytes) -> bytes:
+def certificate_blocks(pem: bytes) -> bytes:
     """Return the file's certificates without anything else that it contains, such as a private key."""
     return b"".join(certificate.public_bytes(serialization.Encoding.PEM) for certificate in _load_certificates(pem))
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from nasclustergui.core.column_choices import ColumnChoices
-from nasclustergui.local.files import DEFAULT_LIMIT, read_limited, save_text
+from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, read_limited, save_text
 
 MAX_WIDTH = 10_000
 
@@ -16,7 +16,7 @@ MAX_WIDTH = 10_000
 def load_column_choices(path: Path) -> dict[str, ColumnChoices]:
     """Return the choices by table ID."""
     try:
-        tables = json.loads(read_limited(path, DEFAULT_LIMIT))
+        tables = json.loads(read_limited(path, DEFAULT_MAX_FILE_BYTES))
     except (OSError, ValueError, RecursionError):
         return {}
     if not isinstance(tables, dict):

@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import exact_time
 from nasclustergui.local.bug_log import BugLog
-from nasclustergui.local.files import DEFAULT_LIMIT, make_private_dir, read_limited
+from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, make_private_dir, read_limited
 from nasclustergui.local.toml_files import display_path
 
 _FATAL_PREFIXES = ("Fatal ", "Windows fatal ")  # How faulthandler's report begins.
@@ -35,7 +35,7 @@ class CrashFile:
         self._path = folder / f"{os.getpid()}.txt"
         self._file: TextIO | None = None
 
-    def begin(self) -> None:
+    def start_capture(self) -> None:
         with contextlib.suppress(OSError):
             make_private_dir(self._path.parent)
             self._file = self._path.open("w", encoding="utf-8")
@@ -43,7 +43,7 @@ class CrashFile:
             self._file.flush()
             faulthandler.enable(self._file)
 
-    def end(self) -> None:
+    def stop_capture(self) -> None:
         """Stop capturing and delete the file. A crash after this point loses no data."""
         if self._file is not None:
             faulthandler.disable()
@@ -64,7 +64,7 @@ def collect_crash_reports(folder: Path, log: BugLog) -> Crash | None:
             continue
         try:
             crashed_at = _modified_time(file)
-            text = read_limited(file, DEFAULT_LIMIT).decode("utf-8", "replace")
+            text = read_limited(file, DEFAULT_MAX_FILE_BYTES).decode("utf-8", "replace")
             file.unlink()  # Delete first, or another instance that is starting would report it too.
         except OSError:
             continue

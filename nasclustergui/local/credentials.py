@@ -61,7 +61,7 @@ class CredentialCache:
         self._cache: dict[tuple[str, ...], Secret | None] = {}
         self._prompt_lock = threading.Lock()
 
-    def ask(self, kind: str, *subject: str) -> Secret | None:
+    def get_or_prompt(self, kind: str, *subject: str) -> Secret | None:
         """Return a cached secret or ask for it.
 
         `kind` is the name of a `Credentials` method, and `subject` its arguments.
@@ -71,7 +71,7 @@ class CredentialCache:
                 self._cache[kind, *subject] = getattr(self._credentials, kind)(*subject)
             return self._cache[kind, *subject]
 
-    def ask_uncached(self, user: str, host: str, prompt: str) -> Secret | None:
+    def prompt_uncached(self, user: str, host: str, prompt: str) -> Secret | None:
         """Answer a prompt from the server without caching the answer."""
         with self._prompt_lock:
             return self._credentials.answer(user, host, prompt)
@@ -81,7 +81,7 @@ class CredentialCache:
         self._cache.pop((kind, *subject), None)
         self._credentials.forget_rejected(kind, *subject)
 
-    def forget_dismissed(self) -> None:
+    def reset_dismissed_prompts(self) -> None:
         """Allow prompts that the user dismissed to be shown again."""
         for question in [q for q, answer in self._cache.items() if answer is None]:
             self._cache.pop(question, None)

@@ -15,7 +15,7 @@ from typing import BinaryIO
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 
 if sys.platform == "win32":
     import msvcrt
@@ -31,8 +31,8 @@ else:
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB if acquire else fcntl.LOCK_UN)
 
 
-LOCK_SECONDS = 5.0
-DEFAULT_LIMIT = 2**20  # In bytes, for files that the user selects.
+LOCK_TIMEOUT_SECONDS = 5.0
+DEFAULT_MAX_FILE_BYTES = 2**20  # In bytes, for files that the user selects.
 _BLOCK_SIZE = 2**20
 
 
@@ -71,7 +71,7 @@ class FileRefused(OSError):
         return str(self.strerror)
 
 
-def open_regular(path: str | Path, *, allow_pipes: bool = False) -> BinaryIO:
+def open_regular_file(path: str | Path, *, allow_pipes: bool = False) -> BinaryIO:
     """Open a file for reading without blocking on a pipe or device. Raises OSError.
 
     The null device counts as an empty file. Pipes and terminals, as in `--file <(command)`, are refused unless the
@@ -94,17 +94,17 @@ def open_regular(path: str | Path, *, allow_pipes: bool = False) -> BinaryIO:
 
 def read_limited(path: str | Path, limit: int, *, allow_pipes: bool = False) -> bytes:
     """Read a whole file of at most `limit` bytes. Raises OSError, or FileRefused if it is larger."""
-    with open_regular(path, allow_pipes=allow_pipes) as file:
+    with open_regular_file(path, allow_pipes=allow_pipes) as file:
         status = os.fstat(file.fileno())
         if status.st_size > limit:
-            raise too_large(limit)
+            raise file_too_large_error(limit)
         content = _read_whole(file, limit)
     if not content and stat.S_ISFIFO(status.st_mode):
         raise FileRefused(_("It is an empty pipe"))
     return content
 
 
-def read_file(path: str | Path, limit: int = DEFAULT_LIMIT, field: str = "file") -> bytes:
+def read_file(path: str | Path, limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:
     """Read a file that the user selected. Raises InvalidInput if it is unreadable or larger than `limit` bytes."""
     try:
         return read_limited(os.path.expanduser(path), limit, allow_pipes=True)
@@ -112,7 +112,7 @@ def read_file(path: str | Path, limit: int = DEFAULT_LIMIT, field: str = "file")
         raise _read_error(path, error, field) from error
 
 
-def read_standard_input(limit: int = DEFAULT_LIMIT, field: str = "file") -> bytes:
+def read_standard_input(limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:
     """Read standard input with the same limit and errors as `read_file`."""
     try:
         return _read_whole(sys.stdin.buffer, limit)
@@ -127,12 +127,12 @@ def _read_whole(file: BinaryIO, limit: int) -> bytes:
         blocks.append(block)
         remaining -= len(block)
         if not remaining:
-            raise too_large(limit)
+            raise file_too_large_error(limit)
     return b"".join(blocks)
 
 
-def too_large(limit: int) -> FileRefused:
-    return FileRefused(_("It exceeds the size limit of {size}").format(size=size(limit)))
+def file_too_large_error(limit: int) -> FileRefused:
+    return FileRefused(_("It exceeds the size limit of {size}").format(size=format_size(limit)))
 
 
 def _read_error(name: str | Path, error: OSError, field: str) -> InvalidInput:
@@ -150,7 +150,7 @@ def save_text(path: Path, text: str) -> None:
 
 
 @contextlib.contextmanager
-def file_lock(path: Path, seconds: float = LOCK_SECONDS) -> Iterator[None]:
+def file_lock(path: Path, seconds: float = LOCK_TIMEOUT_SECONDS) -> Iterator[None]:
     """Hold the lock file `path` against other threads and processes. Raises TimeoutError or OSError.
 
     The lock is released when its process exits; the file remains.

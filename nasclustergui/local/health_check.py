@@ -17,7 +17,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, language
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.local.new_instance import application_command
 
 TIMEOUT = 45.0
@@ -29,10 +29,12 @@ def check_health(profile_file: Path, job: Job) -> ClusterHealth:
     try:
         output = _run([*application_command(), *arguments], job)
     except subprocess.TimeoutExpired as error:
-        raise NasError(_("The cluster could not be read within {time}.").format(time=duration(TIMEOUT))) from error
+        raise NasError(
+            _("The cluster could not be read within {time}.").format(time=format_duration(TIMEOUT))
+        ) from error
     except OSError as error:
         raise NasError(_("The check could not be started."), details=str(error)) from error
-    job.check()
+    job.raise_if_cancelled()
     try:
         data = json.loads(output)
         if "error" in data:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from importlib import metadata
 
 from nasclustergui import __version__
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.local.toml_files import read_toml
 
 _OWN_PACKAGE = "nasclustergui"
@@ -32,7 +32,7 @@ class LicensedComponent:
     home_page: str = ""
 
 
-def components() -> tuple[LicensedComponent, ...]:
+def read_licensed_components() -> tuple[LicensedComponent, ...]:
     """Return the application, then its components by name.
 
     Reads hundreds of files, so do not call it on the GUI thread.
@@ -69,7 +69,7 @@ def _direct_dependencies() -> Iterator[str]:
     try:
         return _requirement_names(metadata.distribution(_OWN_PACKAGE).requires or ())
     except metadata.PackageNotFoundError:  # Running from a checkout.
-        return _requirement_names(read_toml(resource().parent / "pyproject.toml")["project"]["dependencies"])
+        return _requirement_names(read_toml(bundled_path().parent / "pyproject.toml")["project"]["dependencies"])
 
 
 def _requirement_names(requirements: Iterable[str]) -> Iterator[str]:
@@ -122,7 +122,7 @@ def _describe_python() -> LicensedComponent:
 
 def _fonts_and_icons() -> Iterator[LicensedComponent]:
     """Yield the bundled fonts and icons."""
-    for file in sorted(resource("fonts").glob("*-OFL.txt")):
+    for file in sorted(bundled_path("fonts").glob("*-OFL.txt")):
         text = file.read_text("utf-8")
         name, home = (
             match.groups() if (match := _FONT_COPYRIGHT.search(text)) else (file.name.removesuffix("-OFL.txt"), "")
@@ -132,7 +132,7 @@ def _fonts_and_icons() -> Iterator[LicensedComponent]:
         name="Lucide",
         version="",
         licence="ISC",
-        text=resource("icons", "LICENSE").read_text("utf-8"),
+        text=bundled_path("icons", "LICENSE").read_text("utf-8"),
         home_page="https://lucide.dev",
     )
 
@@ -142,7 +142,7 @@ def _standard_texts(licence: str) -> list[str]:
     return [
         file.read_text("utf-8").strip()
         # The LGPL comes before the GPL that it extends.
-        for file in sorted(resource("licences").glob("*.txt"), reverse=True)
+        for file in sorted(bundled_path("licences").glob("*.txt"), reverse=True)
         if file.stem in re.split(r"[\s()]+", licence)
     ]
 
@@ -153,7 +153,7 @@ def _join_texts(texts: Iterable[str]) -> str:
 
 def _own_licence_text() -> str:
     """Return the application's own licence text, from the checkout or the installed metadata."""
-    licence_file = resource().parent / "LICENSE"
+    licence_file = bundled_path().parent / "LICENSE"
     if licence_file.is_file():
         return licence_file.read_text("utf-8")
     try:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from hashlib import blake2b
 from pathlib import Path
 
 import platformdirs
@@ -27,6 +26,8 @@ def clusters_dir() -> Path:
 
 def cluster_folder_name(cluster: str) -> str:
     """Return the cluster's name reduced to safe characters, plus a hash that makes it unique."""
+    from hashlib import blake2b  # Loads OpenSSL, which the first paint does not need.
+
     slug = re.sub(r"[^a-z0-9]+", "-", cluster.casefold()).strip("-")[:40]
     return f"{slug}-{blake2b(cluster.encode(), digest_size=4).hexdigest()}".strip("-")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 from nasclustergui.core import profile_validation
@@ -22,7 +23,7 @@ def edit_profile_file(path: Path, change: Callable[[Profile], Profile]) -> Profi
     new = change(old)
     profile_validation.validate_profile(new)
     if new != old:
-        write_text(path, _edit_in_place(text, old, new) or format_profile(new))
+        write_text(path, _edited_text(text, old, new))
     return new
 
 
@@ -33,15 +34,15 @@ def updated_profile_text(path: Path, profile: Profile) -> str:
         old = parse_profile(text, display_path(path))
     except InvalidInput:
         return format_profile(profile)
-    return _edit_in_place(text, old, profile) or format_profile(profile)
+    return _edited_text(text, old, profile)
 
 
-def _edit_in_place(text: str, old: Profile, new: Profile) -> str | None:
-    """Return the edited text, or None if an unusual layout keeps it from parsing to the new profile."""
+def _edited_text(text: str, old: Profile, new: Profile) -> str:
+    """Return the text edited to match `new`, or formatted from scratch if its layout is too unusual to edit."""
     from nasclustergui.local.toml_edit import edit_toml  # Imports tomlkit, which takes about 50 ms.
 
-    try:
+    with suppress(InvalidInput, ValueError):
         edited = edit_toml(text, profile_data(old), profile_data(new))
-        return edited if parse_profile(edited, source="") == new else None
-    except (InvalidInput, ValueError):
-        return None
+        if parse_profile(edited, source="") == new:
+            return edited
+    return format_profile(new)

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class ResourceUsage:
-    """The resident memory, and the average use of one core (`cpu_percent`) over the `seconds` since startup."""
+    """The resident memory, and the average use of one core (`cpu_percent`) over the `uptime_seconds` since startup."""
 
     memory_bytes: int
     cpu_percent: float
-    seconds: float
+    uptime_seconds: float
 
 
 def resource_usage() -> ResourceUsage:

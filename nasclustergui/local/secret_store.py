@@ -37,11 +37,11 @@ def system_keyring() -> KeyringBackend | None:
 class SecretStore:
     """Secrets by key, such as "ssh:admin@10.0.0.1", kept for the session and optionally in the keyring.
 
-    Thread-safe. `load` is called on first use to find the keyring.
+    Thread-safe. `load_keyring` is called on first use to find the keyring.
     """
 
-    def __init__(self, load: Callable[[], KeyringBackend | None] = system_keyring) -> None:
-        self._load = load
+    def __init__(self, load_keyring: Callable[[], KeyringBackend | None] = system_keyring) -> None:
+        self._load = load_keyring
         self._cache: dict[str, Secret] = {}
         self._lock = threading.RLock()
         self._keyring: KeyringBackend | None = None
@@ -140,7 +140,9 @@ class StoredCredentials(Credentials):
             if second is None:
                 break
             if first.secret.reveal() == second.secret.reveal():
-                self._store.put(secret_key(kind, key_path), first.secret, remember=first.remember or second.remember)
+                self._store.put(
+                    keyring_entry_name(kind, key_path), first.secret, remember=first.remember or second.remember
+                )
                 return first.secret
             text = f"{_('The passphrases do not match.')} {request}"
         return None
@@ -169,7 +171,7 @@ class StoredCredentials(Credentials):
         if answer is None:
             return None
         verify(answer.secret)
-        self._store.put(secret_key(PromptKind.CONSUL_TOKEN, cluster), answer.secret, remember=answer.remember)
+        self._store.put(keyring_entry_name(PromptKind.CONSUL_TOKEN, cluster), answer.secret, remember=answer.remember)
         return answer.secret
 
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
@@ -183,12 +185,12 @@ class StoredCredentials(Credentials):
 
     def forget_rejected(self, kind: str, *identity: str) -> None:
         """Forget a rejected secret. `kind` is the name of the method that provided it, and `identity` its arguments."""
-        key = secret_key(PromptKind(kind), *identity)
+        key = keyring_entry_name(PromptKind(kind), *identity)
         self._rejected.add(key)
         self._store.forget(key)
 
     def _get_or_prompt(self, kind: PromptKind, identity: tuple[str, ...], text: str) -> Secret | None:
-        key = secret_key(kind, *identity)
+        key = keyring_entry_name(kind, *identity)
         stored = self._store.get(key)
         if stored is not None:
             return stored
@@ -206,7 +208,7 @@ class StoredCredentials(Credentials):
             kind=kind,
             text=text,
             subject="@".join(identity),
-            is_retry=secret_key(kind, *identity) in self._rejected,
+            is_retry=keyring_entry_name(kind, *identity) in self._rejected,
             can_remember=not problem,
             cannot_remember_reason=problem,
         )
@@ -217,7 +219,7 @@ def _consul_token_text(cluster: str) -> str:
     return _("Consul ACL token for {cluster}").format(cluster=cluster)
 
 
-def secret_key(kind: PromptKind, *identity: str) -> str:
+def keyring_entry_name(kind: PromptKind, *identity: str) -> str:
     """Return the keyring entry's name, such as "key:/path", "ca:/path", "ssh:user@host" or "etcd:user@cluster"."""
     prefix = {
         PromptKind.PASSPHRASE: "key",

@@ -23,7 +23,7 @@ MAX_TEXT_LENGTH = 1000  # characters; longer titles and texts are cut
 _LATEST_TIME = 4e9  # Unix time; anything later is damage
 
 
-class Segment(NamedTuple):
+class TimelineSegment(NamedTuple):
     """An uninterrupted period in which one window watched the cluster, with its events, oldest first.
 
     Attributes:
@@ -40,7 +40,7 @@ class Segment(NamedTuple):
     events: tuple[Event, ...] = ()
 
 
-def write_segment(folder: Path, segment: Segment) -> None:
+def write_segment(folder: Path, segment: TimelineSegment) -> None:
     """Create or replace the segment's file. Raises OSError."""
     events = [
         {
@@ -57,7 +57,7 @@ def write_segment(folder: Path, segment: Segment) -> None:
     write_private(folder / f"{segment.window}-{segment.number}.json", json.dumps(data))
 
 
-def read_segments(folder: Path) -> tuple[Segment, ...]:
+def read_segments(folder: Path) -> tuple[TimelineSegment, ...]:
     """Return the stored segments, oldest first. Damaged and unreadable files are skipped."""
     segments = []
     for path in folder.glob("*.json"):
@@ -81,7 +81,7 @@ def delete_old_segments(folder: Path, now: float) -> None:
                 path.unlink()
 
 
-def _parse_segment(content: bytes) -> Segment:
+def _parse_segment(content: bytes) -> TimelineSegment:
     data = json.loads(content)
     events = tuple(
         Event(
@@ -94,7 +94,7 @@ def _parse_segment(content: bytes) -> Segment:
         )
         for item in data["events"]
     )
-    return Segment(
+    return TimelineSegment(
         window=str(data["window"]),
         number=int(data["number"]),
         since=_parse_time(data["since"]),

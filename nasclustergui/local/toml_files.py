@@ -11,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import check_json_limits
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.local.files import FileRefused, read_limited, write_private
 
 MAX_FILE_BYTES = 1024 * 1024
@@ -54,7 +54,9 @@ def read_text(path: Path) -> str:
 
 
 def _too_large(source: str) -> InvalidInput:
-    return InvalidInput(_("{file} is too large: the limit is {size}.").format(file=source, size=size(MAX_FILE_BYTES)))
+    return InvalidInput(
+        _("{file} is too large: the limit is {size}.").format(file=source, size=format_size(MAX_FILE_BYTES))
+    )
 
 
 def _not_a_file_message(path: Path) -> str:

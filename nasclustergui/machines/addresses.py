@@ -6,18 +6,18 @@ import re
 from collections.abc import Iterable, Sequence
 
 # Filters addresses, or the lines of `ip -o addr`. Unlike `floating_addresses`, it finds those of CTDB in any subnet.
-WITHOUT_CTDB_ADDRESSES = """awk -F '[ \\t/]+' '
+EXCLUDE_CTDB_IPS_SCRIPT = """awk -F '[ \\t/]+' '
 BEGIN { while ((getline < "/etc/ctdb/public_addresses") > 0) floating[$1 ? $1 : $2] }
 !((NF > 1 ? $4 : $1) in floating)'"""
-OWN_ADDRESSES = f"hostname -I 2>/dev/null | tr ' ' '\\n' | {WITHOUT_CTDB_ADDRESSES} | xargs"
+NODE_ADDRESSES_SCRIPT = f"hostname -I 2>/dev/null | tr ' ' '\\n' | {EXCLUDE_CTDB_IPS_SCRIPT} | xargs"
 # Like `ip -o addr`. It is part of polls, so it starts no further process on a node without CTDB.
-OWN_INTERFACES = (
-    f"if [ -r /etc/ctdb/public_addresses ]; then ip -o addr show scope global | {WITHOUT_CTDB_ADDRESSES}; "
+NODE_INTERFACES_SCRIPT = (
+    f"if [ -r /etc/ctdb/public_addresses ]; then ip -o addr show scope global | {EXCLUDE_CTDB_IPS_SCRIPT}; "
     "else ip -o addr show scope global; fi"
 )
 # Prints a line "@interface …" for each address, except those of container bridges, which are alike on all nodes.
-LIST_INTERFACES = (
-    f"ip -o addr show scope global | {WITHOUT_CTDB_ADDRESSES} | "
+TAGGED_INTERFACES_SCRIPT = (
+    f"ip -o addr show scope global | {EXCLUDE_CTDB_IPS_SCRIPT} | "
     "grep -vE '^[0-9]+: (docker|br-[0-9a-f]{12})' | sed 's/^/@interface /'\n"
 )
 

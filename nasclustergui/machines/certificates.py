@@ -14,7 +14,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, run_checked
 
 # Prints only the certificates, since a file may also contain the private key.
-PRINT_CERTIFICATES = "sed -n '/^-----BEGIN CERTIFICATE/,/^-----END CERTIFICATE/p'"
+PRINT_CERTIFICATES_SCRIPT = "sed -n '/^-----BEGIN CERTIFICATE/,/^-----END CERTIFICATE/p'"
 
 # Both scripts compare the size, because a broken connection looks like the end of the input.
 _INSTALL_SCRIPT = r"""set -e
@@ -40,26 +40,28 @@ mv -f -- "$file.new" "$file"
 
 def read_certificates(node: Node, path: str, job: Job) -> bytes:
     """Return the certificates in a PEM file. Raises CommandFailed or NodeError."""
-    command = shell(f'{PRINT_CERTIFICATES} -- "$1"', path)
-    return run_checked(node, replace(command, recorded=False, only_reads=True), job).stdout.encode(errors="replace")
+    command = shell(f'{PRINT_CERTIFICATES_SCRIPT} -- "$1"', path)
+    return run_checked(node, replace(command, include_in_recording=False, read_only=True), job).stdout.encode(
+        errors="replace"
+    )
 
 
 def install_pem_file(node: Node, path: str, content: bytes, job: Job, *, owner: str, mode: str) -> None:
     """Write a file atomically. An existing one is kept as FILE.old."""
     command = shell(_INSTALL_SCRIPT, path, str(len(content)), owner, mode, stdin=content)
-    run_checked(node, replace(command, recorded=False), job)
+    run_checked(node, replace(command, include_in_recording=False), job)
 
 
 def replace_certificates(node: Node, path: str, content: bytes, job: Job) -> None:
     """Atomically replace the certificates in a file. Its owner, its mode and a private key in it are kept."""
     command = shell(_REPLACE_SCRIPT, path, str(len(content)), stdin=content)
-    run_checked(node, replace(command, recorded=False), job)
+    run_checked(node, replace(command, include_in_recording=False), job)
 
 
 def find_certificate_problem(node: Node, job: Job, *, certificate: str, key: str, authority: str = "") -> str:
     """Return why a handshake with these files would fail, or "". Without openssl only missing files are found."""
     command = shell(resource_text("reboot", "certificate.sh"), certificate, key, authority)
-    result = node.run(replace(command, recorded=False, only_reads=True), job)
+    result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     tags = require_tagged_lines(node.name, result)
     if "missing" in tags:
         return _("{file} on {node} is missing or empty.").format(file=tags["missing"][0], node=node.name)

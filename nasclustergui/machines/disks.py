@@ -10,9 +10,9 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.units import size
-from nasclustergui.machines.details.sections import Row, as_count, json_rows, text_of
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.units import format_size
+from nasclustergui.machines.details.sections import JsonRow, as_count, json_rows, text_of
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node
 
@@ -25,7 +25,7 @@ FINDMNT = Command(
     ("findmnt", "--json", "--bytes", "--real", "--list", "-o", "TARGET,SOURCE,FSTYPE,SIZE,AVAIL,OPTIONS"), timeout=15
 )
 LIST_GLUSTER_MOUNTS = Command(
-    ("findmnt", "--noheadings", "--raw", "--output", "TARGET", "--types", "fuse.glusterfs"), root=False
+    ("findmnt", "--noheadings", "--raw", "--output", "TARGET", "--types", "fuse.glusterfs"), needs_root=False
 )
 LSBLK = Command(("lsblk", "--json", "--bytes", "-o", "PATH,TYPE,SIZE,FSTYPE,MOUNTPOINT,RO,ROTA,PKNAME"), timeout=15)
 
@@ -34,13 +34,13 @@ class DiskReader:
     """Reads the candidates for bricks.
 
     A survey wakes sleeping disks, so it runs only on nodes with an unmounted disk, and is repeated only after the
-    node's list of devices has changed or `expire` was called.
+    node's list of devices has changed or `clear_cache` was called.
     """
 
     def __init__(self) -> None:
         self._unused: dict[str, tuple[Result, tuple[Disk, ...]]] = {}  # node → lsblk's result, unused disks
 
-    def expire(self) -> None:
+    def clear_cache(self) -> None:
         self._unused = {}
 
     def read(self, node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
@@ -57,12 +57,12 @@ class DiskReader:
             self._unused.pop(node.name, None)
             return ()
         from nasclustergui.machines.block_devices.candidates import unused_disks
-        from nasclustergui.machines.block_devices.read import read_survey
+        from nasclustergui.machines.block_devices.read import read_disk_survey
 
-        cache = self._unused  # A survey that overlaps `expire` must not be kept.
+        cache = self._unused  # A survey that overlaps `clear_cache` must not be kept.
         cached_listing, disks = cache.get(node.name, (None, ()))
         if cached_listing != listing:
-            disks = unused_disks(read_survey(node, job), rack)
+            disks = unused_disks(read_disk_survey(node, job), rack)
             cache[node.name] = (listing, disks)
         return disks
 
@@ -75,7 +75,7 @@ def read_disks(node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
 def read_gluster_mounts(nodes: Mapping[str, Node], job: Job) -> dict[str, tuple[str, ...]]:
     """Map each GlusterFS mount point to the nodes that have it. Files below it are the same on all of them."""
     paths: dict[str, tuple[str, ...]] = {}
-    results = gather({name: partial(node.run, LIST_GLUSTER_MOUNTS) for name, node in nodes.items()}, job)
+    results = gather_outcomes({name: partial(node.run, LIST_GLUSTER_MOUNTS) for name, node in nodes.items()}, job)
     for name, result in results.items():
         for path in result.stdout.splitlines() if isinstance(result, Result) else ():
             paths[path] = (*paths.get(path, ()), name)
@@ -121,7 +121,7 @@ def _unsuitable_reason(mount: str, filesystem: str, total: int, options: list[st
     if "ro" in options:
         return _("it is mounted read-only")
     if total < MIN_BRICK_DISK_BYTES:
-        return _("it is smaller than {size}").format(size=size(MIN_BRICK_DISK_BYTES))
+        return _("it is smaller than {size}").format(size=format_size(MIN_BRICK_DISK_BYTES))
     return ""
 
 
@@ -137,7 +137,7 @@ def has_unmounted_disk(result: Result, node: str) -> bool:
     )
 
 
-def _parse_json_rows(result: Result, key: str, node: str) -> list[Row]:
+def _parse_json_rows(result: Result, key: str, node: str) -> list[JsonRow]:
     try:
         return json_rows(result.stdout, key)
     except ValueError as error:

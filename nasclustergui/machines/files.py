@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import TypeVar
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
@@ -26,14 +26,16 @@ while [ $# -gt 0 ]; do
 done"""
 
 
-def write_file_step(node: str, title: str, path: str, text: str, *, replaces: bool) -> Step:
+def write_file_step(node: str, title: str, path: str, text: str, *, replaces_existing: bool) -> Step:
     """Return a step that writes a file. Deleting it is the undo only if it is new."""
     command = Command(("install", "-D", "-m", "0644", "--", "/dev/stdin", path), stdin=text.encode())
-    step = Step(title, node, command, driver="nodes", args=SHOW_STDIN).verified_by(file_has_content(path, text))
-    if replaces:
+    step = Step(title, node, command, driver="nodes", driver_args=SHOW_STDIN).with_postconditions(
+        file_content_postcondition(path, text)
+    )
+    if replaces_existing:
         return replace(step, undo_text=_("Undo: repeat the setup with the previous values"))
-    step = replace(step, undo_text=_("Undo: delete the file"), undo=Command(("rm", "-f", path)))
-    return step.verified_by(undo=[files_are_deleted(path)])
+    step = replace(step, undo_text=_("Undo: delete the file"), undo_command=Command(("rm", "-f", path)))
+    return step.with_postconditions(after_undo=[files_deleted_postcondition(path)])
 
 
 def write_files_step(node: str, title: str, files: Mapping[str, str]) -> Step:
@@ -42,8 +44,10 @@ def write_files_step(node: str, title: str, files: Mapping[str, str]) -> Step:
     args = (word for path, content in zip(files, contents, strict=True) for word in (path, str(len(content))))
     command = shell(_WRITE_FILES, *args, stdin=b"".join(contents))
     read_checksum = shell('cat -- "$@" | sha256sum | cut -c1-64', *files)
-    is_written = command_succeeds(_("The files have the new contents"), read_checksum, output=files_checksum(files))
-    return Step(title, node, command, driver="nodes").verified_by(is_written)
+    is_written = command_succeeds(
+        _("The files have the new contents"), read_checksum, expected_output=files_checksum(files)
+    )
+    return Step(title, node, command, driver="nodes").with_postconditions(is_written)
 
 
 def files_checksum(files: Mapping[str, str]) -> str:
@@ -51,26 +55,26 @@ def files_checksum(files: Mapping[str, str]) -> str:
     return hashlib.sha256("".join(files.values()).encode()).hexdigest()
 
 
-def file_has_content(path: str, text: str) -> Postcondition:
+def file_content_postcondition(path: str, text: str) -> Postcondition:
     """Require that the file has exactly this content."""
-    return file_has_checksum(path, hashlib.sha256(text.encode()).hexdigest())
+    return file_checksum_postcondition(path, hashlib.sha256(text.encode()).hexdigest())
 
 
-def file_has_checksum(path: str, sha256: str) -> Postcondition:
+def file_checksum_postcondition(path: str, sha256: str) -> Postcondition:
     command = shell('sha256sum < "$1" | cut -c1-64', path)
-    return command_succeeds(_("{file} has the new contents").format(file=path), command, output=sha256)
+    return command_succeeds(_("{file} has the new contents").format(file=path), command, expected_output=sha256)
 
 
-def files_are_deleted(*paths: str) -> Postcondition:
+def files_deleted_postcondition(*paths: str) -> Postcondition:
     """Require that none of these files and directories exists."""
     command = shell('ls -d -- "$@" 2> /dev/null; true', *paths)
-    return command_succeeds(_("Deleted: {files}").format(files=", ".join(paths)), command, output="")
+    return command_succeeds(_("Deleted: {files}").format(files=", ".join(paths)), command, expected_output="")
 
 
 def parse_settings(kind: type[T], text: str, *, node: str, path: str) -> T:
     """Parse the JSON in which a setup has stored its settings on a node. Raises UnexpectedOutput."""
     try:
-        settings: T = from_plain(kind, json.loads(text))
+        settings: T = from_json_data(kind, json.loads(text))
     except (ValueError, TypeError, LookupError) as error:
         message = _("{node}: {file} cannot be parsed.").format(node=node, file=path)
         raise UnexpectedOutput(message, details=repr(error)) from error

@@ -10,8 +10,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.package_file import PackageFile
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.files import files_are_deleted
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.machines.packages import package_command, packages_are_installed
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
@@ -26,7 +26,7 @@ def add_repository_step(node: str) -> Step:
     """Return the step that adds the repository. Plan it only with the administrator's consent."""
     command = _script("add_repository.sh", REPOSITORY_URL, REPOSITORY_KEY)
     is_known = shell('apt-cache policy alloy | grep -F -- "$1"', REPOSITORY_URL)
-    return setup_step(_("Add Grafana's package repository"), node, command).verified_by(
+    return setup_step(_("Add Grafana's package repository"), node, command).with_postconditions(
         command_succeeds(_("apt offers packages from {url}").format(url=REPOSITORY_URL), is_known)
     )
 
@@ -40,7 +40,7 @@ def repository_warning(nodes: Sequence[str]) -> Consequence:
 def remove_repository_step(node: str) -> Step:
     command = shell('rm -f -- "$@" /var/lib/apt/lists/apt.grafana.com_*', *_REPOSITORY_FILES)
     step = _removal_step(_("Remove Grafana's package repository"), node, command)
-    return step.verified_by(files_are_deleted(*_REPOSITORY_FILES))
+    return step.with_postconditions(files_deleted_postcondition(*_REPOSITORY_FILES))
 
 
 def install_steps(node: str, package: str, file: PackageFile) -> Iterator[Step]:
@@ -50,15 +50,16 @@ def install_steps(node: str, package: str, file: PackageFile) -> Iterator[Step]:
         yield upload_step(node, LocalFile(file.path, file.sha256), path)
     title = _("Install {packages}").format(packages=package)
     command = _script("install_program.sh", package, path, file.sha256)
-    yield setup_step(title, node, command).verified_by(packages_are_installed([package]))
+    yield setup_step(title, node, command).with_postconditions(packages_are_installed([package]))
 
 
 def remove_step(node: str, package: str, *, config: str, data_directory: str) -> Step:
     """Return the step that removes the unit nascluster-PACKAGE, its files, and the package if it was added for it."""
     unit = f"nascluster-{package}"
     command = _script("remove_program.sh", package, config, data_directory)
-    return _removal_step(_("Remove {name}").format(name=package.capitalize()), node, command).verified_by(
-        unit_is_stopped(unit), files_are_deleted(f"/etc/systemd/system/{unit}.service", config, data_directory)
+    return _removal_step(_("Remove {name}").format(name=package.capitalize()), node, command).with_postconditions(
+        unit_is_stopped(unit),
+        files_deleted_postcondition(f"/etc/systemd/system/{unit}.service", config, data_directory),
     )
 
 
@@ -71,4 +72,4 @@ def _removal_step(title: str, node: str, command: Command) -> Step:
 
 
 def _script(name: str, *args: str) -> Command:
-    return package_command(compact_script("grafana_packages", name), *args)
+    return package_command(load_compact_script("grafana_packages", name), *args)

@@ -7,8 +7,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.units import percent, short_time, size
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.core.units import format_percent, format_size, short_time
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 
 DISK_FULL_PERCENT = 90.0
 MEMORY_FULL_PERCENT = 95.0
@@ -28,7 +29,7 @@ def problems(state: NodesState, powered_on: Collection[str] = ()) -> tuple[Probl
 
 def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) -> Iterator[Problem]:
     """Yield a problem if all nodes are unreachable at once, which points to the network rather than the nodes."""
-    if len(state.nodes) < 2 or any(node.link is not Link.LOST for node in state.nodes):
+    if len(state.nodes) < 2 or any(node.connection_state is not LinkState.LOST for node in state.nodes):
         return
     cause = _common_text(map(_error_text, state.nodes))
     hint = _common_text(node.hint for node in state.nodes)
@@ -48,14 +49,14 @@ def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) ->
         )
         check = _("Check this workstation's network, then the switch and power supply that the nodes share.")
         show_hint = bool(cause) or not is_default_hint
-    todo = tuple(filter(None, (hint if show_hint else "", check, _("Ask a user whether the files are accessible."))))
+    advice = tuple(filter(None, (hint if show_hint else "", check, _("Ask a user whether the files are accessible."))))
     retry = Action("gluster.read", subject="", label=_("Connect now"))
     yield Problem(
         key=ALL_UNREACHABLE_KEY,
         severity=Severity.CRITICAL,
         title=title,
         text=join_sentences(cause, text),
-        todo=todo,
+        advice=advice,
         action=retry,
         urgency=Urgency.CLUSTER_BLOCKED,
     )
@@ -69,27 +70,29 @@ def _common_text(texts: Iterable[str]) -> str:
 
 def _connection_problems(node: NodeState) -> Iterator[Problem]:
     key = f"nodes/{node.name}/link"
-    if node.link is Link.REFUSED:
-        title = refusal_title((node,))
+    if node.connection_state is LinkState.REFUSED:
+        title = connection_refusal_title((node,))
         text = join_sentences(_error_text(node))
-        todo = (node.hint,) if node.hint else ()
+        advice = (node.hint,) if node.hint else ()
         log_in = Action("nodes.connect", node.name, _("Connect…"))
         yield Problem(
             key=key,
             severity=Severity.WARN,
             title=title,
             text=text,
-            todo=todo,
+            advice=advice,
             action=log_in,
             subject=node.name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             unreachable_node=node.name,
         )
-    if node.link is not Link.LOST:
+    if node.connection_state is not LinkState.LOST:
         return
-    title = (_("{node} is hung") if node.hangs else _("{node} is not responding")).format(node=node.name)
+    title = (_("{node} is hung") if node.is_unresponsive else _("{node} is not responding")).format(node=node.name)
     last_seen = (
-        _("Last seen {time}.").format(time=short_time(node.seen_at)) if node.seen_at else _("Not seen in this session.")
+        _("Last seen {time}.").format(time=short_time(node.last_seen_at))
+        if node.last_seen_at
+        else _("Not seen in this session.")
     )
     check = node.hint or _("Check the node's power and network connection, then its SSH server.")
     text = join_sentences(_error_text(node), last_seen)
@@ -97,25 +100,25 @@ def _connection_problems(node: NodeState) -> Iterator[Problem]:
     steps = (check, _("Do not reboot other nodes until {node} is back online.").format(node=name))
     retry = Action("nodes.retry", name, _("Connect now"))
     # List a hung node before the services that hang because of it.
-    urgency = Urgency.NODE_BLOCKED if node.hangs else Urgency.CAUSES_OTHER_PROBLEMS
+    urgency = Urgency.NODE_BLOCKED if node.is_unresponsive else Urgency.CAUSES_OTHER_PROBLEMS
     yield Problem(
         key=key,
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=steps,
+        advice=steps,
         action=retry,
         subject=name,
-        since=node.seen_at,
+        since=node.last_seen_at,
         urgency=urgency,
         unreachable_node=name,
     )
 
 
-def refusal_title(nodes: Sequence[NodeState]) -> str:
+def connection_refusal_title(nodes: Sequence[NodeState]) -> str:
     """Return the title for a refused connection. The cause (host key or login) must be the same for all nodes."""
     names = ", ".join(node.name for node in nodes)
-    if nodes[0].untrusted:
+    if nodes[0].host_key_untrusted:
         return _("No connection to {names}: a host key is not trusted").format(names=names)
     return ngettext("Login to {names} was refused", "Logins to {names} were refused", len(nodes)).format(names=names)
 
@@ -130,9 +133,9 @@ def _disk_problems(node: NodeState) -> Iterator[Problem]:
     for fs in node.filesystems:
         if fs.size and fs.used_percent >= DISK_FULL_PERCENT:
             title = _("{mount} on {node} is {percent} full")
-            title = title.format(mount=fs.mount, node=node.name, percent=percent(fs.used_percent))
-            text = _("Free space: {free}.").format(free=size(fs.free))
-            todo = _("Free up space or add bricks before writes fail.")
+            title = title.format(mount=fs.mount, node=node.name, percent=format_percent(fs.used_percent))
+            text = _("Free space: {free}.").format(free=format_size(fs.free))
+            advice = _("Free up space or add bricks before writes fail.")
             show_disks = Action("nodes.disks", node.name, _("Show disks"))
             key = f"nodes/{node.name}/disk/{fs.mount}"
             yield Problem(
@@ -140,41 +143,43 @@ def _disk_problems(node: NodeState) -> Iterator[Problem]:
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=(todo,),
+                advice=(advice,),
                 action=show_disks,
                 subject=node.name,
             )
 
 
 def _memory_problems(node: NodeState) -> Iterator[Problem]:
-    sample = node.sample
+    sample = node.last_sample
     if sample is None or not sample.memory_total or sample.memory_percent < MEMORY_FULL_PERCENT:
         return
-    title = _("{node} has only {free} of memory available").format(node=node.name, free=size(sample.memory_available))
-    text = _("With less than {percent} available, the kernel may kill services.").format(
-        percent=percent(100 - MEMORY_FULL_PERCENT)
+    title = _("{node} has only {free} of memory available").format(
+        node=node.name, free=format_size(sample.memory_available)
     )
-    todo = _("Find the process that is using up the memory.")
+    text = _("With less than {percent} available, the kernel may kill services.").format(
+        percent=format_percent(100 - MEMORY_FULL_PERCENT)
+    )
+    advice = _("Find the process that is using up the memory.")
     terminal = Action("terminal.open", node.name, _("Open terminal"))
     yield Problem(
         key=f"nodes/{node.name}/memory",
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=(todo,),
+        advice=(advice,),
         action=terminal,
         subject=node.name,
     )
 
 
-def changes(old: NodesState, new: NodesState) -> tuple[Event, ...]:
+def change_events(old: NodesState, new: NodesState) -> tuple[Event, ...]:
     pairs = ((old.node(node.name), node) for node in new.nodes)
     return tuple(event for before, node in pairs if before for event in _node_changes(before, node, new.read_at))
 
 
 def _node_changes(before: NodeState, node: NodeState, at: float) -> list[Event]:
     name = node.name
-    if before.online and node.link is Link.LOST:
+    if before.online and node.connection_state is LinkState.LOST:
         return [
             Event(
                 at=at,
@@ -184,8 +189,8 @@ def _node_changes(before: NodeState, node: NodeState, at: float) -> list[Event]:
                 subject=name,
             )
         ]
-    if before.link is Link.LOST and node.online:
+    if before.connection_state is LinkState.LOST and node.online:
         return [Event(at=at, severity=Severity.OK, title=_("{node} is back online").format(node=name), subject=name)]
-    if before.sample and node.sample and node.sample.uptime + 1 < before.sample.uptime:
+    if before.last_sample and node.last_sample and node.last_sample.uptime + 1 < before.last_sample.uptime:
         return [Event(at=at, severity=Severity.INFO, title=_("{node} was rebooted").format(node=name), subject=name)]
     return []

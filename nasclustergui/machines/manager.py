@@ -5,21 +5,23 @@ from __future__ import annotations
 import threading
 from collections.abc import Mapping
 from functools import partial
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import CommandTimeout, HostKeyChanged, HostKeyUnknown, NasError, Unresponsive
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.metrics import NodeMetricsSample
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.threads import Deadline, DeadlineExceeded
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.machines.disks import DiskReader
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.machines.package_errors import package_error
 from nasclustergui.machines.packages import is_package_command
 from nasclustergui.remote.sampler import MISSES_BEFORE_PROBE, OnSample, Sampler, sample_once
@@ -29,12 +31,12 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 
 
 class NodesManager:
-    """Access to the nodes of one cluster. Thread-safe. `details` reads hardware, SMART, update and clock data."""
+    """Access to the nodes of one cluster. Thread-safe. `inspector` reads hardware, SMART, update and clock data."""
 
     def __init__(self, nodes: SshNodes, sampler: Sampler | None = None) -> None:
         """Create the manager. `sampler` replaces the default source of metrics."""
         self._nodes = nodes
-        self.details = MachineInspector(nodes)
+        self.inspector = MachineInspector(nodes)
         self.disk_reader = DiskReader()
         self._sampler = sampler or Sampler(nodes)
         self._lock = threading.Lock()
@@ -47,9 +49,9 @@ class NodesManager:
 
     # ---- Plan steps (the `Driver` protocol)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: steps of this driver have no precondition."""
-        assert not step.check, step.check
+        assert not step.precondition, step.precondition
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command on the given node. Raises CommandFailed on a non-zero exit status, or NodeError."""
@@ -62,86 +64,107 @@ class NodesManager:
             raise package_error(node, command, result)
         return check_result(node, command, result)
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: commands of this driver start no background work to wait for."""
-        assert not step.follow, step.follow
+        assert not step.background_task, step.background_task
 
     def close(self) -> None:
         self._sampler.stop()
 
-    def read(self) -> NodesState:
+    def current_state(self) -> NodesState:
         """Return the current state. Does no I/O and never blocks, so it can be called from any thread."""
         return self._build_state({name: feed.sample for name, feed in self._sampler.feeds.items()}, from_sampler=True)
 
-    def read_once(self, job: Job, gap: float, wait: float) -> NodesState:
-        """Take one sample of each node that connects within `wait` seconds, for use without a running sampler.
+    def sample_once(self, job: Job, sample_interval: float, connect_timeout: float) -> NodesState:
+        """Take one sample of each node that connects within `connect_timeout` seconds. Needs no running sampler.
 
-        `gap` is the time in seconds between the two measurements needed for rates. Unreachable nodes are included in
-        the state and marked as such.
+        `sample_interval` is the time in seconds between the two measurements needed for rates. Unreachable nodes are
+        included in the state and marked as such.
         """
-        if self._sampler.catch_up():  # True only for a recording, whose samples are already there.
-            return self.read()
+        if self._sampler.sync_to_playback():  # True only for a recording, whose samples are already there.
+            return self.current_state()
         self._nodes.connect_all()
         return self._build_state(
-            gather({node: partial(_sample_when_connected, self._nodes[node], gap, wait) for node in self._nodes}, job)
+            gather_outcomes(
+                {
+                    node: partial(_sample_when_connected, self._nodes[node], sample_interval, connect_timeout)
+                    for node in self._nodes
+                },
+                job,
+            )
         )
 
-    def _build_state(self, results: Mapping[str, Sample | NasError | None], from_sampler: bool = False) -> NodesState:
+    def _build_state(
+        self, results: Mapping[str, NodeMetricsSample | NasError | None], from_sampler: bool = False
+    ) -> NodesState:
         now = wall_time()
         states = tuple(self._build_node_state(name, results.get(name), from_sampler) for name in self._nodes)
         return NodesState(states, read_at=now, by_name={state.name: state for state in states})
 
-    def _build_node_state(self, name: str, result: Sample | NasError | None, from_sampler: bool) -> NodeState:
-        sample = result if isinstance(result, Sample) else None
+    def _build_node_state(
+        self, name: str, result: NodeMetricsSample | NasError | None, from_sampler: bool
+    ) -> NodeState:
+        sample = result if isinstance(result, NodeMetricsSample) else None
         profile = self._nodes[name].profile
-        info = self._nodes.link(name)
+        info = self._nodes.link_info(name)
         feed = self._sampler.feeds[name]
         link = info.state
         error = info.error
-        if link is Link.CONNECTING and error is not None:
-            link = Link.LOST  # a failed first attempt is indistinguishable from a lost connection
-        if link is Link.ONLINE and from_sampler and sample is not None and feed.missed_replies >= MISSES_BEFORE_PROBE:
-            hint = _("Check its console: it may be overloaded, frozen or disconnected from the network.")
-            link = Link.LOST
+        if link is LinkState.CONNECTING and error is not None:
+            link = LinkState.LOST  # a failed first attempt is indistinguishable from a lost connection
+        if (
+            link is LinkState.ONLINE
+            and from_sampler
+            and sample is not None
+            and feed.missed_replies >= MISSES_BEFORE_PROBE
+        ):
+            hint = _("Check the node's console: the node may be overloaded, frozen or disconnected from the network.")
+            link = LinkState.LOST
             error = CommandTimeout(name, _("connected, but not responding"), hint=hint)
         reported_error = result if isinstance(result, NasError) else error
         return NodeState(
             name=name,
             host=profile.host,
             rack=profile.rack,
-            link=link,
+            connection_state=link,
             error=str(reported_error) if reported_error else "",
             hint=reported_error.hint if reported_error else "",
-            seen_at=sample.at if sample else None,
-            sample=sample,
-            system=feed.facts.os_name,
+            last_seen_at=sample.at if sample else None,
+            last_sample=sample,
+            os_name=feed.facts.os_name,
             kernel=feed.facts.kernel,
             cores=feed.facts.cores,
-            hangs=isinstance(reported_error, Unresponsive),
-            untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
+            is_unresponsive=isinstance(reported_error, Unresponsive),
+            host_key_untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
         )
 
     def survey_disks(self, node: str, job: Job) -> DiskSurvey:
         """Examine what each disk of the node holds. Raises NasError."""
-        from nasclustergui.machines.block_devices.read import read_survey
+        from nasclustergui.machines.block_devices.read import read_disk_survey
 
-        return read_survey(self._nodes[node], job)
+        return read_disk_survey(self._nodes[node], job)
 
-    def disks(self, job: Job | None = None) -> tuple[Disk, ...]:
+    def read_candidate_disks(self, job: Job | None = None) -> tuple[Disk, ...]:
         """Return the candidate disks for bricks. For an unreachable node, the last known disks are returned."""
-        online = [name for name in self._nodes if self._nodes.link(name).state is LinkState.ONLINE]
+        online = [name for name in self._nodes if self._nodes.link_info(name).state is LinkState.ONLINE]
         nodes = [self._nodes[name] for name in online]
-        results = gather({node.name: partial(self.disk_reader.read, node, node.profile.rack) for node in nodes}, job)
+        results = gather_outcomes(
+            {node.name: partial(self.disk_reader.read, node, node.profile.rack) for node in nodes}, job
+        )
         with self._lock:
             self._disks.update({name: disks for name, disks in results.items() if not isinstance(disks, Exception)})
             return tuple(disk for name in self._nodes for disk in self._disks.get(name, ()))
 
 
-def _sample_when_connected(node: SshNode, gap: float, wait: float, job: Job) -> Sample | None:
+def _sample_when_connected(node: SshNode, gap: float, wait: float, job: Job) -> NodeMetricsSample | None:
     """Sample the node as soon as it is connected. Return None if it isn't connected within `wait` seconds."""
     try:
         with Deadline(wait, job) as deadline:
-            node.link.transport(deadline)
+            node.link.wait_for_transport(deadline)
     except DeadlineExceeded:
         return None
     return sample_once(node, gap, job=job)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

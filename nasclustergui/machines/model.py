@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui import deprecated_names
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.remote.ssh.link import LinkState
 
 Link = LinkState  # The state of the SSH connection to a node.
@@ -16,40 +18,39 @@ class NodeState:
     """The connection state and latest metrics of one node.
 
     Attributes:
-        link: State of the SSH connection.
+        connection_state: State of the SSH connection.
         error: Why the node is not online, as one sentence.
         hint: What to do about the error, as one sentence.
-        seen_at: Unix time of the last successful sample, or None if there was none.
-        sample: The last successful sample, which may be stale (see `seen_at`), or None.
-        system: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
+        last_seen_at: Unix time of the last successful sample, or None if there was none.
+        last_sample: The last successful sample, which may be stale (see `last_seen_at`), or None.
+        os_name: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
         kernel: Kernel release.
-        hangs: The node accepts connections, but none of its services responds.
-        untrusted: The application refused to connect because the host key of the node or of a jump host is unknown,
-            changed or revoked.
+        is_unresponsive: The node accepts connections, but none of its services responds.
+        host_key_untrusted: The host key of the node or of a jump host is unknown, changed or revoked.
     """
 
     name: str
     host: str
     rack: str = ""
-    link: Link = Link.CONNECTING
+    connection_state: LinkState = LinkState.CONNECTING
     error: str = ""
     hint: str = ""
-    seen_at: float | None = None
-    sample: Sample | None = None
-    system: str = ""
+    last_seen_at: float | None = None
+    last_sample: NodeMetricsSample | None = None
+    os_name: str = ""
     kernel: str = ""
     cores: int = 0
-    hangs: bool = False
-    untrusted: bool = False
+    is_unresponsive: bool = False
+    host_key_untrusted: bool = False
 
     @property
     def online(self) -> bool:
         """Whether samples are being received from the node."""
-        return self.link is Link.ONLINE
+        return self.connection_state is LinkState.ONLINE
 
     @property
     def filesystems(self) -> tuple[FileSystem, ...]:
-        return self.sample.filesystems if self.sample else ()
+        return self.last_sample.filesystems if self.last_sample else ()
 
 
 @dataclass(frozen=True)
@@ -62,3 +63,7 @@ class NodesState:
 
     def node(self, name: str) -> NodeState | None:
         return self.by_name.get(name) or next((node for node in self.nodes if node.name == name), None)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -19,7 +19,7 @@ class _Cause:
     hint: str
 
 
-_WAIT_FOR_LOCK = N_("Wait until it has finished, then try again. Do not delete the lock file.")
+_WAIT_FOR_LOCK = N_("Wait until the process has finished, then try again. Do not delete the lock file.")
 # The first match wins. A full disk, a wrong clock and an unreachable mirror all make packages look missing, while a
 # failed refresh is irrelevant once dpkg has started.
 _CAUSES = (
@@ -41,12 +41,12 @@ _CAUSES = (
     _Cause(
         r"dpkg: error processing (?:package|archive) (?P<package>\S+)",
         N_("The package {package} could not be set up."),
-        N_("The details show what its installation reported. Fix that, then try again."),
+        N_("The details show the output of the package installation. Fix the error, then try again."),
     ),
     _Cause(
         r"remove is disabled|[Uu]nmet dependencies",
         N_("The packages conflict with installed ones, or need others that are not available."),
-        N_("The details name them. Installed packages are never removed automatically."),
+        N_("The details list the affected packages. Installed packages are never removed automatically."),
     ),
     _Cause(
         r"not valid yet|not yet valid|Not live until",

@@ -15,7 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 LOCK_FILE = "/run/nascluster-packages.lock"
 # An installation continues when its step is cancelled, so a script that undoes it starts with this line.
-WAIT_FOR_INSTALLATION = f"[ ! -e {LOCK_FILE} ] || flock {LOCK_FILE} true\n"
+AWAIT_INSTALL_SCRIPT = f"[ ! -e {LOCK_FILE} ] || flock {LOCK_FILE} true\n"
 INSTALL_TIMEOUT = 1800.0
 
 _INSTALL = """if command -v apt-get >/dev/null; then apt_install "$@"
@@ -69,8 +69,8 @@ def package_command(script: str, *args: str, timeout: float | None = INSTALL_TIM
 
     The script runs to its end even if the connection is lost, and only one runs on a node at a time.
     """
-    functions = compact_script("packages", "apt.sh")
-    return shell(compact_script("packages", "detach.sh"), LOCK_FILE, functions + script, *args, timeout=timeout)
+    functions = load_compact_script("packages", "apt.sh")
+    return shell(load_compact_script("packages", "detach.sh"), LOCK_FILE, functions + script, *args, timeout=timeout)
 
 
 def is_package_command(command: Command) -> bool:
@@ -79,7 +79,7 @@ def is_package_command(command: Command) -> bool:
 
 def install_packages(packages: Sequence[str]) -> Command:
     """Return the command that refreshes the package lists and installs the packages ("name" or "name=version")."""
-    return package_command(compact_script("packages", "rpm_name.sh") + _INSTALL, *packages)
+    return package_command(load_compact_script("packages", "rpm_name.sh") + _INSTALL, *packages)
 
 
 def packages_are_installed(packages: Sequence[str]) -> Postcondition:
@@ -102,4 +102,4 @@ def install_step(node: str, packages: Sequence[str]) -> Step:
 
 
 def _query(script: str, packages: Sequence[str]) -> Command:
-    return shell(compact_script("packages", "rpm_name.sh", "query.sh") + script, *packages)
+    return shell(load_compact_script("packages", "rpm_name.sh", "query.sh") + script, *packages)

@@ -9,7 +9,7 @@ from nasclustergui.machines.scripts import shell
 
 START_TIMEOUT = 120.0  # seconds
 # A bash script that requests the path $3 from the address $1 and port $2, and expects the text $4.
-HTTP_GET = r"""exec 3<>"/dev/tcp/$1/$2" && printf 'GET %s HTTP/1.0\r\n\r\n' "$3" >&3 && reply=$(cat <&3) &&
+HTTP_GET_SCRIPT = r"""exec 3<>"/dev/tcp/$1/$2" && printf 'GET %s HTTP/1.0\r\n\r\n' "$3" >&3 && reply=$(cat <&3) &&
 [[ $reply == HTTP/1.?\ 200*"$4"* ]] || { echo "$reply" | tail -n 1 >&2; exit 1; }"""
 
 
@@ -27,5 +27,5 @@ def unit_listens(unit: str, port: int) -> Postcondition:
 
 
 def http_responds(description: str, address: str, port: int, path: str, containing: str = "") -> Postcondition:
-    argv = ("timeout", "10", "bash", "-c", HTTP_GET, "get", address, str(port), path, containing)
-    return command_succeeds(description, Command(argv, root=False), timeout=START_TIMEOUT)
+    argv = ("timeout", "10", "bash", "-c", HTTP_GET_SCRIPT, "get", address, str(port), path, containing)
+    return command_succeeds(description, Command(argv, needs_root=False), timeout=START_TIMEOUT)

@@ -11,7 +11,7 @@ def shell(
     script: str, *args: str, timeout: float | None = 30.0, stdin: bytes = b"", secret: Secret | None = None
 ) -> Command:
     """Return a command that runs the script with `sh`, passing `args` as $1, $2 and so on."""
-    return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin, secret=secret)
+    return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin, stdin_secret=secret)
 
 
 def unexpected_output_error(node: str, result: Result, hint: str = "") -> UnexpectedOutput:

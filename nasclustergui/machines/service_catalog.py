@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from nasclustergui.machines.firewall.model import PortRule, Protocol
+from nasclustergui.machines.firewall.model import IpProtocol, PortRule
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ KEEPALIVED = ServiceDefinition(
     title="keepalived",
     packages=("keepalived",),
     units=("keepalived",),
-    peer_ports=(PortRule(protocol=Protocol.VRRP),),
+    peer_ports=(PortRule(protocol=IpProtocol.VRRP),),
 )
 DOCKER = ServiceDefinition(
     key="docker",
@@ -74,8 +74,8 @@ DOCKER = ServiceDefinition(
     peer_ports=(
         PortRule(2377),
         PortRule(7946),
-        PortRule(7946, protocol=Protocol.UDP),
-        PortRule(4789, protocol=Protocol.UDP),
+        PortRule(7946, protocol=IpProtocol.UDP),
+        PortRule(4789, protocol=IpProtocol.UDP),
     ),
 )
 K3S = ServiceDefinition(
@@ -83,7 +83,7 @@ K3S = ServiceDefinition(
     title="K3s",
     packages=(),
     units=("k3s", "k3s-agent"),
-    peer_ports=(PortRule(6443), PortRule(10250), PortRule(8472, protocol=Protocol.UDP)),
+    peer_ports=(PortRule(6443), PortRule(10250), PortRule(8472, protocol=IpProtocol.UDP)),
 )
 PROMETHEUS = ServiceDefinition(
     key="prometheus",
@@ -93,7 +93,7 @@ PROMETHEUS = ServiceDefinition(
     peer_ports=(
         PortRule(9090),
         PortRule(first=9093, last=9094),
-        PortRule(9094, protocol=Protocol.UDP),
+        PortRule(9094, protocol=IpProtocol.UDP),
     ),  # With Alertmanager's
 )
 NODE_EXPORTER = ServiceDefinition(

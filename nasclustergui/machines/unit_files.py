@@ -57,7 +57,7 @@ class ServiceStartConfig:
         return words
 
 
-def read_service_start(node: Node, unit: str, job: Job) -> ServiceStartConfig:
+def read_service_start_config(node: Node, unit: str, job: Job) -> ServiceStartConfig:
     """Read the unit's files and environment files from the node. Raises NasError."""
     tags = _run_tagged_script(node, job, resource_text("reboot", "unit_files.sh"), unit)
     settings = parse_unit(_decode_files(tags), unit=unit, host=tags["host"][0])
@@ -113,7 +113,7 @@ def _split_shell_words(text: str) -> list[str]:
 
 
 def _run_tagged_script(node: Node, job: Job, script: str, *args: str) -> dict[str, list[str]]:
-    result = node.run(replace(shell(script, *args), recorded=False, only_reads=True), job)
+    result = node.run(replace(shell(script, *args), include_in_recording=False, read_only=True), job)
     tags = parse_tagged_lines(result)
     if not tags:
         raise unexpected_output_error(node.name, replace(result, stdout=""))  # the output may hold secrets

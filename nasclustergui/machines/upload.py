@@ -14,8 +14,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import size
-from nasclustergui.machines.files import file_has_checksum
+from nasclustergui.core.units import format_size
+from nasclustergui.machines.files import file_checksum_postcondition
 from nasclustergui.machines.scripts import shell
 
 if TYPE_CHECKING:
@@ -38,17 +38,17 @@ def upload_step(node: str, file: LocalFile, destination: str, *, mode: str = "64
     return Step(
         title=_("Upload {file} from this workstation").format(file=Path(file.path).name),
         node=node,
-        command=replace(command, stdin_file=LocalFile(file.path, checksum), recorded=False),
+        command=replace(command, stdin_file=LocalFile(file.path, checksum), include_in_recording=False),
         driver="nodes",
         undo_text=_("Undo: delete the file"),
-        postconditions=(file_has_checksum(destination, checksum),),
+        postconditions=(file_checksum_postcondition(destination, checksum),),
     )
 
 
 def run_with_file(node: Node, command: Command, file: LocalFile, job: Job) -> Result:
     """Run the command with the file as its input. Raises InvalidInput, before anything is sent, for a wrong file."""
     with _upload_lock:
-        job.check()
+        job.raise_if_cancelled()
         return node.run(replace(command, stdin=read_verified(file)), job)
 
 
@@ -57,7 +57,7 @@ def read_verified(file: LocalFile) -> bytes:
     try:
         if path.stat().st_size > MAX_UPLOAD_BYTES or not path.is_file():
             text = _("{file} is not a regular file of at most {size}.")
-            raise InvalidInput(text.format(file=path, size=size(MAX_UPLOAD_BYTES)))
+            raise InvalidInput(text.format(file=path, size=format_size(MAX_UPLOAD_BYTES)))
         content = path.read_bytes()
     except OSError as error:
         text = _("{file} cannot be read on this workstation: {reason}.")

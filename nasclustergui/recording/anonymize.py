@@ -38,7 +38,7 @@ ceph drbd images k3s mds mgr mon osd osds pool pools rbd rgw
 _RESERVED_WORDS = frozenset(_RESERVED_WORDS_TEXT.split())
 
 
-def replacer(table: Mapping[str, str]) -> TextTransform:
+def word_replacer(table: Mapping[str, str]) -> TextTransform:
     r"""Return a function that replaces whole words ("nas1" does not match in "nas12"), ignoring case.
 
     It also matches the JSON-escaped form of a word, such as "\\u00fc" for "ü".
@@ -61,7 +61,7 @@ def _server_pseudonyms(profile: Profile) -> dict[str, str]:
     for number, kind in enumerate(ServerKind, 1):
         server = profile.server(kind)
         host = urlsplit(server.url).hostname or ""
-        if not _is_host_name(host) or host in ("localhost", *profile.hosts):
+        if not _is_host_name(host) or host in ("localhost", *profile.node_names_by_host):
             continue
         if "." in host:
             pseudonyms[host] = f"server{number}.{DOMAIN}"
@@ -78,7 +78,7 @@ class Anonymizer:
     Attributes:
         replacements: The replacements so far, from old to new.
         replaced_words: The names that are replaced wherever they occur.
-        kept_words: Those of `extra_words` that are not replaced, because the application needs to recognize them.
+        unreplaceable_words: Those of `extra_words` that are kept because the application needs to recognize them.
     """
 
     def __init__(
@@ -103,12 +103,12 @@ class Anonymizer:
         if profile.location:
             self.replacements[profile.location] = "somewhere"
         words = sorted({word.strip() for word in extra_words} - {""})
-        self.kept_words = tuple(word for word in words if word.lower() in _RESERVED_WORDS)
-        words = [word for word in words if word not in self.kept_words]
+        self.unreplaceable_words = tuple(word for word in words if word.lower() in _RESERVED_WORDS)
+        words = [word for word in words if word not in self.unreplaceable_words]
         self.replacements |= {word: f"word{number}" for number, word in enumerate(words, 1)}
         self.replacements = {old: new for old, new in self.replacements.items() if old.lower() not in _RESERVED_WORDS}
         self.replaced_words = frozenset(self.replacements)
-        self._replace_words = replacer(self.replacements)
+        self._replace_words = word_replacer(self.replacements)
         self._networks: dict[str, int] = {}
         self._counts: dict[str, int] = {}
 

@@ -11,13 +11,13 @@ from hashlib import blake2b
 from typing import Any
 
 from nasclustergui.core import errors
-from nasclustergui.core.codec import SCALAR_TYPES, from_plain, to_plain
+from nasclustergui.core.codec import SCALAR_TYPES, from_json_data, to_json_data
 from nasclustergui.core.command import Command, Result, Secret, hide_secrets
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets, mask_text
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns, mask_secrets
 from nasclustergui.core.stored import stored_fields
-from nasclustergui.recording.file import parsing_recording
-from nasclustergui.recording.limits import is_time, too_large
+from nasclustergui.recording.file import translate_parse_errors
+from nasclustergui.recording.limits import is_valid_timestamp, too_large_error
 from nasclustergui.recording.text_transform import TextTransform, transform_text
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 
@@ -34,7 +34,16 @@ _RENAMED_ERRORS: Mapping[str, type[NasError]] = {
 }
 _STORED_ERROR_NAMES = {error_class: name for name, error_class in _RENAMED_ERRORS.items()}
 # The same applies to the attributes of errors.
-_RENAMED_ATTRIBUTES = {"denied": "permission_denied", "login": "login_failed", "refused": "request_rejected"}
+_RENAMED_ATTRIBUTES = {
+    "denied": "permission_denied",
+    "login": "login_failed",
+    "refused": "request_rejected",
+    "ambiguous": "outcome_unknown",
+    "jump": "jump_host",
+    "sent": "may_have_been_sent",
+    "shown": "presented_fingerprint",
+    "stored": "stored_fingerprint",
+}
 _STORED_ATTRIBUTE_NAMES = {attribute: name for name, attribute in _RENAMED_ATTRIBUTES.items()}
 
 
@@ -54,23 +63,27 @@ def _digest(content: str | bytes) -> str:
     return blake2b(raw, digest_size=8).hexdigest()
 
 
-def write_result(answer: Result | NasError) -> bytes:
+def serialize_result(answer: Result | NasError) -> bytes:
     """Serialize a command's result, or the error that it raised."""
     if isinstance(answer, NasError):
-        return dump_masked({"error": write_error(answer)})
+        return dump_masked({"error": serialize_error(answer)})
     return dump_masked({"status": answer.status, "stdout": answer.stdout, "stderr": answer.stderr})
 
 
-def read_result(body: bytes) -> Result:
+def deserialize_result_or_raise(body: bytes) -> Result:
     """Deserialize a result, or raise the error that was recorded in its place."""
-    with parsing_recording():
+    with translate_parse_errors():
         data = json.loads(body)
         if "error" in data:
-            raise read_error(data["error"])
-        return Result(from_plain(int, data["status"]), from_plain(str, data["stdout"]), from_plain(str, data["stderr"]))
+            raise deserialize_error(data["error"])
+        return Result(
+            from_json_data(int, data["status"]),
+            from_json_data(str, data["stdout"]),
+            from_json_data(str, data["stderr"]),
+        )
 
 
-def write_error(error: NasError) -> dict[str, Any]:
+def serialize_error(error: NasError) -> dict[str, Any]:
     """Serialize an error's class, message and scalar attributes."""
     attributes = {
         _STORED_ATTRIBUTE_NAMES.get(name, name): value
@@ -80,17 +93,17 @@ def write_error(error: NasError) -> dict[str, Any]:
     return {"class": _STORED_ERROR_NAMES.get(type(error), type(error).__name__), "said": str(error), "with": attributes}
 
 
-def read_error(data: dict[str, Any]) -> NasError:
+def deserialize_error(data: dict[str, Any]) -> NasError:
     """Deserialize an error, falling back to a base class if its class is unknown.
 
-    Call it within `parsing_recording`, which turns errors from malformed data into InvalidRecording.
+    Call it within `translate_parse_errors`, which turns errors from malformed data into InvalidRecording.
     """
     stored_name = str(data["class"])
     kind = _RENAMED_ERRORS.get(stored_name) or getattr(errors, stored_name, None)
     if not (isinstance(kind, type) and issubclass(kind, NasError)):
         kind = errors.NodeError if "node" in data["with"] else NasError
     error = kind.__new__(kind)
-    error.args = (from_plain(str, data["said"]),)
+    error.args = (from_json_data(str, data["said"]),)
     attributes = {
         _RENAMED_ATTRIBUTES.get(name, name): value
         for name, value in data["with"].items()
@@ -98,24 +111,24 @@ def read_error(data: dict[str, Any]) -> NasError:
     }
     error.__dict__ |= {"hint": "", "details": ""} | attributes
     for name in ("hint", "details", "node") if issubclass(kind, errors.NodeError) else ("hint", "details"):
-        from_plain(str, getattr(error, name))  # Raises unless it is a string.
+        from_json_data(str, getattr(error, name))  # Raises unless it is a string.
     return error
 
 
-def write_link(info: LinkInfo) -> bytes:
+def serialize_link_info(info: LinkInfo) -> bytes:
     """Serialize the state of an SSH connection."""
-    error = write_error(info.error) if info.error is not None else None
+    error = serialize_error(info.error) if info.error is not None else None
     return dump_masked({"state": info.state, "since": info.since, "error": error})
 
 
-def read_link(body: bytes) -> LinkInfo:
+def deserialize_link_info(body: bytes) -> LinkInfo:
     """Deserialize a connection state. Raises InvalidRecording."""
-    with parsing_recording():
+    with translate_parse_errors():
         if len(body) > _MAX_LINK_BYTES:
-            raise too_large(_MAX_LINK_BYTES)
+            raise too_large_error(_MAX_LINK_BYTES)
         data = json.loads(body)
-        error = read_error(data["error"]) if data["error"] else None
-        if not (error is None or isinstance(error, errors.NodeError)) or not is_time(data["since"]):
+        error = deserialize_error(data["error"]) if data["error"] else None
+        if not (error is None or isinstance(error, errors.NodeError)) or not is_valid_timestamp(data["since"]):
             raise ValueError("link")
         return LinkInfo(LinkState(data["state"]), error, data["since"])
 
@@ -128,7 +141,7 @@ def dump_masked(data: Any) -> bytes:
     return json.dumps(_mask_value(data, _mask_text), separators=(",", ":")).encode()
 
 
-_mask_patterns_cached = lru_cache(4096)(mask_text)  # A state's short texts repeat at every poll.
+_mask_patterns_cached = lru_cache(4096)(mask_secret_patterns)  # A state's short texts repeat at every poll.
 
 
 def _mask_text(text: str) -> str:
@@ -144,7 +157,7 @@ def _mask_value(data: Any, mask: TextTransform, secret: bool = False) -> Any:
     """Mask a value recursively. `mask` masks a text; `secret` says that the value's name marks it as a secret."""
     kind: type = type(data)
     if kind is str:
-        return HIDDEN if secret and data else mask(data)
+        return SECRET_MASK if secret and data else mask(data)
     if kind in SCALAR_TYPES:
         return data
     if (plain_fields := _independent_fields(kind)) is not None:
@@ -171,8 +184,8 @@ def _mask_value(data: Any, mask: TextTransform, secret: bool = False) -> Any:
             for value, follows_secret_name in zip(*_mark_secret_items(data), strict=True)
         ]
     if isinstance(data, Secret):
-        return HIDDEN
-    simple = to_plain(data)
+        return SECRET_MASK
+    simple = to_json_data(data)
     return simple if type(simple) is kind else _mask_value(simple, mask, secret)
 
 
@@ -199,7 +212,7 @@ def _mark_secret_items(data: Sequence[Any]) -> tuple[list[Any], list[bool]]:
     for item in data:
         name, equals, value = item.partition("=") if type(item) is str else ("", "", "")
         is_secret = _NAME_PATTERN.fullmatch(name) is not None and is_secret_name(name)
-        items.append(f"{name}={HIDDEN}" if is_secret and value else item)
+        items.append(f"{name}={SECRET_MASK}" if is_secret and value else item)
         secrets.append(secret_name != "")
         secret_name = name if is_secret and not equals and (name[0] == "-" or len(data) == 2) else ""
     return items, secrets

@@ -17,22 +17,29 @@ from nasclustergui.core.bugs import version_info
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.recording import LOGS
+from nasclustergui.recording import LOGS_STREAM
 from nasclustergui.recording.anonymize import Anonymizer
 from nasclustergui.recording.answers import dump_masked
-from nasclustergui.recording.audit_stream import AUDIT, audit_entries_between, lock_holders_in
-from nasclustergui.recording.etcd_recorder import ETCD
+from nasclustergui.recording.audit_stream import AUDIT_STREAM, audit_entries_between, lock_holders_in
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.extract import ExtractSpec, write_extract
-from nasclustergui.recording.file import RecordedAnswer, StreamEntry, parsing_recording, write_error_text
+from nasclustergui.recording.file import RecordedAnswer, StreamEntry, describe_write_error, translate_parse_errors
 from nasclustergui.recording.playback import open_files
-from nasclustergui.recording.recorder import METRICS
+from nasclustergui.recording.recorder import METRICS_STREAM
 from nasclustergui.recording.smb_identities import SmbAnonymizer
 from nasclustergui.recording.text_transform import identity
 from nasclustergui.recording.workstation_filter import WorkstationFilter
 
-READINGS = "readings"  # The part that holds all recorded responses; the other parts are streams.
-PARTS = (READINGS, METRICS, EVENT_STREAM, ETCD, LOGS, AUDIT)  # All but the first are optional.
+RESPONSES_PART = "readings"  # The part that holds all recorded responses; the other parts are streams.
+BUNDLE_PARTS = (
+    RESPONSES_PART,
+    METRICS_STREAM,
+    EVENT_STREAM,
+    ETCD_SOURCE,
+    LOGS_STREAM,
+    AUDIT_STREAM,
+)  # All but the first are optional.
 
 
 class BundlePart(NamedTuple):
@@ -45,7 +52,7 @@ class BundlePart(NamedTuple):
 class BundleDraft:
     """Everything recorded in a time range, kept in a temporary directory until `close`."""
 
-    def __init__(self, profile: Profile, since: float, until: float, sources: Sequence[Path], audit: Path) -> None:
+    def __init__(self, profile: Profile, since: float, until: float, sources: Sequence[Path], audit_path: Path) -> None:
         """Create the bundle's contents.
 
         Raises InvalidInput if nothing was recorded in the range or the disk is full, and NasError for other failures.
@@ -58,7 +65,9 @@ class BundleDraft:
         try:
             with ExitStack() as opened, translate_write_errors(Path(self._folder.name)):
                 files = [opened.enter_context(closing(file)) for file in open_files(sources)]
-                overlapping = [file for file in files if file.span().since <= until and file.span().until >= since]
+                overlapping = [
+                    file for file in files if file.time_span().since <= until and file.time_span().until >= since
+                ]
                 if not overlapping:
                     hint = _("Select a different time range, or check in the settings that recording is enabled.")
                     raise InvalidInput(_("Nothing was recorded in this time range."), field="since", hint=hint)
@@ -66,9 +75,9 @@ class BundleDraft:
                 self.file = write_extract(
                     ExtractSpec(since, until), overlapping, Path(self._folder.name, "draft"), metadata
                 )
-                self.file.add(answers=(), streams={AUDIT: self._audit_entries(audit)})
-            with parsing_recording():
-                lock_holders = list(lock_holders_in(self.file.stream(ETCD, since=0.0, until=math.inf)))
+                self.file.add(answers=(), streams={AUDIT_STREAM: self._audit_entries(audit_path)})
+            with translate_parse_errors():
+                lock_holders = list(lock_holders_in(self.file.read_stream(ETCD_SOURCE, since=0.0, until=math.inf)))
             for author in lock_holders:
                 user, _at, host = author.partition("@")
                 self._register_person({"user": user, "host": host})
@@ -99,8 +108,8 @@ class BundleDraft:
 
     def parts(self) -> tuple[BundlePart, ...]:
         """Return the non-empty parts, in the order of PARTS."""
-        sizes = dict(self.file.sizes(READINGS))
-        return tuple(BundlePart(name, sizes[name]) for name in PARTS if sizes.get(name))
+        sizes = dict(self.file.sizes(RESPONSES_PART))
+        return tuple(BundlePart(name, sizes[name]) for name in BUNDLE_PARTS if sizes.get(name))
 
     def save(self, target: Path, excluded_parts: Collection[str] = (), anonymizer: Anonymizer | None = None) -> int:
         """Write the bundle, replacing an existing file, and return its size. Raises InvalidInput."""
@@ -138,5 +147,5 @@ def translate_write_errors(path: Path) -> Iterator[None]:
     try:
         yield
     except (OSError, sqlite3.Error) as error:
-        text = _("{file} cannot be written: {reason}.").format(file=path, reason=write_error_text(error))
+        text = _("{file} cannot be written: {reason}.").format(file=path, reason=describe_write_error(error))
         raise InvalidInput(text, field="file") from error

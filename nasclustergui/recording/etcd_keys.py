@@ -9,9 +9,9 @@ from collections.abc import Iterable
 from math import inf, nextafter
 from typing import Any
 
-from nasclustergui.core.codec import from_plain
-from nasclustergui.recording.etcd_recorder import ETCD
-from nasclustergui.recording.file import StreamEntry, parsing_recording
+from nasclustergui.core.codec import from_json_data
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
+from nasclustergui.recording.file import StreamEntry, translate_parse_errors
 from nasclustergui.recording.playback import Playback
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 
@@ -40,12 +40,12 @@ class RecordedKeyStore:
 
     def apply(self, entry: StreamEntry) -> None:
         """Apply the next stream entry: a listing or a batch of changes. Raises InvalidRecording."""
-        with parsing_recording(), self._lock:
+        with translate_parse_errors(), self._lock:
             data = json.loads(entry.data)
             if isinstance(data, dict):
                 revision = int(data["revision"])
                 self._apply_listing(revision, [_key_value(row) for row in data["keys"]])
-                self.key_ranges = from_plain(KeyRanges, data["spans"])
+                self.key_ranges = from_json_data(KeyRanges, data["spans"])
             else:
                 changes = [_key_value(row) for row in data]
                 self._changes += (kv for kv in changes if self._add(kv))
@@ -116,16 +116,16 @@ class PlaybackKeys:
         self._file_start = inf
         self._read_until = inf
 
-    def current(self) -> tuple[RecordedKeyStore, int]:
+    def store_and_revision(self) -> tuple[RecordedKeyStore, int]:
         """Return the store and its revision at the playback position, or revision 0 if unknown."""
         at = self._playback.clock.now()
         with self._lock:
-            if (begin := self._playback.file_start(at)) != self._file_start:
+            if (begin := self._playback.file_start_time(at)) != self._file_start:
                 self._store = RecordedKeyStore()
                 self._file_start = begin
                 self._read_until = nextafter(begin, 0.0)
             if self._read_until <= at:
-                for entry in self._playback.stream(ETCD, self._read_until, at + _LOOKAHEAD_SECONDS):
+                for entry in self._playback.read_stream(ETCD_SOURCE, self._read_until, at + _LOOKAHEAD_SECONDS):
                     self._store.apply(entry)
                     self._read_until = entry.at
             return self._store, self._store.revision(at)
@@ -133,12 +133,12 @@ class PlaybackKeys:
 
 def _key_value(row: list[Any]) -> KeyValue:
     key, value, *numbers = row
-    create, mod, version, lease = (from_plain(int, number) for number in numbers)
+    create, mod, version, lease = (from_json_data(int, number) for number in numbers)
     if value is None:
-        return KeyValue(from_plain(bytes, key), mod_revision=mod)
+        return KeyValue(from_json_data(bytes, key), mod_revision=mod)
     return KeyValue(
-        key=from_plain(bytes, key),
-        value=from_plain(bytes, value),
+        key=from_json_data(bytes, key),
+        value=from_json_data(bytes, value),
         create_revision=create,
         mod_revision=mod,
         version=version,

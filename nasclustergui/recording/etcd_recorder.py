@@ -12,19 +12,19 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TypeVar
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets
-from nasclustergui.recording.answers import dump_masked, write_error
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secrets
+from nasclustergui.recording.answers import dump_masked, serialize_error
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.remote.etcd.client import EtcdClient, read_page, watch_range
 from nasclustergui.remote.etcd.users import readable_ranges
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState, prefix_end
 
 T = TypeVar("T")
-ETCD = "etcd"  # The source of etcd's responses, and the name of its key stream.
-READABLE = "readable"  # The key under which it is recorded whether etcd's keys could be read.
+ETCD_SOURCE = "etcd"  # The source of etcd's responses, and the name of its key stream.
+KEYS_READABLE_REQUEST = "readable"  # The key under which it is recorded whether etcd's keys could be read.
 
 OWN_PREFIX = b"/cluster/"  # The application's own keys. Only these are recorded if the store exceeds the limits below.
 MAX_KEYS = 20_000
@@ -43,7 +43,7 @@ class EtcdRecorder:
     def __init__(self, recorder: Recorder, client: EtcdClient) -> None:
         self._recorder = recorder
         self._client = client
-        self._job = Job("recording", quiet=True)
+        self._job = Job("recording", unlisted=True)
         self._wake = threading.Event()
         self._has_listing = False  # Whether the file has the listing, so that the watch's changes suffice.
         self._watched: tuple[KeyRange, ...] = ()
@@ -53,18 +53,18 @@ class EtcdRecorder:
         try:
             answer = call()
         except NasError as error:
-            data = write_error(error)
+            data = serialize_error(error)
             self._recorder.record_answer(
-                ETCD, request, hash((type(error), str(error))), lambda: dump_masked({"error": data})
+                ETCD_SOURCE, request, hash((type(error), str(error))), lambda: dump_masked({"error": data})
             )
             raise
-        self._recorder.record_answer(ETCD, request, hash(answer), lambda: dump_masked({"answer": answer}))
+        self._recorder.record_answer(ETCD_SOURCE, request, hash(answer), lambda: dump_masked({"answer": answer}))
         return answer
 
-    def record_readable(self, error: StoreError | None) -> None:
+    def record_key_read_outcome(self, error: StoreError | None) -> None:
         """Record that keys could be read, or why not."""
-        data = {} if error is None else {"error": write_error(error)}
-        self._recorder.record_answer(ETCD, READABLE, hash(str(error)), lambda: dump_masked(data))
+        data = {} if error is None else {"error": serialize_error(error)}
+        self._recorder.record_answer(ETCD_SOURCE, KEYS_READABLE_REQUEST, hash(str(error)), lambda: dump_masked(data))
 
     def start(self, read_extras: ReadExtras) -> None:
         """Start recording the keys, and call `read_extras` every few minutes. Stops when the client is closed."""
@@ -84,7 +84,7 @@ class EtcdRecorder:
     def _run(self, read_extras: ReadExtras) -> None:
         with suppress(Cancelled):
             while True:
-                self._job.check()
+                self._job.raise_if_cancelled()
                 self._wake.clear()
                 with suppress(NasError):
                     if not self._has_listing:
@@ -95,8 +95,8 @@ class EtcdRecorder:
     def _record_listing(self) -> None:
         """Record a full listing and start watching for changes. Raises StoreError."""
         key_ranges, keys, revision = self._read_listing()
-        data = {"revision": revision, "spans": to_plain(key_ranges), "keys": [_row(kv) for kv in keys]}
-        self._recorder.record_entry(ETCD, _encode(data))
+        data = {"revision": revision, "spans": to_json_data(key_ranges), "keys": [_row(kv) for kv in keys]}
+        self._recorder.record_entry(ETCD_SOURCE, _encode(data))
         self._has_listing = True
         if not self._watched:
             self._watched = key_ranges
@@ -113,7 +113,7 @@ class EtcdRecorder:
     def _read_listing(self) -> tuple[tuple[KeyRange, ...], list[KeyValue], int]:
         """Return the readable ranges that fit the limits, their keys, and the store's revision before the read."""
         try:
-            total, revision = self._client.count(b"", job=self._job)
+            total, revision = self._client.count_and_revision(b"", job=self._job)
             readable: tuple[KeyRange, ...] = ((b"", None),)
         except StoreError as error:
             if not error.permission_denied:
@@ -153,7 +153,7 @@ class EtcdRecorder:
 
     def _on_events(self, events: tuple[WatchEvent, ...]) -> None:
         rows = [_row(event.kv, deleted=event.kind is EventKind.DELETE) for event in events]
-        self._recorder.record_entry(ETCD, _encode(rows))
+        self._recorder.record_entry(ETCD_SOURCE, _encode(rows))
 
     def _on_state(self, state: WatchState) -> None:
         if state.kind is WatchKind.COMPACTED:
@@ -166,12 +166,12 @@ def _encode(data: object) -> bytes:
 
 def _row(kv: KeyValue, *, deleted: bool = False) -> list[str | int | None]:
     """Serialize a key with the fields of `KeyValue`. A deleted key has no value."""
-    key = to_plain(kv.key)
-    value = to_plain(kv.value)
+    key = to_json_data(kv.key)
+    value = to_json_data(kv.value)
     if deleted:
         masked = None
     elif is_secret_name(key) and value:
-        masked = HIDDEN
+        masked = SECRET_MASK
     else:
         masked = mask_secrets(value)
     return [key, masked, kv.create_revision, kv.mod_revision, kv.version, kv.lease]

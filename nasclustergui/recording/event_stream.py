@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from itertools import zip_longest
 from typing import NamedTuple
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.events import Event, Severity, parse_event_kind
 from nasclustergui.core.i18n import language
 from nasclustergui.core.masking import mask_secrets
@@ -22,21 +22,21 @@ class EventBatch(NamedTuple):
     Attributes:
         at: The Unix time.
         events: The changes detected between two polls of the cluster.
-        problem_starts: The start time of each ongoing problem, by key.
+        problem_start_times: The start time of each ongoing problem, by key.
         plan_events: The outcomes of the plans that users ran.
         language: The language of the texts.
     """
 
     at: float
     events: tuple[Event, ...] = ()
-    problem_starts: Mapping[str, float] = {}
+    problem_start_times: Mapping[str, float] = {}
     plan_events: tuple[Event, ...] = ()
     language: str = ""
 
 
-def write_batch(batch: EventBatch) -> bytes:
+def serialize_batch(batch: EventBatch) -> bytes:
     """Serialize an entry. Times are stored as ages, so that a recording can be shifted or stretched in time."""
-    ages = {key: round(batch.at - since, 1) for key, since in batch.problem_starts.items()}
+    ages = {key: round(batch.at - since, 1) for key, since in batch.problem_start_times.items()}
     data = {
         "language": language(),
         "events": _serialize_events(batch.events),
@@ -54,11 +54,11 @@ def read_batch(entry: StreamEntry) -> EventBatch:
     plans = tuple(_event(entry.at, *event) for event in data["plans"])
     problem_starts = {key: entry.at - age for key, age in data["troubles"].items()}
     return EventBatch(
-        at=entry.at, events=events, problem_starts=problem_starts, plan_events=plans, language=data["language"]
+        at=entry.at, events=events, problem_start_times=problem_starts, plan_events=plans, language=data["language"]
     )
 
 
-def read_batches(entries: Iterable[StreamEntry]) -> tuple[EventBatch, ...]:
+def deserialize_batches(entries: Iterable[StreamEntry]) -> tuple[EventBatch, ...]:
     """Deserialize all entries, oldest first. Return none if the stream has an unknown format."""
     try:
         return tuple(map(read_batch, entries))
@@ -76,8 +76,8 @@ def _event(at: float, severity: str, title: str, text: str, subject: str, *, kin
     return Event(
         at=at,
         severity=Severity[severity],
-        title=from_plain(str, title),
-        text=from_plain(str, text),
-        subject=from_plain(str, subject),
+        title=from_json_data(str, title),
+        text=from_json_data(str, text),
+        subject=from_json_data(str, subject),
         kind=parse_event_kind(kind, title),
     )

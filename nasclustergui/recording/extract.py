@@ -8,15 +8,15 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from nasclustergui.recording.etcd_recorder import ETCD
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.event_stream import EVENT_STREAM
-from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry, parsing_recording
-from nasclustergui.recording.recorder import METRICS
+from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry, translate_parse_errors
+from nasclustergui.recording.recorder import METRICS_STREAM
 from nasclustergui.recording.text_transform import TextTransform, identity, transform_body, transform_values
 
 BATCH_SIZE = 256  # The number of responses or stream entries written at once.
 # Seconds of earlier data that are needed to show the start of the range.
-LEAD_TIME = {METRICS: 3600.0, EVENT_STREAM: 86400.0}
+LEAD_TIME = {METRICS_STREAM: 3600.0, EVENT_STREAM: 86400.0}
 
 
 class ExtractSpec(NamedTuple):
@@ -61,7 +61,7 @@ def write_extract(
             answers = (_transform_answer(spec, answer) for answer in source.answers_between(spec.since, spec.until))
             while block := list(islice(answers, BATCH_SIZE)):
                 file.add(block, streams={})
-            for name in source.streams():
+            for name in source.stream_names():
                 entries = _stream_entries(spec, source, name)
                 while part := list(islice(entries, BATCH_SIZE)):
                     file.add(answers=(), streams={spec.map_text(name): part})
@@ -89,13 +89,16 @@ def _stream_entries(spec: ExtractSpec, source: RecordingFile, name: str) -> Iter
     kind = name.partition(" ")[0]
     if kind in spec.excluded_streams:
         return
-    if kind == ETCD and (keys := _merge_listings(source.stream(name, since=0.0, until=spec.since))) is not None:
+    if (
+        kind == ETCD_SOURCE
+        and (keys := _merge_listings(source.read_stream(name, since=0.0, until=spec.since))) is not None
+    ):
         yield StreamEntry(spec.map_time(spec.since), transform_body(keys, spec.map_text))
-    for entry in source.stream(name, spec.since - LEAD_TIME.get(kind, 0.0), spec.until):
+    for entry in source.read_stream(name, spec.since - LEAD_TIME.get(kind, 0.0), spec.until):
         yield StreamEntry(spec.map_time(entry.at), transform_body(spec.map_body(name, entry.data), spec.map_text))
 
 
-@parsing_recording()
+@translate_parse_errors()
 def _merge_listings(entries: Iterable[StreamEntry]) -> bytes | None:
     """Merge etcd listings and changes into one listing, or return None if there is no listing."""
     listing: dict[str, Any] | None = None

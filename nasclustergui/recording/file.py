@@ -27,8 +27,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import count
-from nasclustergui.local.files import open_regular, too_large
+from nasclustergui.core.units import format_count
+from nasclustergui.local.files import file_too_large_error, open_regular_file
 from nasclustergui.recording import limits
 
 FORMAT = 1  # PRAGMA user_version
@@ -125,9 +125,9 @@ class RecordingFile:
         self._bases: dict[int, _DeltaBase] = {}  # By request ID.
         self._blocks: dict[str, _Block] = {}  # By stream name.
         try:
-            with open_regular(path) as file:
-                if not write and os.fstat(file.fileno()).st_size > limits.MAX_FILE:
-                    raise too_large(limits.MAX_FILE)
+            with open_regular_file(path) as file:
+                if not write and os.fstat(file.fileno()).st_size > limits.MAX_FILE_BYTES:
+                    raise file_too_large_error(limits.MAX_FILE_BYTES)
             with self._parsing(), ExitStack() as on_failure:
                 self._db = on_failure.enter_context(closing(_connect(path, write)))
                 self._check_format()
@@ -249,7 +249,7 @@ class RecordingFile:
 
     # ---- Reading; raises InvalidRecording if the file is damaged
 
-    def answer(self, source: str, request: str, at: float) -> RecordedAnswer | None:
+    def answer_at(self, source: str, request: str, at: float) -> RecordedAnswer | None:
         """Return the latest response at that time, or None if the request had not been made yet."""
         rows = self._rows(
             "SELECT since, until, base, body, (SELECT body FROM answer WHERE id = a.base) FROM said"
@@ -259,13 +259,13 @@ class RecordingFile:
         )
         for since, until, base, body, earlier in rows:
             with self._parsing():
-                dictionary = b"" if base is None else limits.unpack(earlier)[-_DEFLATE_WINDOW:]
+                dictionary = b"" if base is None else limits.decompress(earlier)[-_DEFLATE_WINDOW:]
                 return RecordedAnswer(
                     source=source,
                     request=request,
                     since=since,
                     until=until,
-                    body=limits.checked_body(limits.unpack(body, dictionary)),
+                    body=limits.checked_body(limits.decompress(body, dictionary)),
                 )
         return None
 
@@ -277,7 +277,7 @@ class RecordingFile:
                 return _at_most(cursor, limits.MAX_ROWS)
 
     def _parsing(self) -> AbstractContextManager[None]:
-        return parsing_recording(self.path)
+        return translate_parse_errors(self.path)
 
     def requests(self) -> list[tuple[str, str]]:
         """Return (source, request) for all recorded requests."""
@@ -291,10 +291,10 @@ class RecordingFile:
             " ORDER BY s.question, since"
         )
         for source, request, at in self._rows(query, {"since": since, "until": until}):
-            if (answer := self.answer(source, request, at)) is not None:
+            if (answer := self.answer_at(source, request, at)) is not None:
                 yield answer
 
-    def streams(self) -> list[str]:
+    def stream_names(self) -> list[str]:
         return [name for (name,) in self._rows("SELECT DISTINCT name FROM stream ORDER BY name")]
 
     def sizes(self, responses_key: str) -> list[tuple[str, int]]:
@@ -317,7 +317,7 @@ class RecordingFile:
         )
         return [since for (since,) in rows]
 
-    def stream(self, name: str, since: float, until: float, every: float = 0.0) -> Iterator[StreamEntry]:
+    def read_stream(self, name: str, since: float, until: float, every: float = 0.0) -> Iterator[StreamEntry]:
         """Yield a stream's entries after `since` and up to `until`, oldest first.
 
         With `every`, only one block per that many seconds is read, for callers that need few entries.
@@ -325,23 +325,23 @@ class RecordingFile:
         first, grouping = ("min(since)", "GROUP BY CAST(since / :every AS INTEGER)") if every else ("since", "")
         query = f"SELECT {first}, body FROM stream WHERE name = :name AND until > :since AND since <= :until {grouping}"
         parameters = {"name": name, "since": since, "until": until, "every": every}
-        bytes_left = limits.MAX_STREAM
+        bytes_left = limits.MAX_STREAM_BYTES
         entries_left = limits.MAX_ROWS
         for _since, packed in self._rows(f"{query} ORDER BY 1", parameters):
             with self._parsing():
-                body = limits.unpack(packed, complete=False)
+                body = limits.decompress(packed, complete=False)
                 bytes_left -= len(body)
                 if bytes_left < 0:
-                    raise limits.too_large(limits.MAX_STREAM)
+                    raise limits.too_large_error(limits.MAX_STREAM_BYTES)
                 entries = _at_most(_unpack_entries(body), entries_left)
                 entries_left -= len(entries)
             yield from (entry for entry in entries if since < entry.at <= until)
 
-    def spans(self, after: float = 0.0) -> list[tuple[float, float]]:
+    def data_time_spans(self, after: float = 0.0) -> list[tuple[float, float]]:
         """Return (since, until) of all responses and stream blocks that end after the given time, in order."""
         return self._rows(f"SELECT since, until FROM ({_SELECT_SPANS_SQL}) WHERE until > ? ORDER BY since", (after,))
 
-    def span(self) -> TimeSpan:
+    def time_span(self) -> TimeSpan:
         """Return the time range from the metadata, else that of the contents, or (0, 0) if the file is empty."""
         if declared := self.metadata.get("span"):
             return TimeSpan(*map(float, declared))
@@ -358,7 +358,7 @@ def _connect(path: Path, write: bool) -> sqlite3.Connection:
                 db.execute("PRAGMA user_version")  # Rolls back the incomplete write, unless it is still in progress.
         address = f"{path.absolute().as_uri()}?mode=ro"
         db = sqlite3.connect(address, uri=True, timeout=_BUSY_TIMEOUT, check_same_thread=False)
-        db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, limits.MAX_ENTRY)
+        db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, limits.MAX_ENTRY_BYTES)
         return db
     # No WAL, so that a recording is a single file that can be copied or read at any time.
     db = sqlite3.connect(path, timeout=_BUSY_TIMEOUT, check_same_thread=False)
@@ -388,7 +388,7 @@ def _unpack_entries(body: bytes) -> Iterator[StreamEntry]:
         offset += _ENTRY_HEADER.size
         if offset + length > len(body):
             raise ValueError(_("An entry is incomplete."))
-        if not limits.is_time(at):
+        if not limits.is_valid_timestamp(at):
             raise ValueError(_("An entry has an invalid time or name."))
         yield StreamEntry(at, limits.checked_body(body[offset : offset + length]))
         offset += length
@@ -397,12 +397,12 @@ def _unpack_entries(body: bytes) -> Iterator[StreamEntry]:
 def _at_most(entries: Iterable[T], limit: int) -> list[T]:
     items = list(islice(entries, limit + 1))
     if len(items) > limit:
-        raise LimitExceeded(_("It has more than {n} entries.").format(n=count(limits.MAX_ROWS)))
+        raise LimitExceeded(_("The recording has more than {n} entries.").format(n=format_count(limits.MAX_ROWS)))
     return items
 
 
 @contextmanager
-def parsing_recording(path: Path | None = None) -> Iterator[None]:
+def translate_parse_errors(path: Path | None = None) -> Iterator[None]:
     """Convert errors from malformed data within the block into InvalidRecording."""
     try:
         yield
@@ -414,12 +414,12 @@ def parsing_recording(path: Path | None = None) -> Iterator[None]:
 
 
 def unreadable_error(path: Path | None, details: str) -> InvalidRecording:
-    hint = _("It is damaged, incomplete or not a recording.")
+    hint = _("The file is damaged, incomplete or not a recording.")
     name = path or _("Part of this recording")
     return InvalidRecording(_("{file} cannot be read as a recording.").format(file=name), hint=hint, details=details)
 
 
-def write_error_text(error: Exception) -> str:
+def describe_write_error(error: Exception) -> str:
     """Describe a write error in the same words as for any other file."""
     if getattr(error, "sqlite_errorcode", 0) == sqlite3.SQLITE_FULL:
         error = OSError(errno.ENOSPC, str(error))

@@ -6,26 +6,26 @@ from functools import partial
 from pathlib import Path
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.time_input import parse_time
-from nasclustergui.recording import DEMO, SUFFIX
+from nasclustergui.recording import DEMO_RECORDING_NAME, RECORDING_SUFFIX
 from nasclustergui.recording.file import InvalidRecording
 from nasclustergui.recording.playback import Playback
 
 
 def demo_files() -> list[Path]:
     """Return the files of the bundled demo recording, which a package may omit."""
-    return sorted(resource("demo").glob(f"*{SUFFIX}"))
+    return sorted(bundled_path("demo").glob(f"*{RECORDING_SUFFIX}"))
 
 
 def find_recording_files(name: str) -> list[Path]:
     """Return the recording files for the demo, a directory or a file name. Raises InvalidRecording."""
     path = Path(name).expanduser()
-    if name == DEMO:
+    if name == DEMO_RECORDING_NAME:
         files = demo_files()
         missing = _("This package does not include the demo recording.")
     elif path.is_dir():
-        files = sorted(path.glob(f"*{SUFFIX}"))
+        files = sorted(path.glob(f"*{RECORDING_SUFFIX}"))
         missing = _("There are no recordings in {folder}.").format(folder=path)
     else:
         files = [path] if path.exists() else []
@@ -45,8 +45,8 @@ def open_recording(name: str, at: str = "") -> Playback:
     playback = Playback(find_recording_files(name), find_files=partial(find_recording_files, name))
     clock = playback.clock
     try:
-        proposed = float(playback.files[-1].metadata.get("opens_at", clock.last))
-        clock.set(parse_time(at, clock.first, clock.last) if at else proposed)
+        proposed = float(playback.files[-1].metadata.get("opens_at", clock.end_time))
+        clock.seek(parse_time(at, clock.start_time, clock.end_time) if at else proposed)
     except BaseException:
         playback.close()
         raise

@@ -11,11 +11,13 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from operator import itemgetter
 from pathlib import Path
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import InvalidInput, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 from nasclustergui.local.profile_toml import parse_profile
 from nasclustergui.recording import GAP_SECONDS
 from nasclustergui.recording.file import (
@@ -39,21 +41,21 @@ class PlaybackClock:
     `gaps` are the periods without data, which the position never enters.
     """
 
-    def __init__(self, first: float, last: float, at: float | None = None) -> None:
-        self.first = first
-        self.last = last
+    def __init__(self, start_time: float, end_time: float, at: float | None = None) -> None:
+        self.start_time = start_time
+        self.end_time = end_time
         self.gaps: Gaps = ()
-        self._at = first if at is None else at
+        self._at = start_time if at is None else at
 
     def now(self) -> float:
         return self._at
 
-    def set(self, at: float) -> None:
+    def seek(self, at: float) -> None:
         """Move to a Unix time within the recording. A time in a gap moves to the far side of the gap."""
         for since, until in self.gaps:
             if since < at < until:
                 at = until + SETTLE_SECONDS if self._at <= since else since
-        self._at = min(max(at, self.first), self.last)
+        self._at = min(max(at, self.start_time), self.end_time)
 
 
 class Playback:
@@ -62,7 +64,7 @@ class Playback:
     Attributes:
         profile: The recorded profile, marked as read-only.
         clock: The playback position.
-        cleanup: Callbacks to run on `close`.
+        exit_stack: Callbacks to run on `close`.
     """
 
     def __init__(
@@ -76,7 +78,7 @@ class Playback:
             raise InvalidRecording(_("Nothing has been recorded yet."))
         self.files = open_files(paths)
         self._find_files = find_files
-        spans = [span for file in self.files if (span := file.span()).until]
+        spans = [span for file in self.files if (span := file.time_span()).until]
         if not spans:
             raise InvalidRecording(_("{file} is empty.").format(file=self.files[-1].path))
         try:
@@ -85,21 +87,21 @@ class Playback:
             raise unreadable_error(self.files[-1].path, str(error)) from error
         self._file_starts = [first for first, _last in spans]
         self.clock = PlaybackClock(min(self._file_starts), max(last for _first, last in spans), at)
-        self.clock.gaps = _gaps(span for file in self.files for span in file.spans())
-        title = _("This is a recording from {day}.").format(day=day(self.clock.last))
-        self.profile: Profile = replace(profile, read_only=True, recording_notice=title)
-        self.cleanup = ExitStack()
+        self.clock.gaps = _gaps(span for file in self.files for span in file.data_time_spans())
+        title = _("This is a recording from {day}.").format(day=format_date(self.clock.end_time))
+        self.profile: Profile = replace(profile, read_only=True, playback_mode_message=title)
+        self.exit_stack = ExitStack()
 
     def close(self) -> None:
-        self.cleanup.close()
+        self.exit_stack.close()
         for file in self.files:
             file.close()
 
-    def answer(self, source: str, request: str, at: float | None = None) -> RecordedAnswer | None:
+    def latest_answer(self, source: str, request: str, at: float | None = None) -> RecordedAnswer | None:
         """Return the latest response at `at` or the playback position, or None if none had been recorded by then."""
         now = self.clock.now() if at is None else at
         for file in reversed(self.files):
-            if (recorded := file.answer(source, request, now)) is not None:
+            if (recorded := file.answer_at(source, request, now)) is not None:
                 return recorded._replace(until=min(recorded.until, now))
         return None
 
@@ -107,50 +109,50 @@ class Playback:
         """Return the time after `at` at which the response next changed."""
         return min((time for file in self.files for time in file.change_times(source, request, at)[:1]), default=None)
 
-    def changes(self, source: str, request: str) -> Iterator[RecordedAnswer]:
+    def answer_history(self, source: str, request: str) -> Iterator[RecordedAnswer]:
         """Yield every distinct response, oldest first, regardless of the playback position."""
         for file in self.files:
             for at in file.change_times(source, request):
-                if (recorded := file.answer(source, request, at)) is not None:
+                if (recorded := file.answer_at(source, request, at)) is not None:
                     yield recorded
 
     def node_answer(self, node: str, request: str, any_node: bool) -> RecordedAnswer:
-        """Return a node's response, like `answer`. Raises NotRecorded, so that the caller tries the next node.
+        """Return a node's response, like `latest_answer`. Raises NotRecorded, so that the caller tries the next node.
 
         `any_node` means that all nodes would respond alike, so a stale response counts as not recorded if another
         node has a newer one.
         """
-        recorded = self.answer(node, request)
+        recorded = self.latest_answer(node, request)
         if recorded is None:
             raise NotRecorded(node)
         if any_node and self.clock.now() - recorded.until > FRESH_SECONDS:
-            others = (self.answer(other.name, request) for other in self.profile.nodes if other.name != node)
+            others = (self.latest_answer(other.name, request) for other in self.profile.nodes if other.name != node)
             if any(other is not None and other.until > recorded.until for other in others):
                 raise NotRecorded(node)
         return recorded
 
     def load_new_data(self) -> bool:
         """Load what has been recorded since the files were opened. Return whether there was anything new."""
-        before = self.clock.last
+        before = self.clock.end_time
         known = {file.path for file in self.files}
         new: list[RecordingFile] = []
         with suppress(InvalidRecording):  # There is no new file, or it is still empty.
-            new = [file for file in open_files(set(self._find_files()) - known) if file.span().since >= before]
+            new = [file for file in open_files(set(self._find_files()) - known) if file.time_span().since >= before]
         grown = [self.files[-1], *new]
         self.files = [*self.files, *new]
-        self._file_starts = [*self._file_starts, *(file.span().since for file in new)]
-        self.clock.last = max(before, *(file.span().until for file in grown))
-        self.clock.gaps += _gaps((span for file in grown for span in file.spans(before)), before)
-        return self.clock.last > before
+        self._file_starts = [*self._file_starts, *(file.time_span().since for file in new)]
+        self.clock.end_time = max(before, *(file.time_span().until for file in grown))
+        self.clock.gaps += _gaps((span for file in grown for span in file.data_time_spans(before)), before)
+        return self.clock.end_time > before
 
-    def stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
+    def read_stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
         """Yield a stream's entries after `since` and up to `until`."""
         for file in self.files:
-            yield from file.stream(name, since, until)
+            yield from file.read_stream(name, since, until)
 
-    def file_start(self, at: float) -> float:
+    def file_start_time(self, at: float) -> float:
         """Return the start of the file that contains the time. That file alone is enough to reconstruct the state."""
-        return max((begin for begin in self._file_starts if begin <= at), default=self.clock.first)
+        return max((begin for begin in self._file_starts if begin <= at), default=self.clock.start_time)
 
 
 def _gaps(spans: Iterable[tuple[float, float]], reached: float = math.inf) -> Gaps:
@@ -173,9 +175,13 @@ def open_files(paths: Iterable[Path]) -> list[RecordingFile]:
     for path in paths:
         try:
             file = RecordingFile(path)
-            opened.append((file.span(), file))
+            opened.append((file.time_span(), file))
         except InvalidRecording as error:
             last_error = error
     if last_error is not None and not opened:
         raise last_error
     return [file for _span, file in sorted(opened, key=itemgetter(0))]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -10,15 +10,15 @@ from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any, TypeVar
 
-from nasclustergui.core.clock import note_response_time
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.clock import note_response_timestamp
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.recording.answers import read_error
+from nasclustergui.recording.answers import deserialize_error
 from nasclustergui.recording.etcd_keys import PlaybackKeys, RecordedKeyStore
-from nasclustergui.recording.etcd_recorder import ETCD, READABLE
-from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, parsing_recording
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE, KEYS_READABLE_REQUEST
+from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, translate_parse_errors
 from nasclustergui.recording.playback import TICK_INTERVAL, Playback
 from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.client import EtcdClient
@@ -45,28 +45,30 @@ class PlaybackEtcdClient(EtcdClient):
         recorded = self._recorded_answer(request())
         if recorded is None:
             raise StoreError(_("This etcd data is not in the recording."))
-        note_response_time(recorded.until)
-        with parsing_recording():
-            return from_plain(kind(), json.loads(recorded.body)["answer"])  # type: ignore[no-any-return]
+        note_response_timestamp(recorded.until)
+        with translate_parse_errors():
+            return from_json_data(kind(), json.loads(recorded.body)["answer"])  # type: ignore[no-any-return]
 
     def _recorded_answer(self, request: str) -> RecordedAnswer | None:
         """Return the recorded response, or raise the error that was recorded in its place."""
-        recorded = self._playback.answer(ETCD, request)
-        with parsing_recording():
+        recorded = self._playback.latest_answer(ETCD_SOURCE, request)
+        with translate_parse_errors():
             if recorded is not None and "error" in (data := json.loads(recorded.body)):
-                raise read_error(data["error"])
+                raise deserialize_error(data["error"])
         return recorded
 
-    def _link(self, _endpoint: Endpoint) -> MemberConnection:
+    def _connection_to(self, _endpoint: Endpoint) -> MemberConnection:
         raise StoreError(_("etcd cannot be queried in a recording."))
 
-    def _range(self, request: Any, *, subject: str, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> Any:
+    def _range(
+        self, request: Any, *, key_for_errors: str, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> Any:
         """Emulate the reply to `KV.Range`."""
         if job is not None:
-            job.check()
-        self._recorded_answer(READABLE)  # Raises the recorded error if etcd was unreadable at that time.
+            job.raise_if_cancelled()
+        self._recorded_answer(KEYS_READABLE_REQUEST)  # Raises the recorded error if etcd was unreadable at that time.
         start, end = _decode_range(request.key, request.range_end)
-        store, revision = self.keys.current()
+        store, revision = self.keys.store_and_revision()
         if not revision:
             raise StoreError(_("The etcd keys were not recorded at that time."))
         if not any(
@@ -74,7 +76,7 @@ class PlaybackEtcdClient(EtcdClient):
             for since, until in store.key_ranges
         ):
             text = _("{key} is not in the recording, or the user had no permission to read it.").format(
-                key=subject or "/"
+                key=key_for_errors or "/"
             )
             raise StoreError(text, details="permission denied", permission_denied=True)
         if request.revision and request.revision < store.first_revision:
@@ -87,18 +89,31 @@ class PlaybackEtcdClient(EtcdClient):
         has_more = bool(request.limit) and len(keys) > request.limit
         return SimpleNamespace(kvs=page, header=header, more=has_more, count=len(keys))
 
-    def replay(
-        self, key: str | bytes, start_revision: int = 1, until: int = 0, *, newest: int = 1000, job: Job | None = None
+    def key_history(
+        self,
+        key: str | bytes,
+        start_revision: int = 1,
+        until_revision: int = 0,
+        *,
+        max_events: int = 1000,
+        job: Job | None = None,
     ) -> KeyHistory:
         """Return the recorded history of a key."""
-        store, revision = self.keys.current()
+        store, revision = self.keys.store_and_revision()
         start = max(start_revision, store.first_revision + 1)
-        changes = store.changes(*_decode_range(*wire.key_range(key, prefix=False)), start - 1, until or revision)
+        changes = store.changes(
+            *_decode_range(*wire.key_range(key, prefix=False)), start - 1, until_revision or revision
+        )
         events = tuple(replace(change, prev=None, at=None) for change in changes)
-        return KeyHistory(events[-newest:], start, max(0, len(events) - newest))
+        return KeyHistory(events[-max_events:], start, max(0, len(events) - max_events))
 
     def watch(
-        self, span: tuple[bytes, bytes], on_events: OnEvents, on_state: OnState, start: int | None, prev: bool = False
+        self,
+        span: tuple[bytes, bytes],
+        on_events: OnEvents,
+        on_state: OnState,
+        start: int | None,
+        with_previous: bool = False,
     ) -> KeyWatch:
         """Watch a key range in the recording."""
         watch = PlaybackWatch(
@@ -140,7 +155,7 @@ class PlaybackWatch(KeyWatch):
             self._stop.wait(TICK_INTERVAL)
 
     def _poll(self) -> None:
-        (store, revision) = self._client.keys.current()
+        (store, revision) = self._client.keys.store_and_revision()
         endpoint = self._client.endpoints[0].url
         begin = self._next_revision or store.first_revision + 1
         if self._store is None:

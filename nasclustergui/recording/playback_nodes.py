@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from nasclustergui.core.clock import note_response_time
+from nasclustergui.core.clock import note_response_timestamp
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NodeError, UnexpectedOutput, Unreachable
 from nasclustergui.core.i18n import _
@@ -17,10 +17,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.threads import DaemonPool, Deadline, WakeupEvent
 from nasclustergui.local.credentials import CredentialCache, Credentials
-from nasclustergui.recording.answers import command_key, read_link, read_result
+from nasclustergui.recording.answers import command_key, deserialize_link_info, deserialize_result_or_raise
 from nasclustergui.recording.file import InvalidRecording, unreadable_error
 from nasclustergui.recording.playback import TICK_INTERVAL, Playback
-from nasclustergui.recording.recorder import FACTS, LINK, METRICS
+from nasclustergui.recording.recorder import LINK_STATE_REQUEST, METRICS_STREAM, NODE_FACTS_REQUEST
 from nasclustergui.remote.procfs import parse_facts, parse_reading, to_sample
 from nasclustergui.remote.sampler import MISSES_BEFORE_PROBE, Sampler
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState, NodeLink
@@ -52,9 +52,9 @@ class PlaybackLink(NodeLink):
 
     def load_new_data(self) -> None:
         """Load what has been recorded since the last call."""
-        if self._loaded_until != (last := self._playback.clock.last):
-            changes = self._playback.changes(self._node, LINK)
-            self._changes = tuple((recorded.since, read_link(recorded.body)) for recorded in changes)
+        if self._loaded_until != (last := self._playback.clock.end_time):
+            changes = self._playback.answer_history(self._node, LINK_STATE_REQUEST)
+            self._changes = tuple((recorded.since, deserialize_link_info(recorded.body)) for recorded in changes)
             self._loaded_until = last
 
     @property
@@ -71,9 +71,9 @@ class PlaybackLink(NodeLink):
 
     def retry_now(self) -> None: ...
 
-    def retry_early(self) -> None: ...
+    def retry_unless_refused(self) -> None: ...
 
-    def transport(self, deadline: Deadline) -> SshTransport:
+    def wait_for_transport(self, deadline: Deadline) -> SshTransport:
         raise self.info.error or playback_error(self._node)
 
 
@@ -90,13 +90,13 @@ class PlaybackNode(SshNode):
     def run(self, command: Command, job: Job | None = None) -> Result:
         """Return the recorded result of the command."""
         if job is not None:
-            job.check()
+            job.raise_if_cancelled()
         if (error := self.link.info.error) is not None:
             raise error
         # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
-        recorded = self.playback.node_answer(self.name, command_key(command), any_node=bool(command.lock))
-        note_response_time(recorded.until)
-        return replace(read_result(recorded.body), at=recorded.until)
+        recorded = self.playback.node_answer(self.name, command_key(command), any_node=bool(command.lock_name))
+        note_response_timestamp(recorded.until)
+        return replace(deserialize_result_or_raise(recorded.body), at=recorded.until)
 
     def stream(
         self, command: Command, handler: StreamHandler, job: Job, input_ready: WakeupEvent | None = None
@@ -133,7 +133,7 @@ class PlaybackNodes(SshNodes):
 
     def notify_changed(self, names: Iterable[str]) -> None:
         for name in names:
-            self._on_change(name, self.link(name))
+            self._on_change(name, self.link_info(name))
 
 
 class PlaybackSampler(Sampler):
@@ -165,7 +165,7 @@ class PlaybackSampler(Sampler):
             with suppress(InvalidRecording):  # The file may be locked by a long write; retry at the next tick.
                 self.advance()
 
-    def catch_up(self) -> bool:
+    def sync_to_playback(self) -> bool:
         """Deliver the samples up to the playback position."""
         self.advance()
         return True
@@ -185,7 +185,7 @@ class PlaybackSampler(Sampler):
         for name in self.feeds:
             self._deliver(name, since, now, jumped)
         self._delivered_until = now
-        links = {name: self._playback_nodes.link(name).state for name in self.feeds}
+        links = {name: self._playback_nodes.link_info(name).state for name in self.feeds}
         changed = [name for name, state in links.items() if state is not self._links[name]]
         self._links = links
         self._playback_nodes.notify_changed(changed)
@@ -196,9 +196,9 @@ class PlaybackSampler(Sampler):
             feed.previous_reading = None
             feed.sample = None
             feed.filesystems = ()
-            if (recorded := self._playback.answer(name, FACTS)) is not None:
+            if (recorded := self._playback.latest_answer(name, NODE_FACTS_REQUEST)) is not None:
                 feed.facts = parse_facts(recorded.body)
-        for entry in self._playback.stream(f"{METRICS} {name}", since, now):
+        for entry in self._playback.read_stream(f"{METRICS_STREAM} {name}", since, now):
             try:
                 reading = parse_reading(entry.data)
             except UnexpectedOutput as error:

@@ -12,12 +12,13 @@ import time
 from collections import defaultdict
 from collections.abc import Callable
 from contextlib import suppress
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
-from nasclustergui.recording.answers import command_key, write_link, write_result
+from nasclustergui.recording.answers import command_key, serialize_link_info, serialize_result
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.remote.procfs import strip_reply
 from nasclustergui.remote.ssh.link import LinkInfo
@@ -28,9 +29,9 @@ METRICS_INTERVAL = 10.0  # Seconds between recorded samples of a node. Rates are
 
 DF_MARKER = b"\n@df\n"  # Marks a reply that includes the file systems, sent every 30 s.
 
-LINK = "link"  # The request key for the state of a node's SSH connection.
-METRICS = "metrics"  # The first word of the name of a node's metrics stream.
-FACTS = "facts"  # The request key for a node's operating system, kernel and CPU count.
+LINK_STATE_REQUEST = "link"  # The request key for the state of a node's SSH connection.
+METRICS_STREAM = "metrics"  # The first word of the name of a node's metrics stream.
+NODE_FACTS_REQUEST = "facts"  # The request key for a node's operating system, kernel and CPU count.
 
 OpenFile = Callable[[float], RecordingFile | None]
 
@@ -74,27 +75,29 @@ class Recorder:
 
     def record_result(self, node: str, command: Command, answer: Result | NasError) -> None:
         """Record a command's result. Commands with a declared secret are not recorded."""
-        if command.recorded and not command.has_declared_secret:
+        if command.include_in_recording and not command.has_declared_secret:
             fingerprint = hash(answer if isinstance(answer, Result) else (type(answer), str(answer)))
-            self.record_answer(node, command_key(command), fingerprint, lambda: write_result(answer))
+            self.record_answer(node, command_key(command), fingerprint, lambda: serialize_result(answer))
 
     def record_link(self, node: str, info: LinkInfo) -> None:
-        self.record_answer(node, LINK, hash((info.state, str(info.error))), lambda: write_link(info))
+        self.record_answer(
+            node, LINK_STATE_REQUEST, hash((info.state, str(info.error))), lambda: serialize_link_info(info)
+        )
 
-    def record_sample(self, node: str, reply: bytes, *, facts: bool) -> None:
+    def record_sample(self, node: str, reply: bytes, *, is_facts_reply: bool) -> None:
         """Record a reply of the metrics loop: the node's static facts, or a sample if the next one is due."""
         now = time.time()
-        if facts:
-            self.record_answer(node, FACTS, hash(reply), lambda: reply)
+        if is_facts_reply:
+            self.record_answer(node, NODE_FACTS_REQUEST, hash(reply), lambda: reply)
         elif now >= self._last_sample_at.get(node, 0.0) + METRICS_INTERVAL - 0.5 or DF_MARKER in reply:
             self._last_sample_at[node] = now
             with suppress(ValueError):  # The sampler reports unparsable replies.
-                self.record_entry(f"{METRICS} {node}", strip_reply(reply))
+                self.record_entry(f"{METRICS_STREAM} {node}", strip_reply(reply))
 
-    def record_answer(self, source: str, request: str, fingerprint: int, write: Callable[[], bytes]) -> None:
+    def record_answer(self, source: str, request: str, fingerprint: int, serialize: Callable[[], bytes]) -> None:
         """Record a response.
 
-        Equal responses have the same `fingerprint`; `write` is only called to serialize a new one.
+        Equal responses have the same `fingerprint`; `flush` is only called to serialize a new one.
         """
         if self._recorded_elsewhere:
             return
@@ -108,7 +111,7 @@ class Recorder:
                 self._dirty.add(key)
                 return
         try:
-            recorded = RecordedAnswer(source=source, request=request, since=now, until=now, body=write())
+            recorded = RecordedAnswer(source=source, request=request, since=now, until=now, body=serialize())
         except Exception as error:  # A recording error must not affect the caller.
             log_bug(error)
             return
@@ -124,14 +127,14 @@ class Recorder:
             with self._lock:
                 self._streams[stream].append(StreamEntry(time.time(), data))
 
-    def end(self) -> None:
+    def close_in_background(self) -> None:
         """Write the remaining data in the background, then let another instance take over."""
         self._stop.set()
 
-    def close(self, seconds: float = 2.0) -> None:
-        """Stop like `end`, and wait up to `seconds` for the final write."""
-        self.end()
-        self._thread.join(seconds)
+    def close(self, timeout_seconds: float = 2.0) -> None:
+        """Stop like `close_in_background`, and wait up to `timeout_seconds` for the final write."""
+        self.close_in_background()
+        self._thread.join(timeout_seconds)
 
     def _run(self) -> None:
         ended = False
@@ -139,7 +142,7 @@ class Recorder:
             ended = self._stop.wait(WRITE_INTERVAL)
             previous_error = self.error
             try:
-                self.write()
+                self.flush()
             except (OSError, sqlite3.Error, NasError):
                 pass
             except Exception as error:
@@ -151,7 +154,7 @@ class Recorder:
                 self._file.close()
             self._on_end()
 
-    def write(self) -> None:
+    def flush(self) -> None:
         """Write the buffered data to the file. Raises OSError, sqlite3.Error or InvalidRecording."""
         with self._write_lock:
             try:
@@ -193,7 +196,7 @@ class Recorder:
             self._latest = {
                 key: last
                 for key, last in self._latest.items()
-                if last.answer.until > cutoff or last.answer.request in (LINK, FACTS)
+                if last.answer.until > cutoff or last.answer.request in (LINK_STATE_REQUEST, NODE_FACTS_REQUEST)
             }
             self._superseded.clear()
             self._dirty.clear()
@@ -208,3 +211,7 @@ class Recorder:
                 key: last._replace(answer=last.answer._replace(since=now)) for key, last in self._latest.items()
             }
             return [last.answer for last in self._latest.values()]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

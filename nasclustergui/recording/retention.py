@@ -12,16 +12,16 @@ from pathlib import Path
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.files import make_private_dir
 from nasclustergui.local.paths import cluster_folder_name, data_dir
-from nasclustergui.recording import SUFFIX
+from nasclustergui.recording import RECORDING_SUFFIX
 from nasclustergui.recording.file import InvalidRecording, RecordingFile
-from nasclustergui.recording.limits import MAX_FILE
+from nasclustergui.recording.limits import MAX_FILE_BYTES
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
 
 # A file larger than this fraction of the size limit is continued in another file for the same day.
 FILE_SIZE_DIVISOR = 8
 
-_DAILY_FILE_NAME = re.compile(r"(\d{4}-\d\d-\d\d)(?:-(\d+))?" + re.escape(SUFFIX))
+_DAILY_FILE_NAME = re.compile(r"(\d{4}-\d\d-\d\d)(?:-(\d+))?" + re.escape(RECORDING_SUFFIX))
 # The recording process holds a transaction on this file, which ends with the process on every platform.
 _WRITER_LOCK_FILE = "writer"
 
@@ -32,10 +32,10 @@ def recordings_dir() -> Path:
 
 def cluster_recordings(cluster: str) -> list[Path]:
     """Return the cluster's recording files, oldest first."""
-    return _by_age(cluster_folder(cluster).glob(f"*{SUFFIX}"))
+    return _by_age(cluster_recordings_dir(cluster).glob(f"*{RECORDING_SUFFIX}"))
 
 
-def cluster_folder(cluster: str) -> Path:
+def cluster_recordings_dir(cluster: str) -> Path:
     return recordings_dir() / cluster_folder_name(cluster)
 
 
@@ -61,7 +61,7 @@ class DailyFiles:
         self._profile = profile
         self._days = days
         self._max_bytes = max_bytes
-        self._folder = cluster_folder(profile.name)
+        self._folder = cluster_recordings_dir(profile.name)
         self._writer: sqlite3.Connection | None = None
         self._file: RecordingFile | None = None
 
@@ -101,7 +101,7 @@ class DailyFiles:
     def _has_room(self, path: Path) -> bool:
         """Return whether the file still exists and is below its size limit."""
         try:
-            return path.stat().st_size < min(self._max_bytes / FILE_SIZE_DIVISOR, MAX_FILE / 2)
+            return path.stat().st_size < min(self._max_bytes / FILE_SIZE_DIVISOR, MAX_FILE_BYTES / 2)
         except OSError:
             return False
 
@@ -119,11 +119,11 @@ class DailyFiles:
             (int(match[2] or 1) for path in todays_files if (match := _DAILY_FILE_NAME.fullmatch(path.name))), default=0
         )
         stem = f"{today}-{number}" if number > 1 else today
-        return RecordingFile.create(self._folder / f"{stem}{SUFFIX}", metadata)
+        return RecordingFile.create(self._folder / f"{stem}{RECORDING_SUFFIX}", metadata)
 
     def _delete_oldest(self, new: Path) -> None:
         """Delete the oldest files of all clusters that exceed the limits, except the one being written."""
-        all_files = _by_age(recordings_dir().glob(f"*/*{SUFFIX}"))
+        all_files = _by_age(recordings_dir().glob(f"*/*{RECORDING_SUFFIX}"))
         days = sorted({_day(path) for path in all_files})[-self._days :]
         total_size = sum(map(_size, all_files))
         for path in all_files:

@@ -11,12 +11,12 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
-from nasclustergui.recording import LOGS
-from nasclustergui.recording.anonymize import replacer
-from nasclustergui.recording.audit_stream import AUDIT
+from nasclustergui.recording import LOGS_STREAM
+from nasclustergui.recording.anonymize import word_replacer
+from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.event_stream import EVENT_STREAM
-from nasclustergui.recording.file import RecordedAnswer, parsing_recording
-from nasclustergui.recording.states import STATE
+from nasclustergui.recording.file import RecordedAnswer, translate_parse_errors
+from nasclustergui.recording.states import STATE_REQUEST
 
 _WORD = re.compile(r"[\w.-]+")
 _NAMING_PARAMETERS = ("realm", "workgroup", "netbios name")
@@ -31,7 +31,7 @@ _LOG_TEXT_INDEX = 3
 class SmbAnonymizer:
     """Transforms recorded bodies. `replaced_elsewhere` are the names that have other pseudonyms, such as nodes."""
 
-    @parsing_recording()
+    @translate_parse_errors()
     def __init__(self, answers: Iterable[RecordedAnswer], replaced_elsewhere: Collection[str]) -> None:
         kept = _GENERIC_WORDS | {name.lower() for name in replaced_elsewhere}
         states = (json.loads(answer.body) for answer in answers if _is_share_state(answer.request, answer.body))
@@ -39,18 +39,18 @@ class SmbAnonymizer:
         names = (word for word in words if word not in kept and any(map(str.isalpha, word)))
         self.replacements = {name: f"smbname{number}" for number, name in enumerate(names, 1)}
         # The longest name wins, so a server called "nas" does not alter the node "nas-1".
-        self._replace_text = replacer({name: name for name in replaced_elsewhere} | self.replacements)
+        self._replace_text = word_replacer({name: name for name in replaced_elsewhere} | self.replacements)
 
-    @parsing_recording()
+    @translate_parse_errors()
     def __call__(self, name: str, body: bytes) -> bytes:
         """Transform the body that is stored under this request or stream name."""
         by_stream = {
             EVENT_STREAM: self._hide_in_events,
-            AUDIT: self._hide_in_audit_entry,
-            LOGS: self._hide_in_log_entry,
+            AUDIT_STREAM: self._hide_in_audit_entry,
+            LOGS_STREAM: self._hide_in_log_entry,
         }
         hide = self._hide_in_state if _is_share_state(name, body) else by_stream.get(name.partition(" ")[0])
-        if hide is None or name == LOGS or not self.replacements:  # LOGS alone is the list of a node's logs.
+        if hide is None or name == LOGS_STREAM or not self.replacements:  # LOGS alone is the list of a node's logs.
             return body
         return json.dumps(hide(json.loads(body))).encode()
 
@@ -83,7 +83,7 @@ class SmbAnonymizer:
 
 
 def _is_share_state(request: str, body: bytes) -> bool:
-    return request == STATE and b'"smbd_running"' in body
+    return request == STATE_REQUEST and b'"smbd_running"' in body
 
 
 def _identities(state: Any) -> Iterator[str]:

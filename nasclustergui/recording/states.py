@@ -12,13 +12,13 @@ from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.codec import from_plain, type_hints
+from nasclustergui.core.codec import from_json_data, type_hints
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.state_cache import TIME_FIELDS
+from nasclustergui.core.state_cache import READ_TIME_FIELDS
 from nasclustergui.recording import GAP_SECONDS
-from nasclustergui.recording.answers import dump_masked, read_error, write_error
-from nasclustergui.recording.file import parsing_recording
+from nasclustergui.recording.answers import deserialize_error, dump_masked, serialize_error
+from nasclustergui.recording.file import translate_parse_errors
 
 if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback
@@ -28,7 +28,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 # The two keys under which a subsystem is recorded: its last good state, and the error of its latest refresh (an empty
 # object if that succeeded).
-STATE = "state"
+STATE_REQUEST = "state"
 ERROR = "error"
 FRESH_SECONDS = 60.0  # Seconds. Timestamps this close to `read_at` advance with it while nothing else changes.
 
@@ -50,7 +50,7 @@ class StateRecorder:
         fallback_state: The state for recordings that lack this subsystem, or None if every recording has it.
 
     Attributes:
-        last: After a failed playback read: the last good state and its time, or (None, 0.0).
+        last_good_state_and_time: After a failed playback read: the last good state and its time, or (None, 0.0).
     """
 
     def __init__(
@@ -66,7 +66,7 @@ class StateRecorder:
         self._read_method = read_method
         self._source = source
         self._fallback_state = fallback_state
-        self.last: tuple[Any, float] = (None, 0.0)
+        self.last_good_state_and_time: tuple[Any, float] = (None, 0.0)
         self._last_recorded: Any = None  # Without its read times.
         self._decoded: tuple[float, Any] = (0.0, None)  # The last decoded state and its start time; decoding is slow.
         self._state_version = 0  # Increases whenever the state changes, so that the recorder can skip repeats.
@@ -77,21 +77,21 @@ class StateRecorder:
             try:
                 return self._replay(playback)  # type: ignore[no-any-return]
             except NasError:
-                self.last = self._last_good(playback)
+                self.last_good_state_and_time = self._last_good(playback)
                 raise
         if (recorder := self._source.recorder) is None:
             return read_live()
         try:
             state = read_live()
         except NasError as error:
-            data = {"error": write_error(error)}
+            data = {"error": serialize_error(error)}
             recorder.record_answer(self._id, ERROR, hash((type(error), str(error))), lambda: dump_masked(data))
             raise
         if (without_times := _shift_times(state, new_read_at=None)) != self._last_recorded:
             self._last_recorded = without_times
             self._state_version += 1
-        recorder.record_answer(self._id, STATE, self._state_version, lambda: dump_masked(state))
-        recorder.record_answer(self._id, ERROR, fingerprint=0, write=lambda: dump_masked({}))
+        recorder.record_answer(self._id, STATE_REQUEST, self._state_version, lambda: dump_masked(state))
+        recorder.record_answer(self._id, ERROR, fingerprint=0, serialize=lambda: dump_masked({}))
         return state
 
     def past_states(self, count: int, step: float) -> Iterator[tuple[float, Any]]:
@@ -110,7 +110,7 @@ class StateRecorder:
 
     def _replay(self, playback: Playback) -> Any:
         now = playback.clock.now()
-        last_refresh = playback.answer(self._id, ERROR)
+        last_refresh = playback.latest_answer(self._id, ERROR)
         # A recording starts shortly before the first state has been read, so look ahead for that state.
         if last_refresh is None or now - last_refresh.until > GAP_SECONDS:
             begin = playback.next_change_after(self._id, ERROR, now)
@@ -118,11 +118,11 @@ class StateRecorder:
                 if last_refresh is None and self._fallback_state is not None:
                     return self._fallback_state
                 raise NasError(_("There is no recorded state of {service} at that time.").format(service=self._name))
-            last_refresh = playback.answer(self._id, ERROR, begin)
+            last_refresh = playback.latest_answer(self._id, ERROR, begin)
             now = begin
-        with parsing_recording():
+        with translate_parse_errors():
             if last_refresh is not None and (data := json.loads(last_refresh.body)):
-                raise read_error(data["error"])
+                raise deserialize_error(data["error"])
         return self._recorded_state(playback, now, now if last_refresh is None else last_refresh.until)[0]
 
     def _last_good(self, playback: Playback) -> tuple[Any, float]:
@@ -133,13 +133,13 @@ class StateRecorder:
 
     def _recorded_state(self, playback: Playback, at: float, until: float = 0.0) -> tuple[Any, float]:
         """Return the recorded state at `at` and when it was last current, which is at least `until`."""
-        if (answer := playback.answer(self._id, STATE, at)) is None:
+        if (answer := playback.latest_answer(self._id, STATE_REQUEST, at)) is None:
             return None, 0.0
         until = max(answer.until, until)
         try:
             since, state = self._decoded
             if since != answer.since:
-                state = from_plain(type_hints(self._read_method)["return"], json.loads(answer.body))
+                state = from_json_data(type_hints(self._read_method)["return"], json.loads(answer.body))
                 self._decoded = answer.since, state
             return _shift_times(state, until), until
         except (TypeError, KeyError, ValueError, AttributeError, OverflowError) as error:
@@ -150,7 +150,9 @@ class StateRecorder:
 def _shift_times(state: Any, new_read_at: float | None) -> Any:
     """Shift the state's read times so that it was read at `new_read_at`, or clear them if `new_read_at` is None."""
     read_at = getattr(state, "read_at", 0.0)
-    times = {name: at for name in TIME_FIELDS if (at := getattr(state, name, 0.0)) and read_at - at < FRESH_SECONDS}
+    times = {
+        name: at for name in READ_TIME_FIELDS if (at := getattr(state, name, 0.0)) and read_at - at < FRESH_SECONDS
+    }
     return replace(
         state, **{name: 0.0 if new_read_at is None else at + new_read_at - read_at for name, at in times.items()}
     )

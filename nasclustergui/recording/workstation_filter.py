@@ -6,7 +6,7 @@ import json
 import os
 import re
 
-from nasclustergui.core.masking import HIDDEN
+from nasclustergui.core.masking import SECRET_MASK
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.paths import certificates_dir, data_dir
 from nasclustergui.recording.text_transform import transform_body
@@ -37,7 +37,7 @@ class WorkstationFilter:
     def __call__(self, request: str, body: bytes) -> bytes:
         """Filter recorded data. `request` is the key or the stream name that it is stored under."""
         if request == _OWN_FILES:
-            body = transform_body(body, lambda text: _CERTIFICATE_PATTERN.sub(HIDDEN, text))
+            body = transform_body(body, lambda text: _CERTIFICATE_PATTERN.sub(SECRET_MASK, text))
         if any(path in body for path in self._encoded_paths):
             body = transform_body(body, self._without_paths)
         return body

@@ -23,13 +23,13 @@ class FullReading(Generic[T]):
 
     Attributes:
         results: The commands that it was read with. They are recorded again whenever the value is confirmed.
-        reusable: False if the value depends on more than the checksum covers.
+        cacheable: False if the value depends on more than the checksum covers.
     """
 
     value: T
     node: str
     results: Mapping[Command, Result]
-    reusable: bool = True
+    cacheable: bool = True
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class _CachedReading(Generic[T]):
     is_stable: bool
 
 
-class ConditionalReading(Generic[T]):
+class ChecksumCachedReader(Generic[T]):
     """Repeats a reading only if a checksum of its sources has changed or is unavailable. Thread-safe.
 
     A value may change between the checksum and the reading, and change back later. It is therefore reused only after
@@ -63,7 +63,7 @@ class ConditionalReading(Generic[T]):
 
     def __init__(self, checksum_command: Command, on_timeout: Callable[[str], None] = lambda _node: None) -> None:
         self._on_timeout = on_timeout
-        self._checksum_command = replace(checksum_command, recorded=False, only_reads=True)
+        self._checksum_command = replace(checksum_command, include_in_recording=False, read_only=True)
         self._cached: _CachedReading[T] | None = None
         self._refusing_nodes: set[str] = set()
 
@@ -80,12 +80,12 @@ class ConditionalReading(Generic[T]):
             return cached.reading.value
         self._cached = None
         reading = read_fully()
-        if checksum is not None and reading.reusable and reading.node == node.name:
+        if checksum is not None and reading.cacheable and reading.node == node.name:
             is_stable = cached is not None and cached.reading.value == reading.value
             self._cached = _CachedReading(reading, checksum, read_at=time.monotonic(), is_stable=is_stable)
         return reading.value
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         """Make the next reading a full one."""
         self._cached = None
 

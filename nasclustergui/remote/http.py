@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from nasclustergui.remote.ssh.node import SshNode
 
 DEFAULT_TIMEOUT = 5.0
-HOST = "127.0.0.1"
-NO_TENANT = "no org id"  # the response of Loki and Mimir
+LOOPBACK_HOST = "127.0.0.1"
+NO_TENANT_MESSAGE = "no org id"  # the response of Loki and Mimir
 _HEADERS = {"Connection": "close"}  # A new channel costs one round trip, and none stays open on the node.
 
 
@@ -34,15 +34,20 @@ class HttpService(Protocol):
     def name(self) -> str: ...
 
     def request(
-        self, path: str, job: Job | None, query: Mapping[str, object] | None = None, *, seconds: float = DEFAULT_TIMEOUT
+        self,
+        path: str,
+        job: Job | None,
+        query: Mapping[str, object] | None = None,
+        *,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
     ) -> bytes:
         """Send a GET request and return the response body. Raises NasError or Cancelled."""
 
 
-class HttpNode:
+class NodeHttpClient:
     """An HTTP client for one port on a node. Thread-safe."""
 
-    def __init__(self, node: SshNode, port: int, host: str = HOST) -> None:
+    def __init__(self, node: SshNode, port: int, host: str = LOOPBACK_HOST) -> None:
         self.node = node
         self.port = port
         self.host = host
@@ -58,7 +63,7 @@ class HttpNode:
         query: Mapping[str, object] | None = None,
         body: bytes = b"",
         method: str = "",
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
     ) -> bytes:
         """Send a request and return the whole response body.
 
@@ -69,10 +74,10 @@ class HttpNode:
         path += f"?{urlencode(query, doseq=True)}" if query else ""
         request_line = f"{method or ('POST' if body else 'GET')} http://{self.host}:{self.port}{path}"
         try:
-            with request_deadline(seconds, job):
+            with request_deadline(timeout_seconds, job):
                 status, response = self._exchange(request_line, path, body)
         except DeadlineExceeded:
-            raise self.node.timeout_error(seconds, request_line) from None
+            raise self.node.timeout_error(timeout_seconds, request_line) from None
         except (HTTPException, OSError) as error:
             raise self._translate_error(error, request_line) from error
         if status // 100 != 2:
@@ -85,7 +90,9 @@ class HttpNode:
         from nasclustergui.remote.ssh.channel import ChannelRefused
 
         try:
-            return open_forwarded(self.node, "direct-tcpip", (self.host, self.port, HOST, 0), current_deadline.get())
+            return open_forwarded(
+                self.node, "direct-tcpip", (self.host, self.port, LOOPBACK_HOST, 0), current_deadline.get()
+            )
         except ChannelRefused as error:
             raise self._refusal_error(error) from error
 
@@ -122,7 +129,7 @@ class HttpNode:
 
 def status_hint(status: int, message: str) -> str:
     """Name the connection setting that an error response points to, or return ""."""
-    if NO_TENANT in message:
+    if NO_TENANT_MESSAGE in message:
         return _("The server requires a tenant. Enter it with the server's URL in the profile.")
     if status == HTTPStatus.UNAUTHORIZED:
         return _("The server requires a login. Enter it with the server's URL in the profile.")

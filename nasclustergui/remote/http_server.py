@@ -28,8 +28,8 @@ from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.profile import Profile, ServerKind, ServerProfile
 from nasclustergui.core.prompts import PromptKind
 from nasclustergui.core.threads import DeadlineExceeded
-from nasclustergui.core.units import duration
-from nasclustergui.remote.http import DEFAULT_TIMEOUT, NO_TENANT, HttpNode, error_message, status_hint
+from nasclustergui.core.units import format_duration
+from nasclustergui.remote.http import DEFAULT_TIMEOUT, NO_TENANT_MESSAGE, NodeHttpClient, error_message, status_hint
 from nasclustergui.remote.http_transport import DirectConnection, TlsConnection
 from nasclustergui.remote.ssh.tunnel import request_deadline
 
@@ -43,14 +43,14 @@ SECRET_VARIABLES: Mapping[str, str] = {
 }
 
 
-class HttpServer:
+class ExternalServerClient:
     """An `HttpService` for a Prometheus, Loki or Grafana. Thread-safe.
 
     Redirects are not followed, so the login is only ever sent to the configured URL.
 
     Attributes:
         name: "host:port", which no node can be called.
-        own_node: The node on which the server itself runs, or "".
+        hosting_node: The node on which the server itself runs, or "".
     """
 
     def __init__(self, profile: Profile, kind: str, nodes: SshNodes, settings: ServerProfile | None = None) -> None:
@@ -64,9 +64,9 @@ class HttpServer:
         self._secret_variable = SECRET_VARIABLES[kind]
         self._secret_question = (PromptKind.SERVER_SECRET, self.settings.user, self.settings.url, profile.name)
         is_loopback = self._host in ("localhost", "127.0.0.1", "::1")
-        self.own_node = self.settings.node if is_loopback else profile.hosts.get(self._host, "")
+        self.hosting_node = self.settings.node if is_loopback else profile.node_names_by_host.get(self._host, "")
         self.port = self.settings.port
-        self.name = f"{self.own_node or self._host}:{self.port}"
+        self.name = f"{self.hosting_node or self._host}:{self.port}"
 
     def request(
         self,
@@ -74,7 +74,7 @@ class HttpServer:
         job: Job | None,
         query: Mapping[str, object] | None = None,
         *,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         body: bytes = b"",
     ) -> bytes:
         """GET a path below the URL, or POST a JSON `body`. Return the response. Raises NasError or Cancelled."""
@@ -90,10 +90,10 @@ class HttpServer:
             login = base64.b64encode(f"{self.settings.user}:{secret}".encode(errors="surrogateescape")).decode()
             headers["Authorization"] = f"Bearer {secret}" if self.settings.token else f"Basic {login}"
         try:
-            with request_deadline(seconds, job):
+            with request_deadline(timeout_seconds, job):
                 status, response = self._exchange(method, target, headers, body)
         except DeadlineExceeded:
-            text = _("no response within {time}").format(time=duration(seconds))
+            text = _("no response within {time}").format(time=format_duration(timeout_seconds))
             raise CommandTimeout(self.name, text, details=request_line) from None
         except HTTPException as error:
             text = _("{server} did not send a complete HTTP response.").format(server=self.name)
@@ -109,7 +109,7 @@ class HttpServer:
             message = message.replace(login, "***").replace(secret, "***")
         if secret and status == HTTPStatus.FORBIDDEN and self._is_login_at_fault(path):
             self.forget_secret()
-            hint = _("It is wrong, has expired or lacks the permission. Try again with another one.")
+            hint = _("The password or token is wrong, has expired or lacks permission. Try again with another one.")
             raise LoginRefused(
                 self.name, _("the password or token was rejected"), hint=hint, details=f"{request_line}\n{message}"
             )
@@ -124,7 +124,7 @@ class HttpServer:
         if not (self.settings.user or self.settings.token):
             return ""
         secret = os.environ.get(self._secret_variable, "").rstrip("\r\n")
-        if not secret and (answer := self._nodes.server_credentials.ask(*self._secret_question)):
+        if not secret and (answer := self._nodes.server_credentials.get_or_prompt(*self._secret_question)):
             secret = answer.reveal()
         secret = secret.strip() if self.settings.token else secret
         if not secret:
@@ -155,7 +155,7 @@ class HttpServer:
             if not self.settings.node:
                 connection.sock = DirectConnection(self._host, self.port)
             elif self.settings.node in self._nodes:
-                connection.sock = HttpNode(self._nodes[self.settings.node], self.port, self._host).open_tunnel()
+                connection.sock = NodeHttpClient(self._nodes[self.settings.node], self.port, self._host).open_tunnel()
             else:
                 raise InvalidInput(_("There is no node {node}.").format(node=self.settings.node), field="node")
             if self._uses_tls:
@@ -186,7 +186,7 @@ class HttpServer:
 
     def _status_error(self, request_line: str, status: int, message: str) -> NasError:
         has_login = self.settings.user or self.settings.token
-        if status == HTTPStatus.UNAUTHORIZED and has_login and NO_TENANT not in message:
+        if status == HTTPStatus.UNAUTHORIZED and has_login and NO_TENANT_MESSAGE not in message:
             self.forget_secret()
             return LoginRefused(self.name, _("the password or token was rejected"), details=request_line)
         is_web_page = not message.strip() or message.lstrip().startswith("<")

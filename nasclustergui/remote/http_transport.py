@@ -28,11 +28,11 @@ class DirectConnection(Tunnel):
     def receive(self, max_bytes: int) -> bytes:
         self._socket.settimeout(CANCEL_CHECK_INTERVAL)
         while True:
-            current_deadline.get().check()
+            current_deadline.get().raise_if_expired_or_cancelled()
             with suppress(TimeoutError):
                 return self._socket.recv(max_bytes)
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         self._socket.close()
 
 
@@ -60,7 +60,7 @@ class TlsConnection(Tunnel):
         except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
             return b""  # HTTP detects a truncated body
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         self._transport.close()
 
     def _flush(self) -> None:

@@ -30,7 +30,7 @@ class InteractiveProcess:
         self._output = bytearray()
         self._error: NasError | None = None
         self._input_ready = WakeupEvent()
-        self._job = Job("interactive process", quiet=True)
+        self._job = Job("interactive process", unlisted=True)
         threading.Thread(target=self._run, args=(node, command), name=f"process on {node.name}", daemon=True).start()
 
     @property

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.threads import DeadlineExceeded
-from nasclustergui.remote.http import HOST, HttpNode
+from nasclustergui.remote.http import LOOPBACK_HOST, NodeHttpClient
 from nasclustergui.remote.ssh.tunnel import CHUNK_BYTES, request_deadline
 
 if TYPE_CHECKING:
@@ -22,12 +22,12 @@ CLOSE_CHECK_INTERVAL = 0.5
 class PortForward:
     """Listens on a free loopback port until it is closed. It outlasts reconnections of the node."""
 
-    def __init__(self, service: HttpNode) -> None:
+    def __init__(self, service: NodeHttpClient) -> None:
         self._service = service
         self._closed = threading.Event()
-        self._listener = socket.create_server((HOST, 0))
+        self._listener = socket.create_server((LOOPBACK_HOST, 0))
         self._listener.settimeout(CLOSE_CHECK_INTERVAL)
-        self.url = f"http://{HOST}:{self._listener.getsockname()[1]}"
+        self.url = f"http://{LOOPBACK_HOST}:{self._listener.getsockname()[1]}"
         threading.Thread(target=self._accept, name=f"forward {service.name}", daemon=True).start()
 
     def close(self) -> None:

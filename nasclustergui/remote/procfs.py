@@ -14,7 +14,7 @@ from math import nan
 
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 
 SECTOR = 512  # /proc/diskstats always counts 512-byte sectors.
 
@@ -166,7 +166,7 @@ def parse_facts(data: bytes) -> NodeFacts:
 
 def to_sample(
     current: ProcReading, previous: ProcReading | None, at: float, filesystems: tuple[FileSystem, ...] = ()
-) -> Sample:
+) -> NodeMetricsSample:
     """Compute a sample from two readings. Rates are NaN without a previous reading or after a reboot.
 
     `at` is Unix time. `filesystems` are the last known ones, used if the reading has none.
@@ -179,7 +179,7 @@ def to_sample(
         read, written = _rates(current.disks, previous.disks, seconds)
         received, sent = _rates(current.interfaces, previous.interfaces, seconds)
     latest_filesystems = filesystems if current.filesystems is None else current.filesystems
-    return Sample(
+    return NodeMetricsSample(
         at=at,
         uptime=current.uptime,
         load=current.load,

@@ -27,7 +27,7 @@ class NodeRecorder(Protocol):
     def record_link(self, node: str, info: LinkInfo) -> None:
         """Record a change of the connection state."""
 
-    def record_sample(self, node: str, reply: bytes, *, facts: bool) -> None:
+    def record_sample(self, node: str, reply: bytes, *, is_facts_reply: bool) -> None:
         """Record a reply of the metrics loop."""
 
 
@@ -40,5 +40,5 @@ class EtcdCallRecorder(Protocol):
     def record_call(self, request: str, call: Callable[[], T]) -> T:
         """Run `call`, record its result or error, and pass it on."""
 
-    def record_readable(self, error: StoreError | None) -> None:
+    def record_key_read_outcome(self, error: StoreError | None) -> None:
         """Record that keys could be read, or why not."""

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import Cancelled, NasError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.threads import Deadline, DeadlineExceeded
 from nasclustergui.remote.procfs import NodeFacts, ProcReading, parse_facts, parse_reading, to_sample
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
-from nasclustergui.remote.ssh.login_output import PRINT_MARKER, LoginOutputFilter
+from nasclustergui.remote.ssh.login_output import ECHO_BEGIN_MARKER, LoginOutputFilter
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 
@@ -32,7 +32,7 @@ PROBE_TIMEOUT = 3.0  # Seconds for a node with missed replies to answer a keepal
 SAMPLE_GAP = 0.3  # Seconds between the two measurements of `sample_once`.
 BATCH_FRACTION = 0.1  # The part of the interval during which replies accumulate. Waking up costs more than parsing.
 
-OnSample = Callable[[str, Sample], None]
+OnSample = Callable[[str, NodeMetricsSample], None]
 
 
 # Each node runs a loop that sends one reply per request line and ends at EOF.
@@ -49,7 +49,7 @@ END = b"\n@end\n"  # Includes the preceding newline, because a mount point may e
 #   supports neither -l nor -x, so the parser filters as well.
 # - Both scripts are one line without single quotes, exclamation marks or double backslashes, so that any login shell
 #   passes them on unchanged.
-_SCRIPT = PRINT_MARKER + (
+_SCRIPT = ECHO_BEGIN_MARKER + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; LC_ALL=C; export PATH LC_ALL; "
     "if timeout -s KILL 3 df -l -B1 -P -T / >/dev/null 2>&1; "
     'then df="timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null"; '
@@ -111,7 +111,7 @@ class MetricsFeed:
         self.facts = NodeFacts()
         self.previous_reading: ProcReading | None = None
         self.filesystems: tuple[FileSystem, ...] = ()
-        self.sample: Sample | None = None
+        self.sample: NodeMetricsSample | None = None
         self.arrived_at = 0.0  # The Unix time of the latest data. Set by the connection's thread.
 
     def reset(self) -> None:
@@ -151,7 +151,7 @@ def open_loop(node: SshNode, deadline: Deadline) -> SshChannel:
         # OpenSSH accepts input only after it has started the command.
         deadline.wait_until(lambda: channel.send_ready() or channel.closed)
     except BaseException:
-        channel.abandon()
+        channel.terminate_and_close()
         raise
     return channel
 
@@ -175,7 +175,7 @@ class Sampler:
         self._unsubscribe: Callable[[], None] = lambda: None
 
     def start(self) -> None:
-        self._unsubscribe = self._nodes.listen(self._on_link)
+        self._unsubscribe = self._nodes.add_connection_listener(self._on_link)
         self._nodes.connect_all()
         self._thread = threading.Thread(target=self._run, name="sampler", daemon=True)
         self._thread.start()
@@ -189,7 +189,7 @@ class Sampler:
         if self._thread is not None:
             self._thread.join(1.0)
 
-    def catch_up(self) -> bool:
+    def sync_to_playback(self) -> bool:
         """Update `feeds` to the current time without I/O, and return whether that is possible: only in playback."""
         return False
 
@@ -249,11 +249,11 @@ class Sampler:
         except (NasError, DeadlineExceeded, Cancelled):
             feed.next_open_at = time.monotonic() + REOPEN_DELAY
         if channel is not None and self._stopped:
-            channel.abandon()
+            channel.terminate_and_close()
         elif channel is not None:
             feed.reset()
             feed.channel = channel
-            channel.listen(DataNotifier(lambda: self._enqueue(feed)))
+            channel.set_wakeup_event(DataNotifier(lambda: self._enqueue(feed)))
             self._enqueue(feed)
         feed.opening = False
 
@@ -297,7 +297,7 @@ class Sampler:
         feed.pending_request = b""
         feed.missed_replies = 0
         if feed.node.recorder is not None:
-            feed.node.recorder.record_sample(feed.node.name, reply, facts=request == FACTS)
+            feed.node.recorder.record_sample(feed.node.name, reply, is_facts_reply=request == FACTS)
         if request == FACTS:
             feed.facts = parse_facts(reply)
             return
@@ -315,13 +315,15 @@ class Sampler:
         feed.pending_request = b""
         feed.next_open_at = time.monotonic() + REOPEN_DELAY
         if channel is not None:
-            self._nodes.keepalive_pool.submit(channel.abandon)
+            self._nodes.keepalive_pool.submit(channel.terminate_and_close)
 
 
-def sample_once(node: SshNode, gap: float = SAMPLE_GAP, timeout: float = 15.0, job: Job | None = None) -> Sample:
-    """Take one sample, including file systems, with rates averaged over `gap` seconds.
+def sample_once(
+    node: SshNode, sample_interval: float = SAMPLE_GAP, timeout: float = 15.0, job: Job | None = None
+) -> NodeMetricsSample:
+    """Take one sample, including file systems, with rates averaged over `sample_interval` seconds.
 
-    `gap` should be at least 0.2, as the kernel counts in hundredths of a second. Raises NodeError, UnexpectedOutput or
+    `sample_interval` should be at least 0.2, as the kernel counts in 10 ms. Raises NodeError, UnexpectedOutput or
     Cancelled.
     """
     feed = MetricsFeed(node)
@@ -330,7 +332,7 @@ def sample_once(node: SshNode, gap: float = SAMPLE_GAP, timeout: float = 15.0, j
             feed.channel = open_loop(node, deadline)
             first = parse_reading(_request_reply(feed, READ_WITH_DF, deadline))
             sleep = time.sleep if job is None else job.sleep
-            sleep(gap)
+            sleep(sample_interval)
             second = parse_reading(_request_reply(feed, READ, deadline))
         except DeadlineExceeded:
             raise node.timeout_error(timeout) from None
@@ -338,7 +340,7 @@ def sample_once(node: SshNode, gap: float = SAMPLE_GAP, timeout: float = 15.0, j
             raise Unreachable(node.name, _("the connection was lost")) from error
         finally:
             if feed.channel is not None:
-                feed.channel.abandon()
+                feed.channel.terminate_and_close()
     return to_sample(second, first, time.time(), first.filesystems or ())
 
 

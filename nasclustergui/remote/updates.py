@@ -18,8 +18,8 @@ from typing import Any
 from nasclustergui import __version__
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, language
-from nasclustergui.core.resources import resource
-from nasclustergui.local.files import DEFAULT_LIMIT, read_limited, write_private
+from nasclustergui.core.resources import bundled_path
+from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, read_limited, write_private
 from nasclustergui.local.toml_files import read_toml
 
 MAX_MANIFEST_BYTES = 64 * 1024
@@ -72,7 +72,7 @@ class Release:
 
 def update_channel() -> UpdateChannel | None:
     """Return the update channel, or None if the package was built without one."""
-    file = resource("updates.toml")
+    file = bundled_path("updates.toml")
     if not file.is_file():
         return None
     data = read_toml(file)
@@ -107,7 +107,7 @@ class UpdateChecker:
     def _load_state(self) -> dict[str, float]:
         """Return the Unix times of the last check ("looked") and of the newest accepted manifest ("issued")."""
         try:
-            data = json.loads(read_limited(self._state_file, DEFAULT_LIMIT))
+            data = json.loads(read_limited(self._state_file, DEFAULT_MAX_FILE_BYTES))
             return {key: float(data[key]) for key in ("looked", "issued") if key in data}
         except (OSError, ValueError, TypeError, RecursionError):
             return {}

@@ -27,7 +27,7 @@ from nasclustergui.machines.certificates import install_pem_file, read_certifica
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.profile_driver import ProfileEdit
 
-ADMINISTRATOR_PROFILE = "profile.toml"
+ADMIN_PROFILE_FILENAME = "profile.toml"
 _EXPIRY_TOLERANCE = 3600.0  # Seconds that may pass between signing a certificate and verifying its expiry.
 
 
@@ -41,7 +41,7 @@ class CertificateSession(Protocol):
 
     def change_profile(self, change: ProfileEdit) -> None: ...
 
-    def stored_profile(self) -> Profile: ...
+    def read_stored_profile(self) -> Profile: ...
 
 
 class CertificateDriver:
@@ -54,10 +54,10 @@ class CertificateDriver:
         self._credentials = session.credentials or Credentials()
         self._authority = authority.StoredAuthority.for_profile(session.profile)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: each command checks its own input."""
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: no command starts background work."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -68,9 +68,11 @@ class CertificateDriver:
             case ("import-ca", certificate, key):
                 self._import_authority(Path(certificate), Path(key))
             case ("extend-ca",):
-                self._authority.extend(self._credentials)
+                self._authority.renew_ca_certificate(self._credentials)
             case ("issue-workstation",):
-                self._unlock().write_client_files(self._session.user or "admin", authority.workstation_folder(profile))
+                self._unlock().write_client_files(
+                    self._session.user or "admin", authority.local_certificate_dir(profile)
+                )
             case ("issue-node", name, owner, ca, certificate, key, *hosts):
                 signer = self._unlock()
                 issued = signer.issue(name, hosts)
@@ -97,7 +99,7 @@ class CertificateDriver:
                 is_stored = self._authority.exists() and certificates.is_encrypted(read_file(self._authority.key_file))
                 return "" if is_stored else str(authority.missing_authority_error())
             case "connected":
-                stored = self._session.stored_profile()
+                stored = self._session.read_stored_profile()
                 if _with_etcd_access(stored, args["endpoints"].split()) == stored:
                     return ""
                 return _("The profile file does not contain the change “{change}”.").format(change=args["endpoints"])
@@ -125,7 +127,7 @@ class CertificateDriver:
         """Renew a certificate or, in a file of trusted CAs, update the copy of the CA certificate."""
         old = self._read(node, path, job)
         if certificates.is_authority(old):
-            new = certificates.replace_in_bundle(old, self._authority.certificate().pem)
+            new = certificates.replace_in_bundle(old, self._authority.load_certificate().pem)
         else:
             new = self._unlock().renew(old)
         if node:
@@ -141,28 +143,28 @@ class CertificateDriver:
         self._require_trusted(self._authority.certificate_file)
         signer.write_client_files(name, folder)
         shared = administrator_profile(self._session.profile, Path("~", folder.name))
-        profiles.save_profile(shared, folder / ADMINISTRATOR_PROFILE)
+        profiles.save_profile(shared, folder / ADMIN_PROFILE_FILENAME)
 
     def _file_difference(self, node: str, path: str, job: Job) -> str:
         """Check that the file has a newly signed certificate, or the current CA certificate."""
         pem = self._read(node, path, job)
-        ca = self._authority.certificate()
+        ca = self._authority.load_certificate()
         earliest_expiry = wall_time() + authority.CERTIFICATE_LIFETIME - _EXPIRY_TOLERANCE
         if certificates.is_authority(pem):
             is_new = ca.pem in pem and ca.not_after >= earliest_expiry
         else:
-            expiry = certificates.read_certificate(pem).not_after
+            expiry = certificates.parse_certificate(pem).not_after
             is_new = certificates.is_signed_by(pem, ca.pem) and expiry >= min(earliest_expiry, ca.not_after)
         text = _("{file} on {node} does not contain the new certificate.")
         return "" if is_new else text.format(file=path, node=location_label(node))
 
     def _served_difference(self, node: str, path: str, url: str, job: Job) -> str:
-        from nasclustergui.remote.etcd.certs import served_certificate  # Imports gRPC.
+        from nasclustergui.remote.etcd.certs import fetch_served_certificate  # Imports gRPC.
 
-        served = served_certificate(url)
+        served = fetch_served_certificate(url)
         if served is None:
             return _("{url} is not responding.").format(url=url)
-        if certificates.only_certificates(served.pem) in self._read(node, path, job):
+        if certificates.certificate_blocks(served.pem) in self._read(node, path, job):
             return ""
         return _("{url} still serves another certificate.").format(url=url)
 
@@ -183,5 +185,5 @@ def _with_etcd_access(profile: Profile, endpoints: Sequence[str]) -> Profile:
     """Add the endpoints to the profile and, unless it has a certificate, this workstation's certificate."""
     etcd = replace(profile.etcd, endpoints=tuple(dict.fromkeys((*profile.etcd.endpoints, *endpoints))))
     if not etcd.cert:
-        etcd = authority.with_client_files(etcd, authority.workstation_folder(profile))
+        etcd = authority.with_client_files(etcd, authority.local_certificate_dir(profile))
     return replace(profile, etcd=etcd)

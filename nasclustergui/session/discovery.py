@@ -15,8 +15,8 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.machines.daemons.catalog import CATALOG, ClusterService
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.machines.daemons.catalog import KNOWN_SERVICES, ClusterService
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.recording.states import StateRecorder, record_and_replay
@@ -56,7 +56,7 @@ class DiscoveryState:
     available: bool = True
 
 
-UNAVAILABLE = DiscoveryState(available=False)
+DISCOVERY_UNAVAILABLE = DiscoveryState(available=False)
 
 
 def discovery_modules() -> tuple[tuple[Subsystem[Any, Any], ModuleType], ...]:
@@ -72,7 +72,7 @@ def _modules(all_subsystems: tuple[Subsystem[Any, Any], ...]) -> tuple[tuple[Sub
 
 def known_services() -> tuple[ClusterService, ...]:
     """Return all services that a scan can recognize: the built-in catalog, plus those defined by subsystems."""
-    services = {service.id: service for service in CATALOG}
+    services = {service.id: service for service in KNOWN_SERVICES}
     services |= {service.id: service for _subsystem, module in discovery_modules() for service in module.SERVICES}
     return tuple(services.values())
 
@@ -89,14 +89,14 @@ class DiscoveryReader:
             name=_("Discovery"),
             read_method=DiscoveryReader.read,
             source=cluster,
-            fallback_state=UNAVAILABLE,
+            fallback_state=DISCOVERY_UNAVAILABLE,
         )
 
     @record_and_replay
     def read(self, job: Job) -> DiscoveryState:
         """Scan the connected nodes and read the dismissals. Other nodes keep their last scan."""
         tasks: dict[str, Any] = {"scan": partial(self._scan, self._connected()), "dismissals": self._try_dismissals}
-        results = gather(tasks, job)
+        results = gather_outcomes(tasks, job)
         if isinstance(results["scan"], NasError):
             raise results["scan"]
         return self._with_dismissals(results["scan"], results["dismissals"])
@@ -116,7 +116,7 @@ class DiscoveryReader:
     def read_dismissals(self, job: Job) -> Mapping[str, Dismissal]:
         """Read the dismissals from the store or from this workstation's files. Raises NasError."""
         dismissals, _malformed = shared_settings.parse(
-            shared_settings.read(self._cluster, DISMISSED_PREFIX, job), folder="", kind=Dismissal
+            shared_settings.read(self._cluster, DISMISSED_PREFIX, job), folder="", value_type=Dismissal
         )
         return dismissals
 
@@ -126,7 +126,7 @@ class DiscoveryReader:
         except NasError as error:
             return error
         except Cancelled:  # If the job was not cancelled, the password prompt was.
-            job.check()
+            job.raise_if_cancelled()
             return NasError(_("The login was cancelled."))
 
     def _with_dismissals(self, state: DiscoveryState, result: Mapping[str, Dismissal] | NasError) -> DiscoveryState:
@@ -137,12 +137,12 @@ class DiscoveryReader:
 
     def _connected(self) -> list[str]:
         nodes = self._cluster.nodes
-        return [name for name in nodes if nodes.link(name).state is LinkState.ONLINE]
+        return [name for name in nodes if nodes.link_info(name).state is LinkState.ONLINE]
 
     def _scan(self, names: Iterable[str], job: Job) -> DiscoveryState:
         services = known_services()
         nodes = self._cluster.nodes
-        results = gather({name: partial(read_daemons, nodes[name], services=services) for name in names}, job)
+        results = gather_outcomes({name: partial(read_daemons, nodes[name], services=services) for name in names}, job)
         self._last_scans |= {name: result for name, result in results.items() if isinstance(result, NodeDaemons)}
         scans = dict(self._last_scans)
         for name in self._connected():

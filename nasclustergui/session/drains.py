@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.registry import configured_subsystems
@@ -20,7 +20,7 @@ def reject_drained_nodes(session: Session, nodes: Iterable[str]) -> None:
             try:
                 state = run_without_progress(_("Check for drained nodes"), session.require_manager(subsystem).read)
             except NasError as error:
-                print_note(_("Could not check whether a node is drained: {reason}").format(reason=error))
+                print_stderr(_("Could not check whether a node is drained: {reason}").format(reason=error))
             else:
                 drained |= subsystem.drained_nodes(state)
     for node in nodes:

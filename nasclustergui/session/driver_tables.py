@@ -1,4 +1,4 @@
-"""Collects the checks, follow functions, runners and verifiers that a subsystem's features define for plan steps."""
+"""Collects the preconditions, task waiters, command runners and verifiers of a subsystem's features."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ class DriverTables:
     """The merged tables of the given modules, imported on first use. Each module defines only the tables it needs.
 
     Attributes:
-        checks: From `CHECKS`: the function for each `Step.check`, a precondition tested just before the step.
-        follows: From `FOLLOWS`: the function for each `Step.follow`, which waits for the work that the step started.
-        runs: From `RUNS`: the function that runs a command, by the command's first arguments.
+        preconditions: From `PRECONDITIONS`: the function for each `Step.precondition`, tested just before the step.
+        task_waiters: From `TASK_WAITERS`: the function for each `Step.background_task`, which waits for its end.
+        command_runners: From `COMMAND_RUNNERS`: the function that runs a command, by the command's first arguments.
         verifiers: From `VERIFIERS`: the function for each `Postcondition.verifier`, which reads back the effect.
     """
 
@@ -25,15 +25,15 @@ class DriverTables:
         self._modules = modules
 
     def runner_for(self, argv: tuple[str, ...]) -> Callable[..., Result] | None:
-        """Return the function in `runs` for the longest prefix of these arguments, if there is one."""
-        prefixes = [prefix for prefix in self.runs if argv[: len(prefix)] == prefix]
-        return self.runs[max(prefixes, key=len)] if prefixes else None
+        """Return the function in `command_runners` for the longest prefix of these arguments, if there is one."""
+        prefixes = [prefix for prefix in self.command_runners if argv[: len(prefix)] == prefix]
+        return self.command_runners[max(prefixes, key=len)] if prefixes else None
 
     def _merge(self, table: str) -> Mapping[Any, Any]:
         drivers = (import_module(f"{self._package}.{name}") for name in self._modules)
         return {name: function for driver in drivers for name, function in getattr(driver, table, {}).items()}
 
-    checks = cached_property(lambda self: self._merge("CHECKS"))
-    follows = cached_property(lambda self: self._merge("FOLLOWS"))
+    preconditions = cached_property(lambda self: self._merge("PRECONDITIONS"))
+    task_waiters = cached_property(lambda self: self._merge("TASK_WAITERS"))
     verifiers = cached_property(lambda self: self._merge("VERIFIERS"))
-    runs = cached_property(lambda self: self._merge("RUNS"))
+    command_runners = cached_property(lambda self: self._merge("COMMAND_RUNNERS"))

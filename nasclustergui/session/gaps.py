@@ -7,7 +7,12 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
-from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, unchecked_service_gap, with_container_note
+from nasclustergui.machines.daemons.coverage import (
+    CoverageGap,
+    DaemonInventory,
+    unchecked_service_gap,
+    with_container_note,
+)
 from nasclustergui.session.discovery import discovery_modules, known_services
 
 if TYPE_CHECKING:
@@ -36,12 +41,12 @@ class DiscoveredCluster(Protocol):
     def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
 
 
-def find_gaps(state: DiscoveredCluster) -> tuple[Gap, ...]:
+def find_coverage_gaps(state: DiscoveredCluster) -> tuple[CoverageGap, ...]:
     """Return everything that exists but is not checked, including gaps that a user has dismissed."""
     if not state.discovery.scans:
         return ()
     inventory = _inventory(state)
-    gaps: list[Gap] = []
+    gaps: list[CoverageGap] = []
     for subsystem, module in discovery_modules():
         if hasattr(module, "find_gaps"):
             gaps += module.find_gaps(state.fresh_state_of(subsystem), inventory)
@@ -49,17 +54,17 @@ def find_gaps(state: DiscoveredCluster) -> tuple[Gap, ...]:
     return tuple(gaps)
 
 
-def unsupported_services(inventory: DaemonInventory) -> Iterator[Gap]:
+def unsupported_services(inventory: DaemonInventory) -> Iterator[CoverageGap]:
     """Yield a gap for each running service that no subsystem supports."""
     supported = {service.id for _subsystem, module in discovery_modules() for service in module.SERVICES}
-    running = {daemon.service for scan in inventory.scans.values() for daemon in scan.daemons}
+    running = {daemon.service_id for scan in inventory.scans.values() for daemon in scan.daemons}
     for service in known_services():
         if service.id not in running - supported:
             continue
         reason = _("The application cannot check {service}.").format(service=service.name)
-        todo = _("Check it with its own tools before a reboot.")
+        advice = _("Check it with its own tools before a reboot.")
         for node, daemons in inventory.nodes_running(service):
-            yield unchecked_service_gap(service, node, with_container_note(reason, daemons), todo)
+            yield unchecked_service_gap(service, node, with_container_note(reason, daemons), advice)
 
 
 def _inventory(state: DiscoveredCluster) -> DaemonInventory:

@@ -1,8 +1,8 @@
 """The resource paths of plans about nodes, and the subsystems that a plan may have changed. No I/O.
 
-A plan lists the resources that it changes as paths in `Plan.touches`. Plans whose paths overlap never run together.
-These are not file paths: "node/NAME/system" stands for a node's /etc/hosts and systemd units, and "node/NAME" for
-everything on that node.
+A plan lists the resources that it changes as paths in `Plan.affected_resources`. Plans whose paths overlap never run
+together. These are not file paths: "node/NAME/system" stands for a node's /etc/hosts and systemd units, and "node/NAME"
+for everything on that node.
 """
 
 from __future__ import annotations
@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from nasclustergui.core.plan import Plan, Step
-from nasclustergui.core.resource_paths import overlap, resource_path
+from nasclustergui.core.resource_paths import resource_path, resources_overlap
 
 
-def system_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
+def system_resource_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     """Return the system paths (host names, services) of the node and of every other node that the steps change.
 
     Bricks are not included, because work on them can take days.
@@ -23,9 +23,9 @@ def system_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     return tuple(resource_path("node", name, "system") for name in dict.fromkeys((node, *others)))
 
 
-def membership_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
+def membership_resource_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     """Return the paths for adding or removing a node: the node, its bricks, and the other nodes' systems."""
-    _own_system, *other_systems = system_paths(node, steps)
+    _own_system, *other_systems = system_resource_paths(node, steps)
     return (resource_path("node", node), *other_systems)
 
 
@@ -33,4 +33,8 @@ def subsystems_changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:
     """Return the subsystems that the plan may have changed. A step that belongs to none of them may affect all."""
     drivers = {step.driver for step in plan.steps}
     affects_all = not drivers <= set(subsystems)
-    return {name for name in subsystems if affects_all or name in drivers or overlap(plan.touches, (name,))}
+    return {
+        name
+        for name in subsystems
+        if affects_all or name in drivers or resources_overlap(plan.affected_resources, (name,))
+    }

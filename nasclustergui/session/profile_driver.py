@@ -15,10 +15,10 @@ from nasclustergui.core.profile import (
     NodeService,
     Profile,
     with_balancer,
-    with_endpoint,
+    with_etcd_endpoint,
     with_role,
     with_service_nodes,
-    without_endpoint,
+    without_etcd_endpoint,
     without_node,
 )
 from nasclustergui.core.store_kind import StoreKind, with_cluster_store
@@ -27,7 +27,7 @@ ProfileEdit = Callable[[Profile], Profile]
 
 
 class ProfileDriver:
-    """Runs profile steps. For each step, the executor calls `check`, `run`, `follow` (wait) and `verify`."""
+    """Runs the plan steps that edit the profile file; see `execution.driver.Driver`."""
 
     runs_on_workstation = True
 
@@ -39,14 +39,14 @@ class ProfileDriver:
         self._apply_edit = change
         self._read_stored = stored
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: the edits are idempotent and have no preconditions."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         self._apply_edit(parse_profile_edit(command.argv[2:]))
         return Result(0, stdout="")
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: an edit starts no background work."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
@@ -59,10 +59,10 @@ class ProfileDriver:
         return _("The profile file does not contain the change “{change}”.").format(change=arguments)
 
 
-def verified_in_profile(step: Step) -> Step:
+def with_profile_postconditions(step: Step) -> Step:
     """Add postconditions for the command and the undo command of a profile step."""
-    undo = [_profile_reflects(step.undo)] if step.undo is not None else []
-    return step.verified_by(_profile_reflects(step.command), undo=undo)
+    undo = [_profile_reflects(step.undo_command)] if step.undo_command is not None else []
+    return step.with_postconditions(_profile_reflects(step.command), after_undo=undo)
 
 
 def _profile_reflects(command: Command) -> Postcondition:
@@ -75,9 +75,9 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
     """Return the edit that the arguments of `nasclustergui profile` describe. Raises InvalidInput."""
     match arguments:
         case ("endpoint", "add", url):
-            return lambda profile: with_endpoint(profile, url)
+            return lambda profile: with_etcd_endpoint(profile, url)
         case ("endpoint", "remove", url):
-            return lambda profile: without_endpoint(profile, url)
+            return lambda profile: without_etcd_endpoint(profile, url)
         case ("balancer", "add", node):
             return lambda profile: with_balancer(profile, node)
         case (service, "add", node) if service in tuple(NodeService):

@@ -16,14 +16,14 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import Reader, Replanner
-from nasclustergui.core.store_kind import StoreKind, cluster_store, no_store_error, require_cluster_store
+from nasclustergui.core.recipe import PlanInputReader, Replanner
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind, no_store_error, require_cluster_store_kind
 from nasclustergui.execution.driver import Driver
 from nasclustergui.execution.executor import Executor
-from nasclustergui.execution.guard import Guard, NoGuard
+from nasclustergui.execution.guard import ClusterLockGuard, NullLockGuard
 from nasclustergui.local import profiles
 from nasclustergui.local.audit import AuditLog, local_user_name
 from nasclustergui.local.credentials import Credentials
@@ -64,18 +64,18 @@ class Session:
 
     Attributes:
         nodes: The SSH connections.
-        machines: Reads the state of the nodes.
-        discovery: Detects the daemons on the nodes.
+        nodes_manager: Reads the state of the nodes.
+        discovery_reader: Detects the daemons on the nodes.
         user: The local user, for the audit log and jobs.
-        guard: The cluster lock.
+        cluster_lock: The cluster lock.
         file: The profile's file, which plans may edit, or None.
-        live: Whether the cluster is polled until the session is closed.
+        is_polling: Whether the cluster is polled until the session is closed.
         drivers: The objects that run the steps of plans, by the name in `Step.driver`.
         plan_input_readers: By type, the functions with which `replan` re-reads data that spans several subsystems.
         on_change: Called from a background thread with a subsystem's ID when its state has changed. Set it before
             `start`.
         playback: The recording that is replayed, or None for a live cluster.
-        recorder: Records what is read; see `record`.
+        recorder: Records what is read; see `start_recording`.
     """
 
     def __init__(
@@ -91,43 +91,47 @@ class Session:
         self.credentials = credentials
         self.user = local_user_name()
         self.nodes = nodes or SshNodes(profile, credentials)
-        self.machines = NodesManager(self.nodes, sampler)
+        self.nodes_manager = NodesManager(self.nodes, sampler)
         self.playback: Playback | None = None
         self.recorder: Recorder | None = None
-        self.discovery = DiscoveryReader(self)
+        self.discovery_reader = DiscoveryReader(self)
         self.file: Path | None = None
-        self.live = False
+        self.is_polling = False
         self._closed = False
         self.on_change: Callable[[str], None] = lambda _subsystem: None
         self._managers: dict[str, Manager[Any]] = {}
         self._lock = threading.RLock()
         self.audit = AuditLog(audit_file())
-        self.guard = self._create_guard()
+        self.cluster_lock = self._create_guard()
         self.drivers = SessionDrivers(self)
-        self.plan_input_readers: dict[type, Reader] = {
-            DiskSurvey: lambda old, replanner: self.machines.survey_disks(old.node, replanner.job)
+        self.plan_input_readers: dict[type, PlanInputReader] = {
+            DiskSurvey: lambda old, replanner: self.nodes_manager.survey_disks(old.node, replanner.job)
         }
         self.executor = Executor(
-            drivers=self.drivers, audit=self.audit, profile=profile, guard=self.guard, replan=self.replan
+            drivers=self.drivers,
+            audit=self.audit,
+            profile=profile,
+            cluster_lock_guard=self.cluster_lock,
+            replan=self.replan,
         )
 
-    def _create_guard(self) -> Guard:
+    def _create_guard(self) -> ClusterLockGuard:
         for subsystem in subsystems():
-            if subsystem.id == cluster_store(self.profile) and subsystem.has_cluster_lock:
-                return subsystem.guard(self, self.manager(subsystem))
-        return NoGuard(str(no_store_error()))
+            if subsystem.id == cluster_store_kind(self.profile) and subsystem.has_cluster_lock:
+                return subsystem.create_cluster_lock(self, self.manager(subsystem))
+        return NullLockGuard(str(no_store_error()))
 
     # ---- Subsystems
 
-    def has(self, subsystem: Subsystem[Any, Any]) -> bool:
-        return subsystem.absence_error(self.profile) is None
+    def has_subsystem(self, subsystem: Subsystem[Any, Any]) -> bool:
+        return subsystem.not_configured_error(self.profile) is None
 
     def require_manager(self, subsystem: Subsystem[S, M]) -> M:
         """Return the subsystem's manager, the object that reads its state and runs its plan steps.
 
         Raises InvalidInput, with a hint, if the cluster does not have the service.
         """
-        error = subsystem.absence_error(self.profile)
+        error = subsystem.not_configured_error(self.profile)
         if error is not None:
             raise error
         manager = self.manager(subsystem)
@@ -137,11 +141,11 @@ class Session:
 
     def manager(self, subsystem: Subsystem[S, M]) -> M | None:
         """Return the subsystem's manager, or None if it has none in this cluster."""
-        if not subsystem.has_state or not self.has(subsystem):
+        if not subsystem.has_state or not self.has_subsystem(subsystem):
             return None
         with self._lock:
             if subsystem.id not in self._managers:
-                manager = None if self._closed else subsystem.connect(self)
+                manager = None if self._closed else subsystem.create_manager(self)
                 if manager is None:
                     raise Cancelled
                 manager.state_recorder = StateRecorder(
@@ -164,7 +168,7 @@ class Session:
 
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
         """Return a store, by default the cluster's own; see `subsystem.Cluster`."""
-        return self._store_manager(kind or require_cluster_store(self.profile)).key_value_store()
+        return self._store_manager(kind or require_cluster_store_kind(self.profile)).key_value_store()
 
     def _store_manager(self, kind: StoreKind) -> Manager[Any]:
         manager: Manager[Any] = self.require_manager(
@@ -172,7 +176,7 @@ class Session:
         )
         return manager
 
-    def changed(self, subsystem: str) -> None:
+    def request_refresh(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem with this ID."""
         self.on_change(subsystem)
 
@@ -192,7 +196,7 @@ class Session:
         for manager in managers:
             manager.apply_profile(self.profile)
 
-    def stored_profile(self) -> Profile:
+    def read_stored_profile(self) -> Profile:
         """Read the profile from its file, or return the active one if there is no file. Raises InvalidInput."""
         return self.profile if self.file is None else profiles.read_profile(self.file)
 
@@ -206,37 +210,37 @@ class Session:
             readers |= manager.plan_input_readers()
         return Replanner(readers, job).replan(plan)
 
-    def expire(self, plan: Plan | None = None) -> None:
+    def invalidate_cache(self, plan: Plan | None = None) -> None:
         """Discard cached data: all of it, or that of the subsystems that the plan may have changed."""
         managers = self.managers()
         for name in managers if plan is None else subsystems_changed_by(plan, managers):
-            managers[name].expire()
+            managers[name].invalidate_cache()
         if plan is None or any(step.driver not in managers for step in plan.steps):
-            self.machines.disk_reader.expire()
+            self.nodes_manager.disk_reader.clear_cache()
 
     # ---- Reading
 
-    def record(self, recorder: Recorder) -> None:
+    def start_recording(self, recorder: Recorder) -> None:
         """Record the cluster's responses until `close`. Call it before the first reading."""
         self.recorder = recorder
-        self.nodes.record(recorder)
+        self.nodes.start_recording(recorder)
 
     def start(self, on_sample: OnSample) -> None:
         """Start connecting and sampling in the background. `on_sample` is called from a background thread."""
-        self.live = True
+        self.is_polling = True
         for name in self.nodes:
             self.nodes[name].prepare_for_polling()
         self.nodes.connect_all()
-        self.machines.start(on_sample)
+        self.nodes_manager.start(on_sample)
 
-    def disks(self, job: Job | None = None) -> tuple[Disk, ...]:
+    def read_disks(self, job: Job | None = None) -> tuple[Disk, ...]:
         """Return the nodes' disks. `ClusterState.with_disk_usage` adds which volumes use them."""
-        return self.machines.disks(job)
+        return self.nodes_manager.read_candidate_disks(job)
 
     def connect_and_read_disks(self, job: Job) -> tuple[Disk, ...]:
         """Wait for the nodes to connect, then return their disks."""
         self.nodes.connect_all(wait=CONNECT_TIMEOUT)
-        return self.disks(job)
+        return self.read_disks(job)
 
     def skip_slow_nodes(self) -> None:
         """Keep offline nodes from delaying a single reading, as on the command line, for longer than necessary."""
@@ -244,45 +248,49 @@ class Session:
         def offline_nodes(job: Job) -> frozenset[str]:
             return frozenset(name for manager in self.managers().values() for name in manager.disconnected_nodes(job))
 
-        arguments = (self.nodes, offline_nodes, CONNECT_TIMEOUT, Job("skip-slow-nodes", quiet=True))
+        arguments = (self.nodes, offline_nodes, CONNECT_TIMEOUT, Job("skip-slow-nodes", unlisted=True))
         threading.Thread(target=skip_slow_nodes, args=arguments, name="skip-slow-nodes", daemon=True).start()
 
     def read_all(self, job: Job) -> ClusterState:
         """Read everything once, in parallel, for the command line. Failures are returned in `errors`."""
         self.nodes.connect_all()
         tasks: dict[str, Callable[[Job], Any]] = {
-            "nodes": lambda inner: self.machines.read_once(inner, gap=SAMPLE_GAP, wait=CONNECT_TIMEOUT)
+            "nodes": lambda inner: self.nodes_manager.sample_once(
+                inner, sample_interval=SAMPLE_GAP, connect_timeout=CONNECT_TIMEOUT
+            )
         }
         for subsystem in configured_subsystems(self.profile):
             if subsystem.has_state:
                 tasks[subsystem.id] = partial(self._read_once, subsystem)
-        tasks["discovery"] = self.discovery.read_once
-        results = gather(tasks, job)
+        tasks["discovery"] = self.discovery_reader.read_once
+        results = gather_outcomes(tasks, job)
         scan = results.pop("discovery", None)
         errors = {name: result for name, result in results.items() if isinstance(result, NasError)}
         states = {name: result for name, result in results.items() if name not in errors}
         read_at = dict.fromkeys(states, wall_time())
         nodes = states.pop("nodes", None)
-        nodes_state = nodes if isinstance(nodes, NodesState) else self.machines.read()
+        nodes_state = nodes if isinstance(nodes, NodesState) else self.nodes_manager.current_state()
         discovery = scan if isinstance(scan, DiscoveryState) else DiscoveryState()
         state = ClusterState(
             profile=self.profile,
             nodes=nodes_state,
-            states=states,
-            errors=errors,
+            states_by_subsystem=states,
+            read_errors=errors,
             read_at=read_at,
             discovery=discovery,
         )
-        if not state.gaps:  # No unchecked services, so there is no need to ask the store which ones were dismissed.
+        if (
+            not state.coverage_gaps
+        ):  # No unchecked services, so there is no need to ask the store which ones were dismissed.
             return state
-        return replace(state, discovery=self.discovery.add_dismissals(discovery, job))
+        return replace(state, discovery=self.discovery_reader.add_dismissals(discovery, job))
 
     def _read_once(self, subsystem: Subsystem[S, Any], job: Job) -> S:
         """Create the manager in the thread that reads it, so that no subsystem waits for another's imports."""
         state: S = self.require_manager(subsystem).read_once(job)
         return state
 
-    def read_in_full(self, job: Job) -> ClusterState:
+    def read_all_with_details(self, job: Job) -> ClusterState:
         """Like `read_all`, but also read the slow details that a one-time health assessment needs."""
         state = self.read_all(job)
         if not all(node.online for node in state.nodes.nodes):  # A service might block waiting for the offline node.
@@ -290,7 +298,10 @@ class Session:
         managers = self.managers()
         return replace(
             state,
-            states={name: managers[name].with_details(reading, job) for name, reading in state.states.items()},
+            states_by_subsystem={
+                name: managers[name].read_slow_details(reading, job)
+                for name, reading in state.states_by_subsystem.items()
+            },
         )
 
     def close(self) -> None:
@@ -301,10 +312,10 @@ class Session:
             managers = tuple(self._managers.values())
         for manager in managers:
             manager.close()
-        self.machines.close()
+        self.nodes_manager.close()
         self.nodes.close()
         if self.recorder is not None:
-            self.recorder.end()
+            self.recorder.close_in_background()
 
 
 class SessionDrivers(Mapping[str, Driver]):
@@ -312,9 +323,9 @@ class SessionDrivers(Mapping[str, Driver]):
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        profile = ProfileDriver(session.change_profile, session.stored_profile)
+        profile = ProfileDriver(session.change_profile, session.read_stored_profile)
         self.builtin: dict[str, Driver] = {
-            "nodes": session.machines,
+            "nodes": session.nodes_manager,
             "profile": profile,
             LOCAL_FILES_DRIVER: FilesDriver(session),
         }

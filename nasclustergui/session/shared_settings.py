@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TypeVar
 from urllib.parse import quote, unquote
 
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
@@ -20,7 +20,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.local.files import read_limited, save_text
 from nasclustergui.local.paths import cluster_folder_name, data_dir
 from nasclustergui.remote.keyvalue.txn import Txn
@@ -35,7 +35,7 @@ LOCAL_FILES_DRIVER = "files"  # The driver for steps that change the local files
 
 def read(cluster: Cluster, prefix: str, job: Job) -> dict[str, str]:
     """Return the values under a prefix such as "/cluster/monitoring/", by the rest of their key. Raises NasError."""
-    if cluster_store(cluster.profile):
+    if cluster_store_kind(cluster.profile):
         items = cluster.key_value_store().get_prefix(prefix, job=job).items
         return {item.key[len(prefix.encode()) :].decode("utf-8", "replace"): item.text for item in items}
     return read_local(cluster.profile.name, prefix)
@@ -54,7 +54,7 @@ def read_local(cluster: str, prefix: str) -> dict[str, str]:
         raise NasError(_("The cluster-wide settings cannot be read."), details=str(error)) from error
 
 
-def parse(texts: Mapping[str, str], folder: str, kind: type[T]) -> tuple[dict[str, T], tuple[str, ...]]:
+def parse(texts: Mapping[str, str], folder: str, value_type: type[T]) -> tuple[dict[str, T], tuple[str, ...]]:
     """Decode the values in a folder such as "rules/".
 
     Return them by the rest of their key, and the keys of malformed ones.
@@ -64,13 +64,13 @@ def parse(texts: Mapping[str, str], folder: str, kind: type[T]) -> tuple[dict[st
     for name, text in texts.items():
         if name.startswith(folder):
             try:
-                values[name[len(folder) :]] = from_plain(kind, json.loads(text))
+                values[name[len(folder) :]] = from_json_data(value_type, json.loads(text))
             except (TypeError, KeyError, ValueError, AttributeError, RecursionError):
                 malformed.append(name)
     return values, tuple(malformed)
 
 
-def put(
+def put_step(
     title: str,
     key: str,
     value: object,
@@ -91,10 +91,10 @@ def put(
         node="",
         command=_command(key, value, store, cluster),
         driver=store.value if store else LOCAL_FILES_DRIVER,
-        undo=undo,
-        args=args,
+        undo_command=undo,
+        driver_args=args,
     )
-    return step.verified_by(_is_stored(key, value), undo=[_is_stored(key, before)])
+    return step.with_postconditions(_is_stored(key, value), after_undo=[_is_stored(key, before)])
 
 
 def _is_stored(key: str, value: object) -> Postcondition:
@@ -104,7 +104,7 @@ def _is_stored(key: str, value: object) -> Postcondition:
     """
     if value is None:
         return Postcondition(_("{key} is deleted").format(key=key), "stored", {"path": key}, driver=LOCAL_FILES_DRIVER)
-    args = {"path": key, "sha256": _digest(json.dumps(to_plain(value)))}
+    args = {"path": key, "sha256": _digest(json.dumps(to_json_data(value)))}
     return Postcondition(_("{key} is stored").format(key=key), "stored", args, driver=LOCAL_FILES_DRIVER)
 
 
@@ -113,13 +113,13 @@ def _digest(text: str) -> str:
 
 
 def _command(key: str, value: object, store: StoreKind | None, cluster: str) -> Command:
-    text = json.dumps(to_plain(value))
+    text = json.dumps(to_json_data(value))
     if store:
-        return Txn.unconditional(Delete(key) if value is None else Put(key, text)).command(store)
+        return Txn.unconditional(Delete(key) if value is None else Put(key, text)).to_command(store)
     path = str(_folder(cluster) / quote(key, safe=""))
     if value is None:
-        return Command(("rm", "-f", path), root=False)
-    return Command(("tee", path), root=False, stdin=text.encode())
+        return Command(("rm", "-f", path), needs_root=False)
+    return Command(("tee", path), needs_root=False, stdin=text.encode())
 
 
 def _folder(cluster: str) -> Path:
@@ -128,7 +128,7 @@ def _folder(cluster: str) -> Path:
 
 
 class FilesDriver:
-    """Runs the steps of `put` for a cluster without a store, and verifies them for all clusters.
+    """Runs the steps of `put_step` for a cluster without a store, and verifies them for all clusters.
 
     The commands are emulated rather than run, because Windows does not have them.
     """
@@ -138,7 +138,7 @@ class FilesDriver:
     def __init__(self, cluster: Cluster | None = None) -> None:
         self._cluster = cluster
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: there are no preconditions."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -155,7 +155,7 @@ class FilesDriver:
                 raise NasError(message) from error
         return Result(0, stdout="")
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: there is no background work to wait for."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:

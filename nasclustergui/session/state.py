@@ -15,12 +15,12 @@ from nasclustergui.core.disks import Disk, find_mount_point
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.profile import Profile
-from nasclustergui.machines.daemons.coverage import Gap
+from nasclustergui.machines.daemons.coverage import CoverageGap
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.registry import configured_subsystems, subsystems
-from nasclustergui.session.discovery import UNAVAILABLE, DiscoveryState
-from nasclustergui.session.gaps import find_gaps
+from nasclustergui.session.discovery import DISCOVERY_UNAVAILABLE, DiscoveryState
+from nasclustergui.session.gaps import find_coverage_gaps
 from nasclustergui.subsystem import NodeComponent, Role, Subsystem
 
 S = TypeVar("S")
@@ -34,47 +34,47 @@ class ClusterState:
     """The latest reading of the whole cluster.
 
     Attributes:
-        states: The last good state by subsystem ID. Subsystems that were never read are missing.
-        errors: Why the latest reading failed, by subsystem ID. The older state is kept.
+        states_by_subsystem: The last good state by subsystem ID. Subsystems that were never read are missing.
+        read_errors: Why the latest reading failed, by subsystem ID. The older state is kept.
         read_at: The Unix time of the last good reading, by subsystem ID.
         nodes_with_leftovers: By subsystem ID, the nodes that still hold its data although they are no longer members.
-        machines: The results of detailed inspections by node. They are read rarely, and each part has its own time.
+        machine_details: Inspection results by node. They are read rarely, and each part has its own time.
         discovery: The cluster daemons on the nodes, and their listening ports.
     """
 
     profile: Profile
     nodes: NodesState = field(default_factory=NodesState)
-    states: Mapping[str, Any] = field(default_factory=dict)
-    errors: Mapping[str, NasError] = field(default_factory=dict)
+    states_by_subsystem: Mapping[str, Any] = field(default_factory=dict)
+    read_errors: Mapping[str, NasError] = field(default_factory=dict)
     read_at: Mapping[str, float] = field(default_factory=dict)
     nodes_with_leftovers: Mapping[str, frozenset[str]] = field(default_factory=dict)
-    machines: Mapping[str, MachineDetails] = field(default_factory=dict)
-    discovery: DiscoveryState = UNAVAILABLE
+    machine_details: Mapping[str, MachineDetails] = field(default_factory=dict)
+    discovery: DiscoveryState = DISCOVERY_UNAVAILABLE
 
     @cached_property
-    def gaps(self) -> tuple[Gap, ...]:
+    def coverage_gaps(self) -> tuple[CoverageGap, ...]:
         """Everything that exists in the cluster but is not checked, including what users have dismissed."""
-        return find_gaps(self)
+        return find_coverage_gaps(self)
 
     def state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's last good state."""
-        return self.states.get(subsystem.id)
+        return self.states_by_subsystem.get(subsystem.id)
 
     def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's state, or None if its latest reading failed."""
-        return None if subsystem.id in self.errors else self.state_of(subsystem)
+        return None if subsystem.id in self.read_errors else self.state_of(subsystem)
 
     @cached_property
     def subsystem_states(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
         """The subsystems that have been read, each with its last good state."""
-        candidates = ((subsystem, self.states.get(subsystem.id)) for subsystem in subsystems())
+        candidates = ((subsystem, self.states_by_subsystem.get(subsystem.id)) for subsystem in subsystems())
         return tuple((subsystem, state) for subsystem, state in candidates if state is not None)
 
     @cached_property
     def fresh_subsystem_states(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
         """The subsystems whose latest reading succeeded, each with its state."""
         return tuple(
-            (subsystem, state) for subsystem, state in self.subsystem_states if subsystem.id not in self.errors
+            (subsystem, state) for subsystem, state in self.subsystem_states if subsystem.id not in self.read_errors
         )
 
     @property
@@ -83,18 +83,18 @@ class ClusterState:
         return self.fresh_subsystem_states
 
     @cached_property
-    def unread(self) -> tuple[Subsystem[Any, Any], ...]:
+    def never_read_subsystems(self) -> tuple[Subsystem[Any, Any], ...]:
         """The configured subsystems that have never been read successfully."""
         return tuple(
             subsystem
             for subsystem in configured_subsystems(self.profile)
-            if subsystem.has_state and subsystem.id not in self.states
+            if subsystem.has_state and subsystem.id not in self.states_by_subsystem
         )
 
     @cached_property
     def offline_nodes(self) -> frozenset[str]:
         """The unreachable nodes, except those whose services are reported as working by their peers."""
-        unreachable = (node for node in self.nodes.nodes if node.link is Link.LOST)
+        unreachable = (node for node in self.nodes.nodes if node.connection_state is Link.LOST)
         return frozenset(
             node.name
             for node in unreachable
@@ -105,11 +105,13 @@ class ClusterState:
     def unreachable_but_serving_nodes(self) -> frozenset[str]:
         """The unreachable nodes on which a service has responded since, so they are neither off nor frozen."""
         return frozenset(
-            node.name for node in self.nodes.nodes if node.link is Link.LOST and self._service_responded(node)
+            node.name
+            for node in self.nodes.nodes
+            if node.connection_state is Link.LOST and self._service_responded(node)
         )
 
     def _service_responded(self, node: NodeState) -> bool:
-        since = (node.seen_at or 0.0) + READING_MARGIN
+        since = (node.last_seen_at or 0.0) + READING_MARGIN
         newer = (
             (subsystem, state)
             for subsystem, state in self.fresh_subsystem_states
@@ -125,7 +127,7 @@ class ClusterState:
         candidates = (
             subsystem
             for subsystem in configured_subsystems(self.profile)
-            if subsystem.id in self.states or subsystem.id in self.errors
+            if subsystem.id in self.states_by_subsystem or subsystem.id in self.read_errors
         )
         state_of = self.fresh_state_of if node.name in self.unreachable_but_serving_nodes else self.state_of
         return join_sentences(
@@ -136,7 +138,7 @@ class ClusterState:
     def _components(self) -> Mapping[str, tuple[NodeComponent, ...]]:
         by_node: dict[str, list[NodeComponent]] = {}
         for subsystem, state in self.subsystem_states:
-            stale = subsystem.id in self.errors
+            stale = subsystem.id in self.read_errors
             for component in subsystem.node_components(state, self.profile):
                 by_node.setdefault(component.node, []).append(component._replace(stale=stale) if stale else component)
         return {node: tuple(components) for node, components in by_node.items()}
@@ -146,13 +148,15 @@ class ClusterState:
 
     def has_no_workload(self, node: str) -> bool:
         """Return whether users would lose nothing without the node. False unless every subsystem has been read."""
-        return not self.unread and not any(component.vital for component in self.components_on(node))
+        return not self.never_read_subsystems and not any(
+            component.outage_affects_users for component in self.components_on(node)
+        )
 
     @cached_property
     def _roles(self) -> Mapping[str, Role]:
         by_node: dict[str, Role] = {}
         for subsystem, state in self.subsystem_states:
-            stale = subsystem.id in self.errors
+            stale = subsystem.id in self.read_errors
             for node, role in subsystem.roles(state).items():
                 by_node.setdefault(node, role._replace(stale=True, is_leader=False) if stale else role)
         return by_node
@@ -182,9 +186,11 @@ class ClusterState:
             for component in self.components_on(node):
                 if component.path and (mount := find_mount_point(component.path, on_node)) is not None:
                     users.setdefault((node, mount), {})[component.belongs_to] = None
-        drained = {node for node in mounts if any(component.state == "drain" for component in self.components_on(node))}
+        drained = {
+            node for node in mounts if any(component.node_severity == "drain" for component in self.components_on(node))
+        }
         reason = _("its node is drained")
-        used = (replace(disk, used_by=tuple(users.get((disk.node, disk.mount), ()))) for disk in disks)
+        used = (replace(disk, used_by_volumes=tuple(users.get((disk.node, disk.mount), ()))) for disk in disks)
         return tuple(
             replace(disk, unusable_reason=reason) if disk.node in drained and not disk.unusable_reason else disk
             for disk in used

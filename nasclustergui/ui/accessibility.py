@@ -5,7 +5,7 @@ from __future__ import annotations
 from PySide6.QtWidgets import QWidget
 
 
-def announce(widget: QWidget, text: str = "") -> None:
+def announce_to_screen_reader(widget: QWidget, text: str = "") -> None:
     """Announce an important change, such as a new verdict, banner or toast. `text` becomes the accessible name."""
     if text:
         widget.setAccessibleName(text)

@@ -7,9 +7,9 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui import __version__
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.local.licences import LicensedComponent, components
+from nasclustergui.local.licences import LicensedComponent, read_licensed_components
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.section import build_splitter
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
@@ -25,7 +25,7 @@ from nasclustergui.ui.widgets.parts import (
     SearchField,
     Separator,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     fixed_space,
@@ -40,7 +40,7 @@ _SIZE = QSize(960, 680)
 class AboutDialog(DialogFrame):
     """Lists the components and shows the selected one's licence. Show it with `open()`."""
 
-    def __init__(self, jobs: Jobs, parent: QWidget | None = None) -> None:
+    def __init__(self, jobs: JobRunner, parent: QWidget | None = None) -> None:
         title = _("About NAS Cluster GUI")
         subtitle = _("Version {version}, free software under the MIT licence").format(version=__version__)
         super().__init__(
@@ -56,31 +56,37 @@ class AboutDialog(DialogFrame):
         columns = [(_("Component"), STRETCH), (_("Version"), 84), (_("Licence"), 160)]
         # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(
-            columns, flat=True, hide_below_width={1: 330, 2: 300}, name=_("Components"), severity_first=False
+            columns,
+            flat=True,
+            hide_below_width={1: 330, 2: 300},
+            accessible_name=_("Components"),
+            sort_by_severity=False,
         )
         self.filter = SearchField(_("Filter components and licences"), 260)
         self.text = OutputView(_("Licence"), wrap=True, fill="surface", style="caption")
-        self._homepage: Label = Label("", "caption", "text_secondary", select=True)
+        self._homepage: Label = Label("", "caption", "text_secondary", selectable=True)
         self._count_label = Label("", "caption", "text_muted")
         self.close_button = button(_("Close"), on_click=self.accept)
-        self._homepage_box = box(row(self._homepage, FLEXIBLE_SPACE, margins=(10, 8, 10, 0)))
-        right = box(col(self._homepage_box, stretched(self.text), gap=0))
+        self._homepage_box = as_widget(row(self._homepage, FLEXIBLE_SPACE, margins=(10, 8, 10, 0)))
+        right = as_widget(col(self._homepage_box, stretched(self.text), gap=0))
         self._stack = ContentStack(build_splitter({self.tree: 4, right: 5}, horizontal=True), _("Loading licences…"))
         heading = Label(_("Components and licences"), "heading")
-        head = box(row(heading, self._count_label, FLEXIBLE_SPACE, self.filter, margins=(16, 8, 12, 8)))
+        head = as_widget(row(heading, self._count_label, FLEXIBLE_SPACE, self.filter, margins=(16, 8, 12, 8)))
         body = Panel(col(head, Separator(), stretched(self._stack), gap=0, margins=(1, 1, 1, 8)))
         footer = row(stretched(AboutLine()), fixed_space(16), self.close_button, margins=(24, 12, 24, 12))
-        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.filter.textChanged.connect(self.tree.set_filter)
         self.filter.down_pressed.connect(self.tree.setFocus)
-        self.tree.row_changed.connect(lambda _key: self._show_text())
-        self._stack.retry.connect(self.refresh)
+        self.tree.current_row_changed.connect(lambda _key: self._show_text())
+        self._stack.retry_requested.connect(self.refresh)
         self.close_button.setDefault(True)
         self.refresh()
 
     def refresh(self) -> None:
         self._stack.show_loading()
-        self._jobs.submit_quiet(self, components, self._on_read, self._stack.show_failed)
+        self._jobs.submit_unlisted(
+            self, read_licensed_components, on_done=self._on_read, on_failed=self._stack.show_failed
+        )
 
     def _on_read(self, components: tuple[LicensedComponent, ...]) -> None:
         self.tree.update_rows([_component_row(part) for part in components])
@@ -103,5 +109,5 @@ class AboutDialog(DialogFrame):
 
 
 def _component_row(part: LicensedComponent) -> Row:
-    name = Cell(part.name, CellKind.NAME, strong=True)
+    name = Cell(part.name, CellKind.NAME, bold=True)
     return Row(part.name, (name, Cell(part.version or "—"), Cell(part.licence)), data=part)

@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui import __version__
 from nasclustergui.core.bugs import version_info
 from nasclustergui.core.i18n import _, language
-from nasclustergui.core.units import duration, percent, size
+from nasclustergui.core.units import format_duration, format_percent, format_size
 from nasclustergui.local.paths import bugs_file
 from nasclustergui.local.resource_usage import ResourceUsage, resource_usage
 from nasclustergui.ui.theme import manager as theme
@@ -24,8 +24,8 @@ def system_report() -> str:
     screen = QGuiApplication.primaryScreen()
     width = screen.size().width()
     height = screen.size().height()
-    ratio = percent(100 * screen.devicePixelRatio())
-    appearance = f"{theme.theme_name()}, text {percent(100 * theme.text_scale_factor())}, language {language()}"
+    ratio = format_percent(100 * screen.devicePixelRatio())
+    appearance = f"{theme.theme_name()}, text {format_percent(100 * theme.text_scale_factor())}, language {language()}"
     lines = [
         f"{version_info()}, Qt {PySide6.__version__} ({QGuiApplication.platformName()})",
         f"screen {width} × {height} at {ratio}, theme {appearance}",
@@ -45,7 +45,7 @@ class AboutLine(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.text: Label = Label("", "caption", "text_secondary", wrap=True, select=True)
+        self.text: Label = Label("", "caption", "text_secondary", wrap=True, selectable=True)
         self.copy_button = button(_("Copy for bug report"), "quiet", "copy", small=True, on_click=copy_report)
         self.setLayout(row(stretched(self.text), self.copy_button))
         self._timer = repeating_timer(self, UPDATE_INTERVAL_MS, self._show)
@@ -58,5 +58,7 @@ class AboutLine(QWidget):
 
 def _usage_text(usage: ResourceUsage) -> str:
     return _("uses {memory} of memory and an average of {share} of one CPU since it started {time} ago").format(
-        memory=size(usage.memory_bytes), share=percent(usage.cpu_percent), time=duration(usage.seconds)
+        memory=format_size(usage.memory_bytes),
+        share=format_percent(usage.cpu_percent),
+        time=format_duration(usage.uptime_seconds),
     )

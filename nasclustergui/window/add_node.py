@@ -17,9 +17,9 @@ from nasclustergui.core.profile import NodeProfile, with_node
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.profile_edit import edit_profile_file
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.window.connection_test import store_keys
-from nasclustergui.window.host_key_dialog import explain_changed_key, verify_host_keys
+from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.window.connection_test import store_host_keys
+from nasclustergui.window.host_key_dialog import show_changed_key_dialog, verify_host_keys
 from nasclustergui.window.main_window import MainWindow
 
 
@@ -32,7 +32,7 @@ class AddNodeFlow(QObject):
     added = Signal(object, str)
 
     def __init__(
-        self, session: Session, path: Path, credentials: Callable[[], Credentials], jobs: Jobs, window: MainWindow
+        self, session: Session, path: Path, credentials: Callable[[], Credentials], jobs: JobRunner, window: MainWindow
     ) -> None:
         super().__init__(window)
         self._session = session
@@ -57,16 +57,16 @@ class AddNodeFlow(QObject):
         profile = self._session.profile
         retry = self.dialog.start
         if isinstance(error, HostKeyUnknown) and self._node is not None:
-            store = partial(store_keys, with_node(profile, self._node))
+            store = partial(store_host_keys, with_node(profile, self._node))
             verify_host_keys(
-                errors=[error], profile=profile, jobs=self._jobs, parent=self.dialog, store=store, done=retry
+                errors=[error], profile=profile, jobs=self._jobs, parent=self.dialog, save_keys=store, on_done=retry
             )
         elif isinstance(error, HostKeyChanged):
-            explain_changed_key(error, profile, self.dialog, retry)
+            show_changed_key_dialog(error, profile, self.dialog, retry)
 
     def _on_add(self, node: NodeProfile) -> None:
         add = partial(edit_profile_file, self._path, lambda profile: with_node(profile, node))
-        self._jobs.submit_quiet(self, add, lambda _profile: self._on_added(node), self.dialog.fail)
+        self._jobs.submit_unlisted(self, add, on_done=lambda _profile: self._on_added(node), on_failed=self.dialog.fail)
 
     def _on_added(self, node: NodeProfile) -> None:
         self.dialog.accept()

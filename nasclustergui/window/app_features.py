@@ -18,7 +18,7 @@ from nasclustergui.local.paths import bugs_file, crashes_dir, updates_file
 from nasclustergui.local.settings_store import update_settings
 from nasclustergui.remote.updates import Release, UpdateChecker, update_channel
 from nasclustergui.ui.dialogs.errors import error_report, show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.help.launcher import HelpLauncher
@@ -37,7 +37,7 @@ class AppFeatures(QObject):
 
     settings_changed = Signal()
 
-    def __init__(self, window: MainWindow, jobs: Jobs, settings: Settings, smoke: bool) -> None:
+    def __init__(self, window: MainWindow, jobs: JobRunner, settings: Settings, smoke: bool) -> None:
         super().__init__(window)
         self.settings = settings
         self._window = window
@@ -53,8 +53,8 @@ class AppFeatures(QObject):
     def start(self) -> None:
         self._start_update_checks()
         if not self._smoke:
-            self._jobs.submit_quiet(
-                self, lambda: collect_crash_reports(crashes_dir(), BugLog(bugs_file())), self._report_crash
+            self._jobs.submit_unlisted(
+                self, lambda: collect_crash_reports(crashes_dir(), BugLog(bugs_file())), on_done=self._report_crash
             )
 
     def _report_crash(self, crash: Crash | None) -> None:
@@ -97,20 +97,20 @@ class AppFeatures(QObject):
     def _change_text_size(self, direction: int) -> None:
         """Switch to the next larger (1) or smaller (-1) text size, or to the normal one (0)."""
         scale = theme.step_text_scale(direction)
-        self.remember(text_scale=round(100 * scale))
+        self.save_to_settings(text_scale=round(100 * scale))
 
     def show_about(self) -> None:
         from nasclustergui.window.about_dialog import AboutDialog
 
         AboutDialog(self._jobs, self._window).open()
 
-    def remember(self, **values: Any) -> None:
+    def save_to_settings(self, **values: Any) -> None:
         """Save state such as the last opened cluster in the settings."""
         settings = replace(self.settings, **values)
         if settings != self.settings and not self._smoke:
             self.settings = settings
-            # `touches` names what a job changes; jobs that share a name run one after the other
-            self._jobs.submit_quiet(self, partial(update_settings, **values), touches=("settings",))
+            # jobs that affect the same resource run one after the other
+            self._jobs.submit_unlisted(self, partial(update_settings, **values), affected_resources=("settings",))
 
     def close(self) -> None:
         """Save the window geometry."""

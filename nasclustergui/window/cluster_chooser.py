@@ -14,7 +14,7 @@ from nasclustergui.local import profiles
 from nasclustergui.local.profiles import StoredProfile
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Panel, button, col, row, stretched
 from nasclustergui.window.cluster_list import ClusterList
 from nasclustergui.window.health_monitor import HealthMonitor
@@ -57,7 +57,7 @@ class ClusterChooser(DialogFrame):
 
     def __init__(
         self,
-        jobs: Jobs,
+        jobs: JobRunner,
         current: Path | None = None,
         parent: QWidget | None = None,
         monitor: HealthMonitor | None = None,
@@ -79,7 +79,7 @@ class ClusterChooser(DialogFrame):
         left = (self.new_button, self.edit_button, self.remove_button)
         right = (self.close_button, self.cluster_list.new_window_button, self.open_button)
         footer = row(*left, FLEXIBLE_SPACE, *right, margins=(24, 12, 24, 12))
-        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.cluster_list.open_requested.connect(self._on_open)
         self.cluster_list.new_window_requested.connect(self.accept)
         self.cluster_list.tree.delete_requested.connect(self._on_remove)
@@ -92,9 +92,11 @@ class ClusterChooser(DialogFrame):
         stored = self.cluster_list.selected()
         no_selection = _("Select a cluster first")
         usable = stored is not None and stored.profile is not None
-        self.open_button.set_enabled(usable, no_selection if stored is None else _("The profile is invalid"))
-        self.edit_button.set_enabled(stored is not None, no_selection)
-        self.remove_button.set_enabled(stored is not None, no_selection)
+        self.open_button.set_enabled(
+            usable, disabled_reason=no_selection if stored is None else _("The profile is invalid")
+        )
+        self.edit_button.set_enabled(stored is not None, disabled_reason=no_selection)
+        self.remove_button.set_enabled(stored is not None, disabled_reason=no_selection)
 
     def _on_open(self, path: Path) -> None:
         self.accept()
@@ -123,10 +125,10 @@ class ClusterChooser(DialogFrame):
         if self._monitor is not None:
             self._monitor.forget(path)
         failed = partial(show_error, self)
-        self._jobs.submit_quiet(
+        self._jobs.submit_unlisted(
             owner=self,
             work=partial(profiles.remove_profile, path),
-            done=lambda _result: self.cluster_list.refresh(),
-            failed=failed,
-            touches=("profiles",),  # Runs after any other job that changes the profile files
+            on_done=lambda _result: self.cluster_list.refresh(),
+            on_failed=failed,
+            affected_resources=("profiles",),  # Runs after any other job that changes the profile files
         )

@@ -10,10 +10,10 @@ from PySide6.QtWidgets import QMenu, QWidget
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, duration
+from nasclustergui.core.units import DASH, format_duration
 from nasclustergui.local import profiles
 from nasclustergui.local.profiles import StoredProfile
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.menus import MenuEntry, build_row_menu
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
@@ -21,7 +21,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.environment import environment_label
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
 from nasclustergui.ui.widgets.parts import (
     Banner,
     Cell,
@@ -29,7 +29,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Row,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -41,16 +41,16 @@ HEALTH_TICK_MS = 1000
 # rows visible without scrolling
 _MIN_ROWS = 3
 _MAX_ROWS = 6
-_HEALTH_STATES = SEVERITY_STATES | {Severity.UNKNOWN: DisplayState.UNKNOWN, Severity.INFO: DisplayState.OK}
+_HEALTH_STATES = DISPLAY_STATE_BY_SEVERITY | {Severity.UNKNOWN: DisplayState.UNKNOWN, Severity.INFO: DisplayState.OK}
 
 
 def _health_cells(observation: HealthObservation | None, is_checking: bool) -> tuple[Cell, Cell]:
     """Return the status and its age. A status that is no longer current is grey and says so."""
     if observation is None:
         text = _("Checking…") if is_checking else _("Not checked")
-        return Cell(text, CellKind.STATE, state=DisplayState.UNKNOWN), Cell(DASH, role="text_muted")
+        return Cell(text, CellKind.STATE, state=DisplayState.UNKNOWN), Cell(DASH, color_role="text_muted")
     health = observation.health
-    age = Cell(_("{time} ago").format(time=duration(int(observation.age))), role="text_muted")
+    age = Cell(_("{time} ago").format(time=format_duration(int(observation.age))), color_role="text_muted")
     if observation.is_current or health.severity is Severity.UNKNOWN:
         return Cell(health.label, CellKind.STATE, state=_HEALTH_STATES[health.severity], tip=health.title), age
     text = _("Last known: {status}").format(status=health.label)
@@ -59,12 +59,12 @@ def _health_cells(observation: HealthObservation | None, is_checking: bool) -> t
 
 def _profile_row(stored: StoredProfile, is_current: bool, monitor: HealthMonitor) -> Row:
     profile = stored.profile
-    file = Cell(stored.path.name, role="text_muted", tip=str(stored.path))
+    file = Cell(stored.path.name, color_role="text_muted", tip=str(stored.path))
     if profile is None:
-        error_text = stored.error.with_hint if stored.error is not None else ""
-        name = Cell(stored.path.stem, CellKind.NAME, "server", strong=True, tip=error_text)
+        error_text = stored.error.message_with_hint if stored.error is not None else ""
+        name = Cell(stored.path.stem, CellKind.NAME, "server", bold=True, tip=error_text)
         unusable = Cell(_("Invalid"), CellKind.STATE, state=DisplayState.CRITICAL, tip=error_text)
-        unknown = Cell(DASH, role="text_muted")
+        unknown = Cell(DASH, color_role="text_muted")
         return Row(str(stored.path), (name, unusable, unknown, unknown, unknown, file), data=stored)
     parts = [profile.location, _("read-only") if profile.read_only else "", _("open") if is_current else ""]
     n = len(profile.nodes)
@@ -74,10 +74,10 @@ def _profile_row(stored: StoredProfile, is_current: bool, monitor: HealthMonitor
             CellKind.NAME,
             "server",
             secondary_text=" · ".join(part for part in parts if part),
-            strong=True,
+            bold=True,
         ),
         *_health_cells(monitor.observation(stored.path), monitor.is_checking(stored.path)),
-        Cell(environment_label(profile.environment), role="text"),
+        Cell(environment_label(profile.environment), color_role="text"),
         Cell(ngettext("{n} node", "{n} nodes", n).format(n=n)),
         file,
     )
@@ -102,7 +102,7 @@ class ClusterList(QWidget):
     selection_changed = Signal()
     loaded = Signal()
 
-    def __init__(self, jobs: Jobs, current: Path | None = None, monitor: HealthMonitor | None = None) -> None:
+    def __init__(self, jobs: JobRunner, current: Path | None = None, monitor: HealthMonitor | None = None) -> None:
         """Create the list. `current` is the profile file of the open cluster.
 
         Without a `monitor`, health is only checked on request.
@@ -125,11 +125,11 @@ class ClusterList(QWidget):
         ]
         # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(
-            columns, flat=True, hide_below_width={5: 900, 4: 700}, name=_("Clusters"), severity_first=False
+            columns, flat=True, hide_below_width={5: 900, 4: 700}, accessible_name=_("Clusters"), sort_by_severity=False
         )
         self._stack = ContentStack(self.tree, _("Loading cluster profiles…"))
         self._error_banner = Banner(DisplayState.CRITICAL, title="")
-        self._error_box = box(row(self._error_banner, margins=(12, 8, 12, 6)))
+        self._error_box = as_widget(row(self._error_banner, margins=(12, 8, 12, 6)))
         self._error_box.hide()
         self.health_label = Label("", "caption", "text_secondary", wrap=True)
         self.health_label.setMinimumHeight(theme.px(20))
@@ -139,16 +139,18 @@ class ClusterList(QWidget):
         self.setLayout(
             col(stretched(self._stack), self._error_box, row(self.health_label, margins=(14, 6, 14, 0)), gap=0)
         )
-        self.tree.set_menu(self._build_menu)
+        self.tree.set_context_menu_factory(self._build_menu)
         monitor.changed.connect(self._show_rows)
         repeating_timer(self, HEALTH_TICK_MS, self._update_health).start()
-        self.tree.row_changed.connect(self._on_row)
+        self.tree.current_row_changed.connect(self._on_row)
         self.tree.row_activated.connect(self.open_selected)
-        self._stack.retry.connect(self.refresh)
+        self._stack.retry_requested.connect(self.refresh)
 
     def refresh(self) -> None:
         self._stack.show_loading()
-        self._jobs.submit_quiet(self, profiles.list_profiles, self._on_read, self._stack.show_failed)
+        self._jobs.submit_unlisted(
+            self, profiles.list_profiles, on_done=self._on_read, on_failed=self._stack.show_failed
+        )
 
     def selected(self) -> StoredProfile | None:
         row = self.tree.current_row()
@@ -168,7 +170,7 @@ class ClusterList(QWidget):
         """Start the checks that are due and update the ages, but only while somebody can see them."""
         if self.isVisible() and not self.window().isMinimized():
             valid = (stored.path for stored in self.stored_profiles if stored.profile is not None)
-            self._monitor.check_due(path for path in valid if path != self._current)
+            self._monitor.start_due_checks(path for path in valid if path != self._current)
             self._show_rows()
 
     def _show_rows(self) -> None:

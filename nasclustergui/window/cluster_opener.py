@@ -20,7 +20,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.settings import START_PAGE, LaunchOptions, Settings
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
-from nasclustergui.recording import DEMO, SUFFIX
+from nasclustergui.recording import DEMO_RECORDING_NAME, RECORDING_SUFFIX
 from nasclustergui.recording.retention import daily_recorder
 from nasclustergui.session.session import Session
 from nasclustergui.ui.charts import detail_chart
@@ -28,7 +28,7 @@ from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.garbage import GarbageCollector
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.buttons import button
 from nasclustergui.window.app_features import AppFeatures
@@ -69,7 +69,7 @@ class ClusterOpener(QObject):
         super().__init__(window)
         self.main_window = window
         self.launch_options = launch
-        self.jobs = Jobs(self)
+        self.jobs = JobRunner(self)
         self._table_storage = FileTableStorage(window, self.jobs)
         self.app_features = AppFeatures(window, self.jobs, settings, launch.smoke)
         self.health_monitor = HealthMonitor(self.jobs, self)
@@ -97,7 +97,7 @@ class ClusterOpener(QObject):
         window.setup_requested.connect(self.create_cluster)
         window.edit_cluster_requested.connect(self._edit_open_cluster)
         window.open_file_requested.connect(self._choose_file)
-        window.demo_requested.connect(partial(self.open_recording, DEMO))
+        window.demo_requested.connect(partial(self.open_recording, DEMO_RECORDING_NAME))
         window.close_cluster_requested.connect(partial(self._leave_cluster, self._return_to_start_page))
         window.quit_requested.connect(partial(self._leave_cluster, window.close))
         self.menu_bar = MenuBar(window)
@@ -123,7 +123,7 @@ class ClusterOpener(QObject):
 
     def open_file(self, path: Path) -> None:
         """Open a profile or a recording."""
-        if path.suffix.lower() == SUFFIX:
+        if path.suffix.lower() == RECORDING_SUFFIX:
             self.open_recording(path)
         else:
             self._leave_cluster(lambda: self._load(lambda: path, str(path)))
@@ -158,11 +158,11 @@ class ClusterOpener(QObject):
     def open_in_new_window(self, path: Path | None) -> None:
         """Open a profile in another window, or the start page for None."""
         work = partial(open_cluster_window, path, self.launch_options)
-        self.jobs.submit_quiet(self, work, failed=partial(show_error, self.main_window))
+        self.jobs.submit_unlisted(self, work, on_failed=partial(show_error, self.main_window))
 
     def _replace_cluster(self, load: Callable[[], object]) -> None:
         """Call `load` to replace the open cluster, after confirmation if programs are running in its terminals."""
-        if self.workspace is None or self.workspace.may_close(load):
+        if self.workspace is None or self.workspace.request_close(load):
             load()
 
     def _load(self, find: Callable[[], Path], name: str, quiet: bool = False) -> None:
@@ -175,7 +175,7 @@ class ClusterOpener(QObject):
         if self.workspace is None:
             show_loading(self.main_window, name)
         failed = partial(self._on_failed, quiet=quiet)
-        self.jobs.submit_quiet(self, read, lambda loaded: self.open_profile(*loaded), failed)
+        self.jobs.submit_unlisted(self, read, on_done=lambda loaded: self.open_profile(*loaded), on_failed=failed)
 
     def _on_failed(self, error: Exception, quiet: bool = False) -> None:
         self._close_loading_toasts()
@@ -194,11 +194,13 @@ class ClusterOpener(QObject):
             show_loading(self.main_window, name)
         else:
             self._loading_toasts.append(self.main_window.toasts.show(DisplayState.WAITING, loading_text(name)))
-        self.jobs.submit_quiet(self, partial(load_recording, name, at), self._play, self._on_failed)
+        self.jobs.submit_unlisted(
+            self, partial(load_recording, name, at), on_done=self._play, on_failed=self._on_failed
+        )
 
     def _close_loading_toasts(self) -> None:
         for toast in self._loading_toasts:
-            if toast in self.main_window.toasts.shown:
+            if toast in self.main_window.toasts.visible_toasts:
                 toast.close_toast()
         self._loading_toasts.clear()
 
@@ -221,11 +223,11 @@ class ClusterOpener(QObject):
             work = partial(
                 open_history_window, session.profile.name, page.page_id, self.launch_options, session.recorder
             )
-            self.jobs.submit_quiet(self, work, failed=partial(show_error, self.main_window))
+            self.jobs.submit_unlisted(self, work, on_failed=partial(show_error, self.main_window))
 
     def _close_recording(self) -> None:
         """Close the recording, and the window too if it was opened for that recording."""
-        if self.launch_options.recording in ("", DEMO):
+        if self.launch_options.recording in ("", DEMO_RECORDING_NAME):
             self._return_to_start_page()
         else:
             self.main_window.close()
@@ -238,13 +240,13 @@ class ClusterOpener(QObject):
         session.file = path
         settings = self.app_features.settings
         if settings.keep_days and not self.launch_options.smoke:
-            session.record(daily_recorder(profile, settings.keep_days, settings.keep_mb))
+            session.start_recording(daily_recorder(profile, settings.keep_days, settings.keep_mb))
         workspace = self._create_workspace(session)
         self._host_keys = HostKeyPrompter(session.nodes, profile, self.jobs, self.main_window)
         # an explicit reconnect also prompts for the host key again
-        workspace.reconnect_requested.connect(self._host_keys.ask_again)
-        workspace.nodes.add_requested.connect(self._add_node)
-        workspace.discovery.profile_update_requested.connect(self.extend_profile)
+        workspace.reconnect_requested.connect(self._host_keys.allow_new_prompts)
+        workspace.nodes_page.add_requested.connect(self._add_node)
+        workspace.discovery_flow.profile_update_requested.connect(self.extend_profile)
         workspace.controller.plan_ended.connect(self._on_plan_ended)
         self._host_keys.start()
         workspace.start()
@@ -254,7 +256,7 @@ class ClusterOpener(QObject):
         self._node_to_join = ""
         if path is not None:
             workspace.controller.changed.connect(partial(self._record_health, path, workspace))
-            self.app_features.remember(last_cluster=str(path.resolve()))
+            self.app_features.save_to_settings(last_cluster=str(path.resolve()))
         return workspace
 
     def _record_health(self, path: Path, workspace: Workspace) -> None:
@@ -265,10 +267,10 @@ class ClusterOpener(QObject):
         workspace = self.workspace = Workspace(
             self.main_window, session, self.jobs, 1000 * self.app_features.settings.poll_seconds
         )
-        workspace.notifier.min_severity = lambda: self.app_features.settings.notices
-        workspace.nodes.chart_activated.connect(self._show_chart)
-        disabled_reason = session.profile.recording_notice or _("This cluster has no profile file.")
-        workspace.nodes.add_button.set_enabled(session.file is not None, disabled_reason)
+        workspace.notifier.get_min_severity = lambda: self.app_features.settings.notices
+        workspace.nodes_page.chart_activated.connect(self._show_chart)
+        disabled_reason = session.profile.playback_mode_message or _("This cluster has no profile file.")
+        workspace.nodes_page.add_button.set_enabled(session.file is not None, disabled_reason=disabled_reason)
         return workspace
 
     def _add_node(self) -> None:
@@ -330,10 +332,10 @@ class ClusterOpener(QObject):
             self.welcome.about_requested.connect(self.app_features.show_about)
             self.welcome.open_requested.connect(self.open_file)
             self.welcome.cluster_list.new_window_requested.connect(self.open_in_new_window)
-            self.welcome.demo_requested.connect(partial(self.open_recording, DEMO))
+            self.welcome.demo_requested.connect(partial(self.open_recording, DEMO_RECORDING_NAME))
             self.welcome.recording_requested.connect(self.open_recording)
         self.main_window.set_cluster(None)
-        self.main_window.show_standalone(self.welcome)
+        self.main_window.show_instead_of_pages(self.welcome)
         self.main_window.status_bar.set_disconnected()
         self.welcome.refresh()
 
@@ -349,7 +351,7 @@ class ClusterOpener(QObject):
 
     def new_cluster(self, hosts: tuple[str, ...] = ()) -> None:
         """Open the form for a new profile, prefilled with the given SSH host names."""
-        self._open_profile_dialog(None, profile=None).form.nodes.add_hosts(hosts)
+        self._open_profile_dialog(None, profile=None).form.nodes_form.add_hosts(hosts)
 
     def create_cluster(self, draft: Path | None = None) -> None:
         """Open the setup wizard, for a new cluster or to continue from a draft."""
@@ -389,8 +391,8 @@ class ClusterOpener(QObject):
         def search(profile: Profile) -> None:
             self._open_profile_dialog(path, profile).test_connection()
 
-        self.jobs.submit_quiet(
-            self, partial(profiles.read_profile, path), search, partial(show_error, self.main_window)
+        self.jobs.submit_unlisted(
+            self, partial(profiles.read_profile, path), on_done=search, on_failed=partial(show_error, self.main_window)
         )
 
     def _edit_open_cluster(self) -> None:
@@ -399,8 +401,11 @@ class ClusterOpener(QObject):
 
     def edit_cluster(self, path: Path) -> None:
         read = partial(profiles.read_profile, path)
-        self.jobs.submit_quiet(
-            self, read, partial(self._open_profile_dialog, path), partial(show_error, self.main_window)
+        self.jobs.submit_unlisted(
+            self,
+            read,
+            on_done=partial(self._open_profile_dialog, path),
+            on_failed=partial(show_error, self.main_window),
         )
 
     def _open_profile_dialog(self, path: Path | None, profile: Profile | None) -> ProfileDialog:
@@ -421,7 +426,7 @@ class ClusterOpener(QObject):
 
     def _show_chart(self, node: str, chart: str) -> None:
         if self.workspace is not None:
-            DetailChartDialog(self.workspace.nodes.visible_charts().charts[chart], node, self.main_window).show()
+            DetailChartDialog(self.workspace.nodes_page.visible_charts().charts[chart], node, self.main_window).show()
 
     def close(self) -> None:
         """Save the window state and shut everything down, waiting at most two seconds."""

@@ -37,7 +37,7 @@ class WindowCommand:
         shortcuts: The first one is shown in the menu.
         keywords: Further English words for the search.
         role: Moves the entry to the application menu on macOS.
-        is_widget_key: Whether the shortcut is left to the widgets, and only shown in the menu.
+        widget_handles_shortcut: Whether the shortcut is left to the widgets, and only shown in the menu.
         page_id: The page that the command shows, if that is what it does.
     """
 
@@ -48,7 +48,7 @@ class WindowCommand:
     keywords: str = ""
     needs: Needs = Needs.NOTHING
     role: QAction.MenuRole = QAction.MenuRole.NoRole
-    is_widget_key: bool = False
+    widget_handles_shortcut: bool = False
     page_id: str = ""
 
     @property
@@ -58,7 +58,7 @@ class WindowCommand:
     @property
     def is_searchable(self) -> bool:
         """Whether the search offers it. Commands that act on the focused widget would act on the search field."""
-        return not self.is_widget_key and SEARCH_SHORTCUT not in self.shortcuts
+        return not self.widget_handles_shortcut and SEARCH_SHORTCUT not in self.shortcuts
 
     def unavailable_reason(self, window: MainWindow) -> str:
         """Return a sentence on why the command cannot be used now, or ""."""
@@ -88,7 +88,7 @@ def window_menus(window: MainWindow) -> dict[str, CommandGroups]:
 
 def _file_menu(window: MainWindow) -> CommandGroups:
     create = WindowCommand(
-        N_("Create on this page…"),
+        N_("New item on this page…"),
         partial(_on_current_page, window, lambda page: page.create_new()),
         shortcuts=("Ctrl+N",),
         icon="plus",
@@ -135,7 +135,7 @@ def _file_menu(window: MainWindow) -> CommandGroups:
 def _edit_menu(window: MainWindow) -> CommandGroups:
     titles = {"Ctrl+X": N_("Cut"), "Ctrl+C": N_("Copy"), "Ctrl+V": N_("Paste"), "Ctrl+A": N_("Select all")}
     editing = [
-        WindowCommand(title, partial(_send_to_focus_widget, keys), shortcuts=(keys,), is_widget_key=True)
+        WindowCommand(title, partial(_send_to_focus_widget, keys), shortcuts=(keys,), widget_handles_shortcut=True)
         for keys, title in titles.items()
     ]
     finding = [
@@ -192,8 +192,8 @@ def _view_menu(window: MainWindow) -> CommandGroups:
     ]
     move_focus = window.focus_regions.move_focus
     regions = [
-        WindowCommand(N_("Next region"), partial(move_focus, 1), ("F6",), is_widget_key=True),
-        WindowCommand(N_("Previous region"), partial(move_focus, -1), ("Shift+F6",), is_widget_key=True),
+        WindowCommand(N_("Next region"), partial(move_focus, 1), ("F6",), widget_handles_shortcut=True),
+        WindowCommand(N_("Previous region"), partial(move_focus, -1), ("Shift+F6",), widget_handles_shortcut=True),
     ]
     return [cluster, appearance, regions]
 

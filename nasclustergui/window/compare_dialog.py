@@ -19,7 +19,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Badge
 from nasclustergui.ui.widgets.content_stack import ContentStack
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, button, col, fixed_space, row, stretched
 
 SIZE = QSize(1100, 620)
@@ -53,7 +53,7 @@ class _SnapshotPanel(Panel):
 
     def show_snapshot(self, snapshot: ClusterSnapshot) -> None:
         self._time.set_text(snapshot.name)
-        self._badge.set_state(SEVERITY_STATES[snapshot.verdict.severity], snapshot.verdict.label)
+        self._badge.set_state(DISPLAY_STATE_BY_SEVERITY[snapshot.verdict.severity], snapshot.verdict.label)
         self._title.set_text(snapshot.verdict.title)
 
 
@@ -66,13 +66,15 @@ class CompareDialog(DialogFrame):
         self.setModal(False)
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._player = player
-        self.reference = player.snapshot()
-        self._other = self.reference  # The last snapshot that was completely read
+        self.reference_snapshot = player.snapshot()
+        self._other = self.reference_snapshot  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
         columns = [(_("Difference"), STRETCH), (_("Before"), 130), (_("After"), 200)]
         # `hide_below_width` maps a column to the table width that it needs
-        self.tree = Tree(columns, flat=True, hide_below_width={1: 560}, name=_("Comparison"), severity_first=False)
-        self.tree.columns.stretch_share = 0.5
+        self.tree = Tree(
+            columns, flat=True, hide_below_width={1: 560}, accessible_name=_("Comparison"), sort_by_severity=False
+        )
+        self.tree.columns.stretch_width_fraction = 0.5
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.field = PlaybackTimeField(player.bar.slider)
         self._build_layout()
@@ -91,13 +93,17 @@ class CompareDialog(DialogFrame):
         self.copy_button = button(_("Copy as text"), icon="copy", on_click=self._copy)
         close = button(_("Close"), on_click=self.close)
         body = col(sides, choose, stretched(self._stack), gap=12, margins=(24, 16, 24, 12))
-        self.compose(body, row(FLEXIBLE_SPACE, self.copy_button, close, margins=(24, 12, 24, 12)))
-        self._sides[0].show_snapshot(self.reference)
+        self.set_body_and_footer(body, row(FLEXIBLE_SPACE, self.copy_button, close, margins=(24, 12, 24, 12)))
+        self._sides[0].show_snapshot(self.reference_snapshot)
 
     def snapshots(self) -> tuple[ClusterSnapshot, ClusterSnapshot]:
         """Return both snapshots, the earlier one first."""
         shown = self._other
-        return (self.reference, shown) if self.reference.at <= shown.at else (shown, self.reference)
+        return (
+            (self.reference_snapshot, shown)
+            if self.reference_snapshot.at <= shown.at
+            else (shown, self.reference_snapshot)
+        )
 
     def refresh(self) -> None:
         """Follow the player, unless it is still reading: its time would then be new, but its status old."""
@@ -121,7 +127,7 @@ class CompareDialog(DialogFrame):
             self._stack.show_empty("git-compare", _("No differences"), text)
 
     def _use_as_reference(self) -> None:
-        self.reference = self._other
+        self.reference_snapshot = self._other
         self.copy_button.set_text(_("Copy as text"))
         self.refresh()
 
@@ -131,8 +137,9 @@ class CompareDialog(DialogFrame):
 
 
 def _difference_row(number: int, difference: SnapshotDifference) -> Row:
-    state = SEVERITY_STATES[difference.severity]
-    what = Cell(difference.title, CellKind.NAME, theme.STATES[state][0], state=state)
+    state = DISPLAY_STATE_BY_SEVERITY[difference.severity]
+    what = Cell(difference.title, CellKind.NAME, theme.STATE_ICON_AND_COLOR[state][0], state=state)
     return Row(
-        f"{number}/{difference.title}", (what, Cell(difference.before, role="text_secondary"), Cell(difference.after))
+        f"{number}/{difference.title}",
+        (what, Cell(difference.before, color_role="text_secondary"), Cell(difference.after)),
     )

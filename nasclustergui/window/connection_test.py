@@ -10,7 +10,7 @@ from typing import Any
 from PySide6.QtCore import QSize, Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.discovery.crawl import crawl
+from nasclustergui.cluster.discovery.crawl import discover_machines
 from nasclustergui.cluster.discovery.survey import (
     DiscoveryResult,
     accept_host_key,
@@ -23,7 +23,7 @@ from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, NasError, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
@@ -33,7 +33,7 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.route_text import route_lines
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Subsystem
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
@@ -43,7 +43,7 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     fixed_space,
@@ -52,10 +52,10 @@ from nasclustergui.ui.widgets.parts import (
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.credential_prompts import CredentialPrompter
 from nasclustergui.window.discovery_offer import DiscoveryOffer
-from nasclustergui.window.host_key_dialog import HostKeyDialog, explain_changed_key, verify_host_keys
+from nasclustergui.window.host_key_dialog import HostKeyDialog, show_changed_key_dialog, verify_host_keys
 
 ResultCallback = Callable[["ConnectionResult"], None]
-Tester = Callable[[Profile, Job, ResultCallback], None]
+ConnectionTester = Callable[[Profile, Job, ResultCallback], None]
 """Tests a profile in a worker thread. The callback may be called from any thread. Raises Cancelled."""
 DISCOVERY = ""  # the subject of the discovery result; no node can have this name
 _SIZE = QSize(700, 600)
@@ -119,7 +119,7 @@ def run_connection_test(profile: Profile, credentials: Credentials | None, job: 
             for subsystem in _testable_services(profile)
         }
         tasks[DISCOVERY] = partial(_discover, session, report)
-        gather(tasks, job)
+        gather_outcomes(tasks, job)
     finally:
         session.close()
 
@@ -127,7 +127,7 @@ def run_connection_test(profile: Profile, credentials: Credentials | None, job: 
 def _discover(session: Session, report: ResultCallback, job: Job) -> None:
     report(pending_result(DISCOVERY))
     try:
-        machines = crawl(session.profile, session.nodes, session.credentials, job)
+        machines = discover_machines(session.profile, session.nodes, session.credentials, job)
     except NasError as error:
         report(_failure_result(DISCOVERY, error))
     else:
@@ -136,7 +136,7 @@ def _discover(session: Session, report: ResultCallback, job: Job) -> None:
         )
 
 
-def connection_tester(prompter: CredentialPrompter, store: SecretStore) -> Tester:
+def connection_tester(prompter: CredentialPrompter, store: SecretStore) -> ConnectionTester:
     """Return a tester that uses the passwords in `store` and prompts for missing ones."""
 
     def test(profile: Profile, job: Job, report: ResultCallback) -> None:
@@ -151,7 +151,7 @@ def connection_tester(prompter: CredentialPrompter, store: SecretStore) -> Teste
     return test
 
 
-def store_keys(profile: Profile, errors: tuple[HostKeyUnknown, ...]) -> None:
+def store_host_keys(profile: Profile, errors: tuple[HostKeyUnknown, ...]) -> None:
     """Store accepted host keys in the profile's known hosts file. Raises InvalidInput."""
     nodes = SshNodes(profile)
     try:
@@ -166,7 +166,7 @@ def _test_node(nodes: SshNodes, name: str, report: ResultCallback, job: Job) -> 
     route: tuple[str, ...] = ()
     try:
         route = route_lines(nodes.route(name))
-        hostname = run_checked(nodes[name], Command(("uname", "-n"), root=True), job).stdout.strip()
+        hostname = run_checked(nodes[name], Command(("uname", "-n"), needs_root=True), job).stdout.strip()
     except NasError as error:
         report(replace(_failure_result(name, error), route=route))
     else:
@@ -228,9 +228,9 @@ class ConnectionResultRow(QWidget):
         name.setMaximumWidth(_NAME_WIDTH)
         icon = Icon("key-round" if is_service(result.subject) else "server", "text_secondary")
         self.badge = Badge(result.state, result.label)
-        self.text: Label = Label("", "body", "text_secondary", wrap=True, select=True)
-        self.hint: Label = Label("", "caption", "text_muted", wrap=True, select=True)
-        self.route: Label = Label("", "caption", "text_muted", wrap=True, select=True)
+        self.text: Label = Label("", "body", "text_secondary", wrap=True, selectable=True)
+        self.hint: Label = Label("", "caption", "text_muted", wrap=True, selectable=True)
+        self.route: Label = Label("", "caption", "text_muted", wrap=True, selectable=True)
         self.explain_button: Button = button(_("Details…"), small=True)
         head = row(icon, name, self.badge, FLEXIBLE_SPACE, self.explain_button)
         self.setLayout(
@@ -240,7 +240,7 @@ class ConnectionResultRow(QWidget):
 
     def show_result(self, result: ConnectionResult) -> None:
         self.result = result
-        self.badge.set_state(result.state, result.label, tint=result.state != "ok")
+        self.badge.set_state(result.state, result.label, tinted_background=result.state != "ok")
         for widget, text in ((self.text, result.text), (self.hint, result.hint), (self.route, "\n".join(result.route))):
             widget.set_text(text)
             widget.setVisible(bool(text))
@@ -260,10 +260,12 @@ class ConnectionTestDialog(InspectionDialog):
     profile_extended = Signal(object)
     note_style = "caption"
 
-    def __init__(self, profile: Profile, tester: Tester, jobs: Jobs, parent: QWidget | None = None) -> None:
+    def __init__(
+        self, profile: Profile, tester: ConnectionTester, jobs: JobRunner, parent: QWidget | None = None
+    ) -> None:
         super().__init__(
             title=_("Test connection"),
-            about=_("Nothing is changed"),
+            description=_("Nothing is changed"),
             size=_SIZE,
             jobs=jobs,
             profile=profile,
@@ -277,7 +279,7 @@ class ConnectionTestDialog(InspectionDialog):
             widget.explain_button.clicked.connect(lambda _on, subject=subject: self._explain_changed_key(subject))
         self.offer = DiscoveryOffer()
         self._discovering = False
-        inner = box(col(*self.rows.values(), self.offer, FLEXIBLE_SPACE, gap=4, margins=(24, 10, 24, 10)))
+        inner = as_widget(col(*self.rows.values(), self.offer, FLEXIBLE_SPACE, gap=4, margins=(24, 10, 24, 10)))
         self.stop_button = button(_("Stop"), icon="circle-stop", on_click=self.runner.stop)
         self.retry_button = button(_("Test again"), icon="refresh-cw", on_click=self.start)
         self.keys_button = button(_("Verify host keys…"), "primary", "fingerprint", on_click=self._verify_keys)
@@ -335,8 +337,8 @@ class ConnectionTestDialog(InspectionDialog):
 
     def _unknown_keys_of_discovered_nodes(self) -> list[tuple[NodeProfile, HostKeyUnknown]]:
         machines = self.offer.result.machines if self.offer.result is not None else ()
-        # `found_as` is None for the nodes that are already in the profile.
-        return unknown_host_keys(machine for machine in machines if machine.found_as is not None)
+        # `source_candidate` is None for the nodes that are already in the profile.
+        return unknown_host_keys(machine for machine in machines if machine.source_candidate is not None)
 
     def _update_status(self) -> None:
         results = [widget.result for widget in self.rows.values()]
@@ -370,7 +372,7 @@ class ConnectionTestDialog(InspectionDialog):
         neighbours = {error: node for node, error in self._unknown_keys_of_discovered_nodes()}
 
         def store(errors: tuple[HostKeyUnknown, ...]) -> None:
-            store_keys(profile, tuple(error for error in errors if error not in neighbours))
+            store_host_keys(profile, tuple(error for error in errors if error not in neighbours))
             for error in errors:
                 if error in neighbours:
                     accept_host_key(profile, neighbours[error], error)
@@ -380,11 +382,11 @@ class ConnectionTestDialog(InspectionDialog):
             profile=self._profile,
             jobs=self._jobs,
             parent=self,
-            store=store,
-            done=self.start,
+            save_keys=store,
+            on_done=self.start,
         )
 
     def _explain_changed_key(self, subject: str) -> None:
         error = self.rows[subject].result.error
         if isinstance(error, HostKeyChanged):
-            explain_changed_key(error, self._profile, self, self.start)
+            show_changed_key_dialog(error, self._profile, self, self.start)

@@ -13,14 +13,14 @@ from typing import Any
 
 from PySide6.QtCore import QObject, Qt, Signal, Slot
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.maintenance.status import (
     RunningMaintenance,
     find_running_maintenance,
     mark_expected_events,
     with_maintenance,
 )
-from nasclustergui.cluster.verdict import HeadlineTracker, Verdict, compute_verdict, find_problems
+from nasclustergui.cluster.verdict import HeadlineTracker, HealthVerdict, compute_verdict, find_problems
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.disks import Disk
@@ -28,10 +28,10 @@ from nasclustergui.core.errors import LockHeld, OutcomeUnknown
 from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job, JobState
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines import health as nodes_health
 from nasclustergui.machines.details.model import MachineDetails
@@ -41,7 +41,7 @@ from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.poller import Poller
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 from nasclustergui.window.event_log import EventLog, PlaybackEventLog
 
@@ -73,27 +73,27 @@ class ClusterController(QObject):
 
     Signals:
         changed: The state, verdict, events or disks have changed.
-        sampled: Only the nodes' samples have changed, and they do not affect the verdict.
+        node_samples_changed: Only the nodes' samples have changed, and they do not affect the verdict.
         ticked: Emitted every second, after new samples were added to `series_store`.
         plan_ended: Carries the job, the plan, and the error or None.
     """
 
     changed = Signal()
-    sampled = Signal()
+    node_samples_changed = Signal()
     ticked = Signal()
     plan_ended = Signal(object, object, object)
     _link_changed = Signal()  # emitted from worker threads
     _subsystem_changed = Signal(str)  # emitted from worker threads; carries a subsystem id
 
     def __init__(
-        self, session: Session, jobs: Jobs, parent: QObject | None = None, interval_ms: int = REFRESH_INTERVAL_MS
+        self, session: Session, jobs: JobRunner, parent: QObject | None = None, interval_ms: int = REFRESH_INTERVAL_MS
     ) -> None:
         """Create the controller. `interval_ms` is the refresh interval of each subsystem."""
         super().__init__(parent)
         self.session = session
         self.jobs = jobs
         self.state = ClusterState(session.profile)
-        self.verdict: Verdict = compute_verdict(self.state, ())
+        self.verdict: HealthVerdict = compute_verdict(self.state, ())
         self.problems: tuple[Problem, ...] = ()
         self.disks: tuple[Disk, ...] = ()
         self.series_store = SeriesStore()
@@ -101,7 +101,7 @@ class ClusterController(QObject):
         self._maintenance: RunningMaintenance | None = None
         self._headlines = HeadlineTracker()  # turns each new headline of the verdict into an event
         self._read_before_seek: set[str] = set()  # subsystems not yet read at the new playback position
-        self._samples: deque[tuple[str, Sample]] = deque()
+        self._samples: deque[tuple[str, NodeMetricsSample]] = deque()
         # readings and their arrival times, not yet merged into `state`
         self._pending_readings: dict[str, tuple[object, float]] = {}
         self._evaluated_at = 0.0
@@ -113,11 +113,11 @@ class ClusterController(QObject):
         self._unsubscribe: Callable[[], None] = lambda: None
         self._subsystems = {subsystem.id: subsystem for subsystem in configured_subsystems(session.profile)}
         self.pollers = {
-            name: Poller(jobs, manager.read, interval_ms, name=name, parent=self, aligned=True)
+            name: Poller(jobs, manager.read, interval_ms, name=name, parent=self, align_to_interval=True)
             for name, manager in session.managers().items()
         }
         self.disk_poller = Poller(
-            jobs, session.disks, DISK_POLL_MS, name="disks", deadline_ms=DISK_DEADLINE_MS, parent=self
+            jobs, session.read_disks, DISK_POLL_MS, name="disks", deadline_ms=DISK_DEADLINE_MS, parent=self
         )
         self.discovery_poller: Poller | None = None
         self._disk_read_timer = single_shot_timer(self, DISK_READ_DELAY_MS, self.disk_poller.poll_now)
@@ -125,9 +125,9 @@ class ClusterController(QObject):
         self._playback_timer = single_shot_timer(self, PLAYBACK_DEBOUNCE_MS, self._evaluate)
         self._merge_timer = single_shot_timer(self, MERGE_DELAY_MS, self._merge)
         for name, poller in self.pollers.items():
-            poller.state.connect(partial(self._on_read, name))
+            poller.result_ready.connect(partial(self._on_read, name))
             poller.failed.connect(partial(self._on_read_failed, name))
-        self.disk_poller.state.connect(self._on_disks)
+        self.disk_poller.result_ready.connect(self._on_disks)
         self._subsystem_changed.connect(self._on_subsystem_changed, Qt.ConnectionType.QueuedConnection)
         self._link_changed.connect(self._read_nodes, Qt.ConnectionType.QueuedConnection)
 
@@ -146,7 +146,7 @@ class ClusterController(QObject):
         self.discovery_poller = Poller(
             self.jobs, reader.read, interval_ms, name="discovery", deadline_ms=DISCOVERY_DEADLINE_MS, parent=self
         )
-        self.discovery_poller.state.connect(self._on_discovery)
+        self.discovery_poller.result_ready.connect(self._on_discovery)
         self.discovery_poller.failed.connect(lambda _error: self._merge(discovery=DiscoveryState()))
         self.discovery_poller.start()
 
@@ -159,12 +159,12 @@ class ClusterController(QObject):
         changed = any(name in before and before[name].daemons != scan.daemons for name, scan in discovery.scans.items())
         self._merge(discovery=discovery)
         if changed and self.session.playback is None:  # a subsystem may have cached that a node lacks its service
-            self.session.expire()
+            self.session.invalidate_cache()
             for poller in self.pollers.values():
                 poller.poll_now()
 
     def start(self) -> None:
-        self._unsubscribe = self.session.nodes.listen(lambda _name, _info: self._signal_link_change())
+        self._unsubscribe = self.session.nodes.add_connection_listener(lambda _name, _info: self._signal_link_change())
         self.session.on_change = self._subsystem_changed.emit
         self.session.start(lambda name, sample: self._samples.append((name, sample)))
         for poller in (*self.pollers.values(), self.disk_poller):
@@ -200,7 +200,7 @@ class ClusterController(QObject):
 
     def _poll_again(self, after: Plan | None = None) -> None:
         """Invalidate cached readings and poll again. With `after`, invalidate only what that plan affects."""
-        self.session.expire(after)
+        self.session.invalidate_cache(after)
         for poller in self.pollers.values():
             poller.poll_now()
         self._scan_again()
@@ -225,7 +225,7 @@ class ClusterController(QObject):
 
     def on_playback_seek(self) -> None:
         """Read the new position of a recording at once. The previous states are shown only until then."""
-        self._read_before_seek = {*self.state.states}
+        self._read_before_seek = {*self.state.states_by_subsystem}
         self._samples.clear()
         self.series_store.truncate_after(wall_time())
         self._poll_again()
@@ -248,23 +248,23 @@ class ClusterController(QObject):
             self.series_store.record(*self._samples.popleft())
         now = wall_time()
         for node in self.state.nodes.nodes:
-            if node.link is Link.LOST and node.sample is not None:
+            if node.connection_state is Link.LOST and node.last_sample is not None:
                 self.series_store.record_gap(node.name, now)
 
     @Slot()
     def _read_nodes(self) -> None:
         self._link_signal_pending.clear()  # clear first, so that any later change is signalled again
-        new = self.session.machines.read()
+        new = self.session.nodes_manager.current_state()
         if new == self.state.nodes:  # a paused recording
             return
         was_online = _online_names(self.state.nodes)
         online = _online_names(new)
-        events = nodes_health.changes(self.state.nodes, new) if self.state.nodes.nodes else ()
+        events = nodes_health.change_events(self.state.nodes, new) if self.state.nodes.nodes else ()
         inputs_before = self._node_verdict_inputs
         self._node_verdict_inputs = _verdict_inputs(new)
         if self._is_verdict_current and not events and self._node_verdict_inputs == inputs_before:
             self.state = replace(self.state, nodes=new)
-            self.sampled.emit()
+            self.node_samples_changed.emit()
             return
         self._add_events(events)
         self._merge(nodes=new)
@@ -273,22 +273,24 @@ class ClusterController(QObject):
             return
         # the readings may be outdated now that the online nodes have changed
         for name, manager in self.session.managers().items():
-            if name in self.state.states:
-                manager.expire()
+            if name in self.state.states_by_subsystem:
+                manager.invalidate_cache()
             self.pollers[name].poll_now()
-            if not online and self._subsystems[name].overview_tiles(self.state.states.get(name), None):
+            if not online and self._subsystems[name].overview_tiles(self.state.states_by_subsystem.get(name), None):
                 self.pollers[name].shorten_deadline(OFFLINE_DEADLINE_MS)  # so that its tile does not stay green
         if online - was_online:
             self._scan_again()
         if not was_online:  # whatever made all nodes unreachable may be over
-            self.session.nodes.retry_early(node.name for node in new.nodes if node.link is Link.LOST)
+            self.session.nodes.retry_unless_refused(
+                node.name for node in new.nodes if node.connection_state is Link.LOST
+            )
         if online - was_online and not self._disk_read_timer.isActive():
             self._disk_read_timer.start()
 
     def _add_events(self, events: tuple[Event, ...]) -> None:
         if events:
             maintenance = find_running_maintenance(self.session, self.state)
-            self.event_log.add(tuple(mark_expected_events(events, maintenance, EventNodes(self.session.profile))))
+            self.event_log.add(tuple(mark_expected_events(events, maintenance, EventNodeMatcher(self.session.profile))))
 
     def _on_read(self, name: str, new: object) -> None:
         if name in self._pending_readings:
@@ -307,7 +309,7 @@ class ClusterController(QObject):
 
     def _apply_reading(self, name: str, new: object, now: float) -> None:
         subsystem = self._subsystems[name]
-        before = self.state.states.get(name)
+        before = self.state.states_by_subsystem.get(name)
         if name in self._read_before_seek:
             self._read_before_seek.discard(name)
         elif before is not None:
@@ -315,30 +317,35 @@ class ClusterController(QObject):
             # the subsystem sees these nodes again before our next connection attempt
             reappeared = subsystem.online_nodes(new) - subsystem.online_nodes(before)
             offline = (node.name for node in self.state.nodes.nodes if not node.online)
-            self.session.nodes.retry_early(name for name in offline if name in reappeared)
+            self.session.nodes.retry_unless_refused(name for name in offline if name in reappeared)
         for chart in chain(*subsystem.charts().values()):
             for series_name, value in chart.values_of(new).items():
                 self.series_store.append(series_name, chart.id, now, value)
-        errors = {key: error for key, error in self.state.errors.items() if key != name}
+        errors = {key: error for key, error in self.state.read_errors.items() if key != name}
         read_at = {**self.state.read_at, name: now}
-        self.state = replace(self.state, states={**self.state.states, name: new}, errors=errors, read_at=read_at)
+        self.state = replace(
+            self.state,
+            states_by_subsystem={**self.state.states_by_subsystem, name: new},
+            read_errors=errors,
+            read_at=read_at,
+        )
 
     def _on_read_failed(self, name: str, error: Exception) -> None:
         self._apply_pending_readings()
-        errors = {**self.state.errors, name: as_nas_error(error)}  # polling never opens a dialog
+        errors = {**self.state.read_errors, name: as_nas_error(error)}  # polling never opens a dialog
         if name in self._read_before_seek:
             self._read_before_seek.discard(name)
-            states = dict(self.state.states)
+            states = dict(self.state.states_by_subsystem)
             read_at = dict(self.state.read_at)
             del states[name], read_at[name]
             recorded = self.session.managers()[name].state_recorder
-            state, at = recorded.last if recorded is not None else (None, 0.0)
+            state, at = recorded.last_good_state_and_time if recorded is not None else (None, 0.0)
             if state is not None:  # show the last good state beside the error, as it was shown live
                 states[name] = state
                 read_at[name] = at
-            self._merge(errors=errors, states=states, read_at=read_at)
+            self._merge(read_errors=errors, states_by_subsystem=states, read_at=read_at)
         else:
-            self._merge(errors=errors)
+            self._merge(read_errors=errors)
 
     def _on_disks(self, disks: tuple[Disk, ...]) -> None:
         self._disks_without_usage = disks
@@ -357,7 +364,7 @@ class ClusterController(QObject):
     def _evaluate(self) -> None:
         self._evaluated_at = time.monotonic()
         self._update_disks()
-        gap_keys = {gap.key for gap in self.state.gaps}
+        gap_keys = {gap.key for gap in self.state.coverage_gaps}
         if gap_keys - self._gap_keys:  # the scan may be older than the reading that contradicts it
             self._scan_again()
         self._gap_keys = gap_keys
@@ -381,9 +388,9 @@ class ClusterController(QObject):
         self.state = replace(self.state, nodes_with_leftovers={**self.state.nodes_with_leftovers, subsystem: nodes})
         self.changed.emit()
 
-    def set_machines(self, readings: Mapping[str, MachineDetails]) -> None:
+    def merge_machine_readings(self, readings: Mapping[str, MachineDetails]) -> None:
         """Merge new machine details, from which problems such as failing disks and wrong clocks are derived."""
-        self._merge(machines=readings)
+        self._merge(machine_details=readings)
 
     def run_plan(self, plan: Plan, confirmation: str, wait: bool = False) -> Job:
         """Run a confirmed plan as a job, serialized with other jobs that touch the same resources.
@@ -391,19 +398,21 @@ class ClusterController(QObject):
         With `wait`, wait indefinitely for another administrator's cluster lock.
         """
         plan = plan.with_author(self.session.user)
-        job = Job(plan.title, plan.touches, by=self.session.user, icon=plan.icon)
-        job.cancel_effect = plan.cancel_effect
+        job = Job(plan.title, plan.affected_resources, started_by=self.session.user, icon=plan.icon)
+        job.cancel_effect_text = plan.cancel_effect_text
         started = Event(wall_time(), Severity.INFO, _("Started: {title}").format(title=plan.title))
         self.event_log.add(plan_events=(started,))
         end = partial(self._on_plan_end, job, plan)
-        run = partial(self.session.executor.run, plan, confirmed=confirmation, wait_lock=None if wait else 0.0)
+        run = partial(
+            self.session.executor.run, plan, typed_confirmation=confirmation, lock_timeout=None if wait else 0.0
+        )
         return self.jobs.submit(self, job, run, lambda _outcomes: end(None), end, lambda: end(None))
 
     def _on_plan_end(self, job: Job, plan: Plan, error: Exception | None) -> None:
         if isinstance(error, LockHeld | PlanChanged):
             severity = Severity.INFO
             title = _("Not run: {title}")
-        elif isinstance(error, NotInEffect):
+        elif isinstance(error, PostconditionFailed):
             severity = Severity.CRITICAL
             title = _("Applied, but not in effect: {title}")
         elif error is not None:
@@ -425,7 +434,7 @@ class ClusterController(QObject):
 
 def _verdict_inputs(state: NodesState) -> tuple[object, ...]:
     """Return the part of the nodes' state that affects the verdict. Metrics count only if they cause a problem."""
-    nodes = [{**vars(node), "sample": node.sample is None, "seen_at": None} for node in state.nodes]
+    nodes = [{**vars(node), "last_sample": node.last_sample is None, "last_seen_at": None} for node in state.nodes]
     return nodes, nodes_health.problems(state)
 
 

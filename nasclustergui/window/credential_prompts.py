@@ -18,7 +18,7 @@ from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
 from nasclustergui.ui.dialogs.frame import SmallDialog
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Field, Icon, Label, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, Field, Icon, Label, as_widget, button, col, row, stretched
 
 _NODE_PASSWORD_KINDS = (PromptKind.PASSWORD, PromptKind.SUDO_PASSWORD)
 _PASSPHRASE_KINDS = (PromptKind.PASSPHRASE, PromptKind.CA_PASSPHRASE)
@@ -218,10 +218,10 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
 
 def _privacy_note(kind: PromptKind) -> str:
     if kind in _PASSPHRASE_KINDS:
-        return _("It stays on this workstation and is never logged")
+        return _("The passphrase stays on this workstation and is never logged")
     if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD):
-        return _("It is encrypted only with HTTPS, and never logged")
-    return _("It is sent encrypted and never logged")
+        return _("Your input is encrypted only if HTTPS is used, and is never logged")
+    return _("Your input is sent encrypted and never logged")
 
 
 class CredentialDialog(SmallDialog):
@@ -246,13 +246,13 @@ class CredentialDialog(SmallDialog):
         self.remember_check = QCheckBox(_("Save in the system keyring"))
         self.share_check = QCheckBox(_("Also use for the other nodes of this cluster"))
         self.share_check.setToolTip(
-            _("It is tried once on every node with the same user name, without prompting you again.")
+            _("The password is tried once on every node with the same user name, without prompting you again.")
         )
         self.share_check.setVisible(can_share)
         self.ok_button = button(verb, "primary", on_click=self.accept)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self._note = Label("", "caption", "text_secondary", wrap=True)
-        self.compose(
+        self.set_body_and_footer(
             self._body(), row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.ok_button)
         )
         self.field.textChanged.connect(self._update)
@@ -266,12 +266,14 @@ class CredentialDialog(SmallDialog):
         if question.is_retry:
             passphrase = question.kind in _PASSPHRASE_KINDS
             reason = _("Wrong passphrase") if passphrase else _("The password was rejected")
-            items.append(Banner(DisplayState.CRITICAL, reason, _("It was tried once and will not be used again.")))
+            items.append(
+                Banner(DisplayState.CRITICAL, reason, _("Your input was tried once and will not be used again."))
+            )
         field = Field(question.text, self.field)
         field.label.setWordWrap(True)
         line = row(stretched(field), self.reveal_button, gap=4)
         line.setAlignment(self.reveal_button, Qt.AlignmentFlag.AlignBottom)
-        items += [box(line), self.share_check]
+        items += [as_widget(line), self.share_check]
         if question.kind is not PromptKind.ANSWER:
             self.remember_check.setEnabled(question.can_remember)
             self.remember_check.setToolTip(question.cannot_remember_reason)
@@ -285,7 +287,7 @@ class CredentialDialog(SmallDialog):
     def _update(self) -> None:
         missing = not self.field.text()
         self._note.set_text(self._empty_field_hint if missing else _privacy_note(self.prompt.kind))
-        self.ok_button.set_enabled(not missing, self._empty_field_hint)
+        self.ok_button.set_enabled(not missing, disabled_reason=self._empty_field_hint)
 
     def _on_reveal(self) -> None:
         hidden = self.field.echoMode() == QLineEdit.EchoMode.Password

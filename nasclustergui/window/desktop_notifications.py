@@ -18,7 +18,7 @@ class DesktopNotifier(QObject):
     An alert is a group of problems: one cause, such as an offline node, and its consequences.
 
     Attributes:
-        min_severity: Returns the minimum severity to notify about: "warn", "critical", or "" for never.
+        get_min_severity: Returns the minimum severity to notify about: "warn", "critical", or "" for never.
 
     Signals:
         opened: The user clicked a notification.
@@ -30,7 +30,7 @@ class DesktopNotifier(QObject):
         super().__init__(window)
         self._window = window
         self._cluster = cluster
-        self.min_severity: Callable[[], str] = lambda: "warn"
+        self.get_min_severity: Callable[[], str] = lambda: "warn"
         self._notified: dict[str, Severity] = {}  # the severity of its alert, by problem key
         self._tray: QSystemTrayIcon | None = None
 
@@ -39,7 +39,7 @@ class DesktopNotifier(QObject):
 
         An alert is not new if one of its problems was reported, since a consequence may be noticed before its cause.
         """
-        threshold = {"critical": Severity.CRITICAL, "warn": Severity.WARN}.get(self.min_severity())
+        threshold = {"critical": Severity.CRITICAL, "warn": Severity.WARN}.get(self.get_min_severity())
         urgent = [alert for alert in alerts if threshold is not None and alert.severity >= threshold]
         new = [alert for alert in urgent if self._is_new(alert)]
         self._notified = {problem.key: alert.severity for alert in urgent for problem in alert.problems}
@@ -47,7 +47,7 @@ class DesktopNotifier(QObject):
             more = len(new) - 1
             rest = _("and {n} more").format(n=more) if more else ""
             first = new[0]
-            detail = first.cause.text if first.worst is first.cause else first.worst.title
+            detail = first.cause.text if first.worst_problem is first.cause else first.worst_problem.title
             self.notify(self._cluster, "\n".join(filter(None, (first.title, detail, rest))), first.severity)
 
     def _is_new(self, alert: AlertGroup) -> bool:

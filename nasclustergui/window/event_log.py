@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.cluster.verdict import FirstSeenTracker
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Problem
-from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write_batch
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, serialize_batch
 
 if TYPE_CHECKING:
     from nasclustergui.session.session import Session
@@ -48,7 +48,7 @@ class EventLog:
 
     def with_start_times(self, problems: Problems) -> Problems:
         """Return the problems with their start times filled in."""
-        stamped = self._tracker.stamp(problems)
+        stamped = self._tracker.record_first_seen(problems)
         first_seen = {problem.key: problem.since or wall_time() for problem in stamped}
         if first_seen.keys() != self._first_seen.keys():
             self._first_seen = first_seen
@@ -58,7 +58,7 @@ class EventLog:
     def _record(self, events: Events = (), plan_events: Events = ()) -> None:
         if self._session.recorder is not None:
             self._session.recorder.record_entry(
-                EVENT_STREAM, write_batch(EventBatch(wall_time(), events, self._first_seen, plan_events))
+                EVENT_STREAM, serialize_batch(EventBatch(wall_time(), events, self._first_seen, plan_events))
             )
 
 
@@ -87,4 +87,4 @@ class PlaybackEventLog(EventLog):
 
     def with_start_times(self, problems: Problems) -> Problems:
         batches = self._past_batches
-        return FirstSeenTracker(batches[-1].problem_starts if batches else {}).stamp(problems)
+        return FirstSeenTracker(batches[-1].problem_start_times if batches else {}).record_first_seen(problems)

@@ -16,7 +16,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.local.health_check import check_health
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 # In seconds
 CHECK_INTERVAL = 60.0
@@ -45,7 +45,7 @@ class HealthMonitor(QObject):
     """Holds the latest observation of each profile file, and renews it on request.
 
     Attributes:
-        is_enabled: Whether `check_due` starts checks.
+        is_enabled: Whether `start_due_checks` starts checks.
 
     Signals:
         changed: A check has started or ended.
@@ -53,7 +53,7 @@ class HealthMonitor(QObject):
 
     changed = Signal()
 
-    def __init__(self, jobs: Jobs, parent: QObject | None = None) -> None:
+    def __init__(self, jobs: JobRunner, parent: QObject | None = None) -> None:
         super().__init__(parent)
         self.is_enabled = True
         self._jobs = jobs
@@ -76,7 +76,7 @@ class HealthMonitor(QObject):
         if path in self._running:
             self._outdated.add(path)
 
-    def check_due(self, paths: Iterable[Path]) -> None:
+    def start_due_checks(self, paths: Iterable[Path]) -> None:
         """Start the checks that are due, the oldest first and only a few at a time."""
         if not self.is_enabled:
             return
@@ -98,7 +98,7 @@ class HealthMonitor(QObject):
         if path in self._running:
             return
         self._running.add(path)
-        job = Job("health", quiet=True)
+        job = Job("health", unlisted=True)
         self._jobs.submit(
             self, job, partial(check_health, path), partial(self._on_result, path), partial(self._on_failed, path)
         )
@@ -113,4 +113,4 @@ class HealthMonitor(QObject):
         self.changed.emit()
 
     def _on_failed(self, path: Path, error: Exception) -> None:
-        self._on_result(path, ClusterHealth(Severity.UNKNOWN, _("Unknown"), as_nas_error(error).with_hint))
+        self._on_result(path, ClusterHealth(Severity.UNKNOWN, _("Unknown"), as_nas_error(error).message_with_hint))

@@ -13,24 +13,24 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
-from nasclustergui.remote.ssh.host_keys import console_command
+from nasclustergui.remote.ssh.host_keys import fingerprint_command
 from nasclustergui.remote.ssh.link import LinkInfo
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    CopyLine,
+    CopyableLine,
     ElidedLabel,
     Icon,
     Label,
     Panel,
     Tag,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -45,9 +45,9 @@ _VISIBLE_ROWS = 4  # rows visible without scrolling
 BATCH_DELAY_MS = 250  # keys that arrive within this time share one dialog
 
 
-def fingerprint_line(fingerprint: str) -> CopyLine:
+def fingerprint_line(fingerprint: str) -> CopyableLine:
     """Return a line that shows the whole fingerprint and never elides it."""
-    line = CopyLine(fingerprint)
+    line = CopyableLine(fingerprint)
     line.setMinimumWidth(theme.text_width(fingerprint, "mono") + theme.size("button_small") + 28)
     return line
 
@@ -60,10 +60,10 @@ class HostKeyRow(Panel):
         self.error = error
         self.check = QCheckBox()
         accessible_name = _("Accept the key of {node}, {fingerprint}")
-        self.check.setAccessibleName(accessible_name.format(node=error.machine, fingerprint=error.fingerprint))
-        name = Label(error.machine, "strong")
+        self.check.setAccessibleName(accessible_name.format(node=error.machine_label, fingerprint=error.fingerprint))
+        name = Label(error.machine_label, "strong")
         name.setBuddy(self.check)
-        host = Label(error.host, "caption", "text_muted", select=True)
+        host = Label(error.host, "caption", "text_muted", selectable=True)
         head = row(self.check, name, host, FLEXIBLE_SPACE, Tag(error.key_type, mono=True))
         self.setLayout(col(head, fingerprint_line(error.fingerprint), margins=(14, 10, 14, 12)))
 
@@ -73,7 +73,7 @@ class _KeyList(PlainScrollArea):
 
     def __init__(self, rows: QVBoxLayout) -> None:
         self._rows = rows
-        super().__init__(box(rows))
+        super().__init__(as_widget(rows))
 
     def _height(self, rows: int) -> int:
         items = [self._rows.itemAt(n) for n in range(min(rows, self._rows.count()))]
@@ -116,7 +116,7 @@ class HostKeyDialog(SmallDialog):
         body = col(
             self._explanation, self.all_check, stretched(self._area), fixed_space(4), instruction, self._commands
         )
-        self.compose(
+        self.set_body_and_footer(
             body, row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.accept_button)
         )
         self.all_check.clicked.connect(self._on_all)
@@ -130,7 +130,9 @@ class HostKeyDialog(SmallDialog):
 
         If a listed machine now presents a different key, replace it so that it is verified again.
         """
-        index = next((n for n, key_row in enumerate(self.rows) if key_row.error.machine == error.machine), None)
+        index = next(
+            (n for n, key_row in enumerate(self.rows) if key_row.error.machine_label == error.machine_label), None
+        )
         if index is not None and self.rows[index].error.fingerprint == error.fingerprint:
             return
         new = HostKeyRow(error)
@@ -156,10 +158,10 @@ class HostKeyDialog(SmallDialog):
             super().accept()
 
     def _show_commands(self) -> None:
-        commands = list(dict.fromkeys(console_command(key_row.error.key_type) for key_row in self.rows))
+        commands = list(dict.fromkeys(fingerprint_command(key_row.error.key_type) for key_row in self.rows))
         clear_layout(self._commands)
         for command in commands:
-            self._commands.addWidget(CopyLine(command, "#"))
+            self._commands.addWidget(CopyableLine(command, "#"))
 
     def _on_all(self, checked: bool) -> None:
         for key_row in self.rows:
@@ -179,7 +181,7 @@ class HostKeyDialog(SmallDialog):
         button_text = ngettext("Accept key", "Accept {n} keys", selected_count or 1).format(n=selected_count)
         self.accept_button.set_text(button_text)
         hint = _("Select the nodes whose fingerprints match")
-        self.accept_button.set_enabled(bool(selected_count), hint)
+        self.accept_button.set_enabled(bool(selected_count), disabled_reason=hint)
         self._note.set_text(
             hint if not selected_count else _("You are asked only once per key. A changed key is rejected")
         )
@@ -212,20 +214,22 @@ class HostKeyDialog(SmallDialog):
 def verify_host_keys(
     errors: Sequence[HostKeyUnknown],
     profile: Profile,
-    jobs: Jobs,
+    jobs: JobRunner,
     parent: QWidget,
-    store: Callable[[tuple[HostKeyUnknown, ...]], object],
-    done: Callable[[], object] = lambda: None,
+    save_keys: Callable[[tuple[HostKeyUnknown, ...]], object],
+    on_done: Callable[[], object] = lambda: None,
 ) -> HostKeyDialog:
-    """Ask the user to verify the keys, pass the accepted ones to `store` in a worker thread, then call `done`."""
+    """Ask the user to verify the keys, save the accepted ones in a worker thread, then call `on_done`."""
     dialog = HostKeyDialog(errors, profile, parent)
 
     def on_stored(_result: object) -> None:
-        done()
+        on_done()
 
     failed = partial(show_error, parent)
     dialog.accepted.connect(
-        lambda: jobs.submit_quiet(parent, partial(store, dialog.selected_keys()), on_stored, failed)
+        lambda: jobs.submit_unlisted(
+            parent, partial(save_keys, dialog.selected_keys()), on_done=on_stored, on_failed=failed
+        )
     )
     dialog.finished.connect(dialog.deleteLater)
     dialog.open()
@@ -246,7 +250,7 @@ class HostKeyChangedDialog(SmallDialog):
     """
 
     def __init__(self, error: HostKeyChanged, profile: Profile | None = None, parent: QWidget | None = None) -> None:
-        subtitle = _("The connection to {node} was stopped before any data was sent").format(node=error.machine)
+        subtitle = _("The connection to {node} was stopped before any data was sent").format(node=error.machine_label)
         super().__init__(
             title=_("Host key changed"),
             subtitle=subtitle,
@@ -258,26 +262,28 @@ class HostKeyChangedDialog(SmallDialog):
         self.error = error
         self.close_button = button(_("Close"), on_click=self.reject)
         self.retry_button = button(_("Reconnect"), icon="refresh-cw", on_click=self.accept)
-        self.compose(self._body(), row(FLEXIBLE_SPACE, self.retry_button, self.close_button))
+        self.set_body_and_footer(self._body(), row(FLEXIBLE_SPACE, self.retry_button, self.close_button))
         self.close_button.setDefault(True)
         self.close_button.setFocus()
 
     def _body(self) -> QLayout:
         error = self.error
-        items: list[QWidget | int] = [Label(str(error), "strong", wrap=True, select=True)]
-        items.append(Label(error.hint, "body", "text_secondary", wrap=True, select=True))
-        if error.stored:
+        items: list[QWidget | int] = [Label(str(error), "strong", wrap=True, selectable=True)]
+        items.append(Label(error.hint, "body", "text_secondary", wrap=True, selectable=True))
+        if error.stored_fingerprint:
             detail = _("Stored in line {line} of {file}").format(line=error.line, file=error.file)
-            items.append(_key_panel(_("Stored key"), error.stored, detail))
-        if error.shown:
-            items.append(_key_panel(_("Key presented now"), error.shown, error.key_type))
+            items.append(_key_panel(_("Stored key"), error.stored_fingerprint, detail))
+        if error.presented_fingerprint:
+            items.append(_key_panel(_("Key presented now"), error.presented_fingerprint, error.key_type))
         if command := remove_key_command(error):
             items += [4, Label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)]
-            items.append(CopyLine(console_command(error.key_type), "#"))
+            items.append(CopyableLine(fingerprint_command(error.key_type), "#"))
             items.append(
-                Label(_("If it prints the new key, remove the old one on this workstation:"), "strong", wrap=True)
+                Label(
+                    _("If the command prints the new key, remove the old one on this workstation:"), "strong", wrap=True
+                )
             )
-            items.append(CopyLine(command, "$"))
+            items.append(CopyableLine(command, "$"))
         return col(*items)
 
 
@@ -285,18 +291,18 @@ def _key_panel(title: str, fingerprint: str, detail: str) -> Panel:
     head = row(
         Label(title, "label", "text_secondary"),
         fixed_space(8),
-        stretched(ElidedLabel(detail, "caption", "text_muted", middle=True), factor=999),
+        stretched(ElidedLabel(detail, "caption", "text_muted", elide_middle=True), factor=999),
         FLEXIBLE_SPACE,
     )
     return Panel(col(head, fingerprint_line(fingerprint), gap=6, margins=(14, 10, 14, 12)), radius=8)
 
 
-def explain_changed_key(
-    error: HostKeyChanged, profile: Profile, parent: QWidget, retry: Callable[[], object]
+def show_changed_key_dialog(
+    error: HostKeyChanged, profile: Profile, parent: QWidget, on_retry: Callable[[], object]
 ) -> HostKeyChangedDialog:
-    """Explain why the connection was refused. `retry` is called if the user wants to try again."""
+    """Explain why the connection was refused. `on_retry` is called if the user wants to try again."""
     dialog = HostKeyChangedDialog(error, profile, parent)
-    dialog.accepted.connect(retry)
+    dialog.accepted.connect(on_retry)
     dialog.finished.connect(dialog.deleteLater)
     dialog.open()
     return dialog
@@ -306,7 +312,7 @@ class HostKeyPrompter(QObject):
     """Shows the host key dialogs of one open cluster.
 
     Call `start()` after creating `SshNodes` and `close()` before closing it. Each key is prompted for only once; call
-    `ask_again(node)` before a `retry_now` that the user requested.
+    `allow_new_prompts(node)` before a `retry_now` that the user requested.
 
     Attributes:
         unknown_keys_dialog: The open dialog for unknown keys, or None.
@@ -315,7 +321,7 @@ class HostKeyPrompter(QObject):
 
     _key_error = Signal(object)  # the only signal that crosses threads
 
-    def __init__(self, nodes: SshNodes, profile: Profile, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, nodes: SshNodes, profile: Profile, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._nodes = nodes
         self._profile = profile
@@ -331,9 +337,9 @@ class HostKeyPrompter(QObject):
 
     def start(self) -> None:
         """Start watching the connections, including those that have already failed."""
-        self._unsubscribe = self._nodes.listen(self._on_link)
+        self._unsubscribe = self._nodes.add_connection_listener(self._on_link)
         for name in self._nodes:
-            self._on_link(name, self._nodes.link(name))
+            self._on_link(name, self._nodes.link_info(name))
 
     def close(self) -> None:
         self._unsubscribe()
@@ -342,7 +348,7 @@ class HostKeyPrompter(QObject):
             if dialog is not None:
                 dialog.reject()
 
-    def ask_again(self, node: str = "") -> None:
+    def allow_new_prompts(self, node: str = "") -> None:
         """Allow new prompts for one node, or for all nodes."""
         others = set(self._nodes) - {node} if node else set()  # jump hosts are prompted for again with any node
         self._asked = {key for key in self._asked if key[0] in others}
@@ -355,7 +361,10 @@ class HostKeyPrompter(QObject):
 
     @Slot(object)
     def _on_error(self, error: HostKeyUnknown | HostKeyChanged) -> None:
-        key = (error.machine, error.fingerprint if isinstance(error, HostKeyUnknown) else error.shown)
+        key = (
+            error.machine_label,
+            error.fingerprint if isinstance(error, HostKeyUnknown) else error.presented_fingerprint,
+        )
         if key in self._asked:
             return
         self._asked.add(key)
@@ -369,15 +378,15 @@ class HostKeyPrompter(QObject):
 
     def _explain_changed_key(self, error: HostKeyChanged) -> None:
         if self.changed_key_dialog is not None:  # one dialog at a time; the other errors are shown at their nodes
-            self._asked.discard((error.machine, error.shown))
+            self._asked.discard((error.machine_label, error.presented_fingerprint))
             return
-        self.changed_key_dialog = explain_changed_key(
+        self.changed_key_dialog = show_changed_key_dialog(
             error, self._profile, self._window, partial(self._on_retry, error.node)
         )
         self.changed_key_dialog.finished.connect(lambda: setattr(self, "changed_key_dialog", None))
 
     def _on_retry(self, node: str) -> None:
-        self.ask_again(node)
+        self.allow_new_prompts(node)
         self._nodes.retry_now(node)
 
     def _prompt_for_queued(self) -> None:
@@ -386,7 +395,7 @@ class HostKeyPrompter(QObject):
         if not errors or self.unknown_keys_dialog is not None:
             return
         self.unknown_keys_dialog = verify_host_keys(
-            errors, self._profile, self._jobs, parent=self._window, store=self._store
+            errors, self._profile, self._jobs, parent=self._window, save_keys=self._store
         )
         self.unknown_keys_dialog.finished.connect(lambda: setattr(self, "unknown_keys_dialog", None))
 

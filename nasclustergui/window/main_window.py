@@ -15,17 +15,17 @@ from PySide6.QtGui import QCloseEvent, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QLayout, QSizePolicy, QStackedWidget, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.registry import Entry, entries, sidebar_groups
+from nasclustergui.registry import RegistryEntry, registry_entries, sidebar_groups
 from nasclustergui.ui.focus import FocusRegions
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow, button
-from nasclustergui.ui.widgets.card import Background
+from nasclustergui.ui.widgets.card import BackgroundWidget
 from nasclustergui.ui.widgets.environment import EnvironmentStripe
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label
-from nasclustergui.ui.widgets.layout import box, col, row, stretched
+from nasclustergui.ui.widgets.layout import as_widget, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PageScrollArea, PageStack
 from nasclustergui.ui.widgets.status_bar import StatusBar
 from nasclustergui.ui.widgets.toast import ToastManager
@@ -66,7 +66,7 @@ class MainWindow(QWidget):
         page_changed: Carries the ID of the page now shown.
         navigation_changed: Another cluster was opened, or the sidebar lists other pages.
         cluster_closed: The pages were removed.
-        painted: Emitted once, when the window first becomes visible.
+        first_painted: Emitted once, when the window first becomes visible.
         closing: The user closed the window.
         action_requested: Carries an action ID for the open cluster, such as "nodes.add".
         manual_requested: Carries the name of a page of the manual.
@@ -76,7 +76,7 @@ class MainWindow(QWidget):
     page_changed = Signal(str)
     navigation_changed = Signal()
     cluster_closed = Signal()
-    painted = Signal()
+    first_painted = Signal()
     closing = Signal()
     about_requested = Signal()
     action_requested = Signal(str)
@@ -106,10 +106,10 @@ class MainWindow(QWidget):
         self.setWindowTitle(APP_NAME)
         self.environment_stripe = EnvironmentStripe()
         self.page_entries = {entry.id: entry for _heading, members in sidebar_groups() for entry in members}
-        self.page_entries |= {entry.id: entry for entry in entries() if entry.tab_of}
+        self.page_entries |= {entry.id: entry for entry in registry_entries() if entry.parent_page_id}
         self.profile: Profile | None = None
         self._sidebar_layout = row()
-        self._sidebar_area = box(self._sidebar_layout)
+        self._sidebar_area = as_widget(self._sidebar_layout)
         self.headers = QStackedWidget()
         self.stack = PageStack()
         self.status_bar = StatusBar()
@@ -130,7 +130,7 @@ class MainWindow(QWidget):
             self.status_bar,
             gap=0,
         )
-        below = row(self._sidebar_area, stretched(Background("canvas", right)), gap=0)
+        below = row(self._sidebar_area, stretched(BackgroundWidget("canvas", right)), gap=0)
         self._layout = col(self.environment_stripe, self._bar_layout, stretched(below), gap=0)
         self.setLayout(self._layout)
         self.setMinimumSize(
@@ -173,11 +173,15 @@ class MainWindow(QWidget):
             self.setWindowTitle(APP_NAME)
             self.status_bar.set_hints([])
             return
-        name = _("Recording of {cluster}").format(cluster=profile.name) if profile.recording_notice else profile.name
+        name = (
+            _("Recording of {cluster}").format(cluster=profile.name) if profile.playback_mode_message else profile.name
+        )
         self.setWindowTitle(f"{name} — {APP_NAME}")
         self._set_navigation_visible(True)
-        self.status_bar.set_hints([] if profile.recording_notice else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
-        self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.recording_notice))
+        self.status_bar.set_hints(
+            [] if profile.playback_mode_message else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))]
+        )
+        self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.playback_mode_message))
         self.sidebar.header.set_cluster(profile.name, profile.environment, summary, profile.colour)
         self.restyle()
 
@@ -189,15 +193,15 @@ class MainWindow(QWidget):
     @property
     def is_recording(self) -> bool:
         """Whether the window plays back a recording instead of showing a live cluster."""
-        return self.profile is not None and bool(self.profile.recording_notice)
+        return self.profile is not None and bool(self.profile.playback_mode_message)
 
     def add_page(self, page: Page) -> None:
         """Add a page with its header, or as a tab of the page that its entry names."""
         entry = self.page_entries[page.page_id]
         self.pages[entry.id] = page
         page.badge_changed.connect(partial(self._set_badge, entry.id))
-        if entry.tab_of:
-            self.pages[entry.tab_of].embed_page(page, entry.title)
+        if entry.parent_page_id:
+            self.pages[entry.parent_page_id].embed_page(page, entry.title)
             return
         actions = [*([] if self.is_recording else [self._history_button()]), *page.header_actions()]
         header = PageHeader(entry.title, page.subtitle, actions)
@@ -211,14 +215,14 @@ class MainWindow(QWidget):
         tip = tip.format(shortcut=native_shortcut_text(HISTORY_SHORTCUT))
         return button(_("History"), "quiet", "history", tip=tip, on_click=self.history_requested.emit)
 
-    def missing_services(self) -> list[Entry]:
+    def missing_services(self) -> list[RegistryEntry]:
         """Return the services that the profile lacks or that were not found on any node."""
         services = (entry for entry in self.page_entries.values() if entry.package)
         return [entry for entry in services if entry.id not in self.pages or entry.id in self._unused_pages]
 
     def _sidebar_id(self, page_id: str) -> str:
         """Return the ID of the sidebar entry that leads to the page."""
-        return self.page_entries[page_id].tab_of or page_id
+        return self.page_entries[page_id].parent_page_id or page_id
 
     def _set_badge(self, page_id: str, count: int, state: str) -> None:
         """Show a page's badge. The problems of embedded pages count towards the page that contains them."""
@@ -227,7 +231,7 @@ class MainWindow(QWidget):
         self._badges[page_id] = (count, state)
         sidebar_id = self._sidebar_id(page_id)
         badges = [badge for name, badge in self._badges.items() if self._sidebar_id(name) == sidebar_id and badge[0]]
-        worst = min((state for _count, state in badges), key=theme.SEVERITY.__getitem__, default="ok")
+        worst = min((state for _count, state in badges), key=theme.STATE_SORT_RANK.__getitem__, default="ok")
         self.sidebar.set_badge(sidebar_id, sum(count for count, _state in badges), worst)
         self._update_sidebar()
 
@@ -253,7 +257,7 @@ class MainWindow(QWidget):
         """Restore the geometry from base64, and return whether that worked. Qt corrects off-screen positions."""
         return bool(geometry) and self.restoreGeometry(QByteArray.fromBase64(geometry.encode()))
 
-    def show_standalone(self, widget: QWidget) -> None:
+    def show_instead_of_pages(self, widget: QWidget) -> None:
         """Show a widget instead of the pages, such as the start page or an error."""
         if self.stack.indexOf(widget) < 0:
             self.stack.addWidget(widget)
@@ -298,7 +302,7 @@ class MainWindow(QWidget):
         page = self.pages.get(page_id)
         if page is None:
             return
-        if host_id := self.page_entries[page_id].tab_of:
+        if host_id := self.page_entries[page_id].parent_page_id:
             self.show_page(host_id)
             self.pages[host_id].show_embedded_page(page)
         elif page_id != self._current_page_id or page is not self.stack.currentWidget():
@@ -315,11 +319,11 @@ class MainWindow(QWidget):
         super().resizeEvent(event)
 
     def paintEvent(self, event: QPaintEvent) -> None:
-        """Emit `painted` on the first paint."""
+        """Emit `first_painted` on the first paint."""
         super().paintEvent(event)
         if not self._painted:
             self._painted = True
-            self.painted.emit()
+            self.first_painted.emit()
 
     def closeEvent(self, event: QCloseEvent) -> None:
         self.closing.emit()

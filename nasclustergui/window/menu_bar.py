@@ -48,7 +48,7 @@ class MenuBar(QMenuBar):
         action.setMenuRole(command.role)
         action.setShortcuts([QKeySequence(keys) for keys in command.shortcuts])
         action.setAutoRepeat(False)
-        if command.is_widget_key:
+        if command.widget_handles_shortcut:
             action.setShortcutContext(Qt.ShortcutContext.WidgetShortcut)
         action.triggered.connect(lambda: command.run())
         self.command_actions[command] = action

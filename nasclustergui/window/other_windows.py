@@ -11,7 +11,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.settings import START_PAGE, LaunchOptions
 from nasclustergui.local.new_instance import start_instance
-from nasclustergui.recording.file import write_error_text
+from nasclustergui.recording.file import describe_write_error
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.recording.retention import cluster_recordings
 
@@ -44,6 +44,6 @@ def _no_recordings_hint(recorder: Recorder | None) -> str:
         return _("Recording is disabled in the settings.")
     if recorder.error is not None:
         return _("Recordings cannot be written at the moment: {reason}.").format(
-            reason=write_error_text(recorder.error)
+            reason=describe_write_error(recorder.error)
         )
     return _("A cluster is recorded while it is open, and recordings are kept for several days. Try again in a minute.")

@@ -13,7 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, button, col, row
 
@@ -23,12 +23,12 @@ DIALOG_DELAY_MS = 400  # after this delay, a dialog shows the wait and lets the 
 class PlanRefresher(QObject):
     """Refreshes one plan at a time; a new request replaces the pending one.
 
-    `progress_dialog` is the progress dialog, or None. `ready` carries the refreshed plan.
+    `progress_dialog` is the progress dialog, or None. `plan_ready` carries the refreshed plan.
     """
 
-    ready = Signal(object)
+    plan_ready = Signal(object)
 
-    def __init__(self, replan: Callable[[Plan, Job], Plan], jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, replan: Callable[[Plan, Job], Plan], jobs: JobRunner, window: QWidget) -> None:
         """Create the refresher. `replan` runs in a worker thread."""
         super().__init__(window)
         self._replan = replan
@@ -39,10 +39,10 @@ class PlanRefresher(QObject):
         self.progress_dialog: SmallDialog | None = None
         self._timer = single_shot_timer(self, DIALOG_DELAY_MS, self._show_dialog)
 
-    def read(self, plan: Plan) -> None:
-        """Emit `ready` with the refreshed plan, or show why it cannot be built now."""
+    def refresh(self, plan: Plan) -> None:
+        """Emit `plan_ready` with the refreshed plan, or show why it cannot be built now."""
         self.stop()
-        job = self._job = Job(_("Refresh plan"), quiet=True)
+        job = self._job = Job(_("Refresh plan"), unlisted=True)
         self._title = plan.title
         self._timer.start()
         done = partial(self._on_ready, job)
@@ -56,7 +56,7 @@ class PlanRefresher(QObject):
 
     def _on_ready(self, job: Job, plan: Plan) -> None:
         if self._finish(job):
-            self.ready.emit(plan)
+            self.plan_ready.emit(plan)
 
     def _on_failed(self, job: Job, error: Exception) -> None:
         if self._finish(job):
@@ -81,7 +81,7 @@ class PlanRefresher(QObject):
             _("A node or a lock is slow to respond. Nothing has been changed."), "body", "text_secondary", wrap=True
         )
         cancel = button(_("Cancel"), on_click=dialog.reject)
-        dialog.compose(col(text), row(FLEXIBLE_SPACE, cancel))
+        dialog.set_body_and_footer(col(text), row(FLEXIBLE_SPACE, cancel))
         dialog.rejected.connect(self.stop)
         self.progress_dialog = dialog
         dialog.open()

@@ -14,13 +14,13 @@ from nasclustergui.cluster.compare import ClusterSnapshot
 from nasclustergui.cluster.replay_events import rebuild_events
 from nasclustergui.core.i18n import language
 from nasclustergui.core.job import Job
-from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, read_batches
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, deserialize_batches
 from nasclustergui.recording.find import open_recording
 from nasclustergui.recording.playback import Playback
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.ui.charts.playback_bar import PlaybackBar
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.window.event_log import PlaybackEventLog
 from nasclustergui.window.main_window import MainWindow
@@ -53,7 +53,7 @@ def load_recording(name: str, at: str) -> OpenRecording:
     with ExitStack() as cleanup:
         playback = cleanup.enter_context(closing(open_recording(name, at)))
         session = cleanup.enter_context(closing(playback_session(playback)))
-        batches = read_batches(playback.stream(EVENT_STREAM, 0.0, math.inf))
+        batches = deserialize_batches(playback.read_stream(EVENT_STREAM, 0.0, math.inf))
         cleanup.pop_all()
     return OpenRecording(playback, session, batches)
 
@@ -68,7 +68,7 @@ class RecordingPlayer(QObject):
 
     settled = Signal()
 
-    def __init__(self, window: MainWindow, workspace: Workspace, recording: OpenRecording, jobs: Jobs) -> None:
+    def __init__(self, window: MainWindow, workspace: Workspace, recording: OpenRecording, jobs: JobRunner) -> None:
         super().__init__(workspace)
         self._main_window = window
         self._workspace = workspace
@@ -107,7 +107,7 @@ class RecordingPlayer(QObject):
         assert isinstance(self._workspace.controller.event_log, PlaybackEventLog)
         self._workspace.controller.event_log.batches = batches
         clock = self._playback.clock
-        self.bar.slider.set_span(clock.first, clock.last, clock.gaps)
+        self.bar.slider.set_span(clock.start_time, clock.end_time, clock.gaps)
         self.bar.slider.set_events([event for entry in batches for event in (*entry.events, *entry.plan_events)])
         self.bar.show_time(clock.now())
         self._workspace.refresh()
@@ -120,7 +120,7 @@ class RecordingPlayer(QObject):
         def show(rebuilt: EventBatches) -> None:
             self.set_event_batches((*rebuilt, *self.event_batches[len(batches) :]))
 
-        job = self._rebuild_job = Job("rebuild-events", quiet=True)
+        job = self._rebuild_job = Job("rebuild-events", unlisted=True)
         self._jobs.submit(self, job, partial(rebuild_events, self._playback, batches), show)
 
     @property
@@ -150,14 +150,14 @@ class RecordingPlayer(QObject):
         self.settled.connect(dialog.refresh)
         self._workspace.controller.changed.connect(dialog.refresh)
         self.destroyed.connect(dialog.close)  # the recording was closed
-        self.seek_for_comparison(dialog.reference.at)
+        self.seek_for_comparison(dialog.reference_snapshot.at)
         dialog.show()
 
     # ---- Seeking
 
     def seek(self, at: float) -> None:
         """Seek to the Unix time `at` as soon as the pages are ready."""
-        self._seek_target = min(max(at, self._playback.clock.first), self._playback.clock.last)
+        self._seek_target = min(max(at, self._playback.clock.start_time), self._playback.clock.end_time)
         self.bar.show_time(self._seek_target)
         if not self._seek_timer.isActive():
             self._last_seek_at = time.monotonic()
@@ -177,14 +177,14 @@ class RecordingPlayer(QObject):
             at = self._seek_target
             self._seek_target = None
             self._last_seek_at = time.monotonic()
-            self._playback.clock.set(at)
+            self._playback.clock.seek(at)
             self._read_at = self._playback.clock.now()  # differs from `at` if nothing was recorded at that time
             self.bar.show_time(self._read_at)
             self._workspace.on_playback_seek()
 
     def seek_for_comparison(self, at: float) -> None:
         """Seek to a useful time to compare `at` with: the end, or else just before the last event."""
-        last = self._playback.clock.last
+        last = self._playback.clock.end_time
         before = next((event.at - 1 for event in reversed(self.bar.slider.events) if event.at < at - 1), None)
         self.seek(last if at < last - 1 or before is None else before)
 
@@ -193,16 +193,16 @@ class RecordingPlayer(QObject):
         now = self._playback.clock.now() if self._seek_target is None else self._seek_target
         events = self.bar.slider.events
         if direction > 0:
-            at = next((event.at for event in events if event.at > now + 0.5), self._playback.clock.last)
+            at = next((event.at for event in events if event.at > now + 0.5), self._playback.clock.end_time)
         else:
-            at = next((event.at for event in reversed(events) if event.at < now - 0.5), self._playback.clock.first)
+            at = next((event.at for event in reversed(events) if event.at < now - 0.5), self._playback.clock.start_time)
         self.seek(at)
 
     def set_playing(self, running: bool) -> None:
         """Start or pause playback."""
         clock = self._playback.clock
-        if running and clock.now() >= clock.last - 1:
-            self.seek(clock.first)
+        if running and clock.now() >= clock.end_time - 1:
+            self.seek(clock.start_time)
         self._stepped_at = time.monotonic()
         if running:
             self._play_timer.start()
@@ -215,14 +215,14 @@ class RecordingPlayer(QObject):
         clock = self._playback.clock
         if self._seek_target is not None or self._workspace.controller.is_reading:
             return  # the next step makes up for it
-        at = min(clock.now() + (now - self._stepped_at) * self.speed, clock.last)
+        at = min(clock.now() + (now - self._stepped_at) * self.speed, clock.end_time)
         self._stepped_at = now
         if at - self._read_at >= REREAD_STRIDE and now - self._last_seek_at >= MIN_REREAD_INTERVAL:
             self.seek(at)
         else:
-            clock.set(at)
+            clock.seek(at)
             self.bar.show_time(clock.now())
-        if at >= clock.last:
+        if at >= clock.end_time:
             self.set_playing(False)
             self.seek(at)
 
@@ -233,7 +233,7 @@ class RecordingPlayer(QObject):
 
         def read() -> EventBatches | None:
             return (
-                read_batches(playback.stream(EVENT_STREAM, last_entry_at, math.inf))
+                deserialize_batches(playback.read_stream(EVENT_STREAM, last_entry_at, math.inf))
                 if playback.load_new_data()
                 else None
             )
@@ -242,7 +242,7 @@ class RecordingPlayer(QObject):
             if new_entries is not None:
                 self.set_event_batches((*self.event_batches, *new_entries))
 
-        self._jobs.submit_quiet(self, read, show)
+        self._jobs.submit_unlisted(self, read, on_done=show)
 
     def close(self) -> None:
         for timer in (self._seek_timer, self._play_timer, self._growth_timer):
@@ -250,4 +250,4 @@ class RecordingPlayer(QObject):
         if self._rebuild_job is not None:
             self._rebuild_job.cancel()
         self._main_window.set_playback_bar(None)
-        self._jobs.submit_quiet(self._main_window, self._playback.close)
+        self._jobs.submit_unlisted(self._main_window, self._playback.close)

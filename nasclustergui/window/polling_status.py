@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.i18n import _
-from nasclustergui.execution.guard import Guard
+from nasclustergui.execution.guard import ClusterLockGuard
 from nasclustergui.ui.jobs.poller import Poller
 from nasclustergui.ui.widgets.status_bar import StatusBar
 
@@ -59,7 +59,7 @@ class ClusterLockWatcher(QObject):
     changed = Signal()
     _lock_changed = Signal()  # emitted from another thread
 
-    def __init__(self, guard: Guard, status: StatusBar, parent: QObject, recorded: bool = False) -> None:
+    def __init__(self, guard: ClusterLockGuard, status: StatusBar, parent: QObject, recorded: bool = False) -> None:
         """Create the watcher. `recorded` says that this is a recording, which needs no lock."""
         super().__init__(parent)
         self._guard = guard

@@ -13,11 +13,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.local import profiles
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.parts import Icon, Label, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
-from nasclustergui.window.connection_test import ConnectionTestDialog, Tester
+from nasclustergui.window.connection_test import ConnectionTestDialog, ConnectionTester
 from nasclustergui.window.profile_form import ProfileForm
 from nasclustergui.window.ssh_hosts_dialog import SshHostsDialog
 
@@ -40,8 +40,8 @@ class ProfileDialog(DialogFrame):
 
     def __init__(
         self,
-        jobs: Jobs,
-        tester: Tester,
+        jobs: JobRunner,
+        tester: ConnectionTester,
         path: Path | None = None,
         profile: Profile | None = None,
         parent: QWidget | None = None,
@@ -70,14 +70,14 @@ class ProfileDialog(DialogFrame):
         self.discard_button.hide()
         left = (self.import_button, self._icon, stretched(self.hint), self.test_button)
         footer = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(16, 12, 24, 12))
-        self.compose(col(stretched(FormScrollArea(self.form)), gap=0), footer)
+        self.set_body_and_footer(col(stretched(FormScrollArea(self.form)), gap=0), footer)
         self.form.edited.connect(self._on_edited)
-        self.form.nodes.hosts_button.clicked.connect(self._on_import_hosts)
-        for part in self.form.services:
-            part.fill_requested.connect(partial(self._on_fill, part))
+        self.form.nodes_form.hosts_button.clicked.connect(self._on_import_hosts)
+        for part in self.form.service_forms:
+            part.autofill_requested.connect(partial(self._on_fill, part))
         self._load_other_profile_names()
         self._update_status()
-        self.form.cluster.name.setFocus(Qt.FocusReason.OtherFocusReason)
+        self.form.cluster_form.name.setFocus(Qt.FocusReason.OtherFocusReason)
 
     def _load_other_profile_names(self) -> None:
         """Load the names of the other profiles, so that the form can reject a duplicate."""
@@ -90,7 +90,7 @@ class ProfileDialog(DialogFrame):
             )
             return frozenset(stored.profile.name for stored in others if stored.profile is not None)
 
-        self._jobs.submit_quiet(self, names, self.form.set_taken_names)
+        self._jobs.submit_unlisted(self, names, on_done=self.form.set_taken_names)
 
     def has_changes(self) -> bool:
         """Return whether closing would lose changes."""
@@ -105,8 +105,8 @@ class ProfileDialog(DialogFrame):
     def _update_status(self) -> None:
         problem = self.form.first_problem()
         ready = not problem and not self._saving
-        self.save_button.set_enabled(ready, problem)
-        self.test_button.set_enabled(ready, problem)
+        self.save_button.set_enabled(ready, disabled_reason=problem)
+        self.test_button.set_enabled(ready, disabled_reason=problem)
         stored = _("Stored in {file}.").format(file=self._path.name) if self._path else _("The profile is complete.")
         state = "info" if problem else "ok"
         text = problem or stored
@@ -120,7 +120,7 @@ class ProfileDialog(DialogFrame):
         if state == "info":
             self._icon.set_icon("info", "text_muted")
         self.hint.set_text(text)
-        self.hint.set_role(state if state in ("warn", "critical") else "text_secondary")
+        self.hint.set_color_role(state if state in ("warn", "critical") else "text_secondary")
 
     def test_connection(self) -> None:
         """Test the profile in the form, and offer what discovery finds."""
@@ -131,17 +131,25 @@ class ProfileDialog(DialogFrame):
 
     def _on_import_hosts(self) -> None:
         chooser = SshHostsDialog(self._jobs, self)
-        chooser.hosts_selected.connect(self.form.nodes.add_hosts)
+        chooser.hosts_selected.connect(self.form.nodes_form.add_hosts)
         chooser.open()
 
-    def _on_fill(self, part: ProfilePart) -> None:
-        self._jobs.submit_quiet(self, partial(part.look_up, self.form.profile()), part.fill, self._on_failed)
+    def _on_fill(self, part: ProfileFormSection) -> None:
+        self._jobs.submit_unlisted(
+            self,
+            partial(part.read_autofill_values, self.form.profile()),
+            on_done=part.apply_autofill_values,
+            on_failed=self._on_failed,
+        )
 
     def _on_import(self) -> None:
         name, _kind = QFileDialog.getOpenFileName(self, _("Import file"), "", _("Cluster profiles (*.toml)"))
         if name:
-            self._jobs.submit_quiet(
-                self, partial(profiles.read_profile, Path(name)), self.form.set_profile, self._on_failed
+            self._jobs.submit_unlisted(
+                self,
+                partial(profiles.read_profile, Path(name)),
+                on_done=self.form.set_profile,
+                on_failed=self._on_failed,
             )
 
     def accept(self) -> None:
@@ -157,9 +165,9 @@ class ProfileDialog(DialogFrame):
             file = profiles.save_profile(profile, path)
             return file, profiles.load_profile(file)
 
-        # `touches` names what a job changes; jobs that share a name run one after the other
-        self._jobs.submit_quiet(
-            owner=self, work=save, done=self._on_saved, failed=self._on_failed, touches=("profiles",)
+        # jobs that affect the same resource run one after the other
+        self._jobs.submit_unlisted(
+            owner=self, work=save, on_done=self._on_saved, on_failed=self._on_failed, affected_resources=("profiles",)
         )
 
     def _on_saved(self, outcome: tuple[Path, Profile]) -> None:
@@ -169,7 +177,7 @@ class ProfileDialog(DialogFrame):
 
     def _on_failed(self, error: Exception) -> None:
         self._saving = False
-        self._error_text = as_nas_error(error).with_hint
+        self._error_text = as_nas_error(error).message_with_hint
         self._update_status()
 
     def reject(self) -> None:

@@ -12,8 +12,8 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QSpinBox, QWidget
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Environment, Profile, ServerKind, SshDefaults
-from nasclustergui.registry import profile_parts
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.registry import profile_form_part_classes
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_color, environment_tag
 from nasclustergui.ui.widgets.list_fields import FilesField, PathField
@@ -86,10 +86,10 @@ class StripePreview(Panel):
         clear_layout(self._tag)
         self._tag.addWidget(environment_tag(environment, colour))
         self._name.set_text(name or _("Cluster name"))
-        self._name.set_role("text" if name else "text_muted")
+        self._name.set_color_role("text" if name else "text_muted")
 
 
-class ClusterForm(ProfilePart):
+class ClusterForm(ProfileFormSection):
     """The fields for name, environment, colour, location, GlusterFS and read-only mode."""
 
     def __init__(self) -> None:
@@ -153,7 +153,7 @@ class ClusterForm(ProfilePart):
         self.edited.emit()
 
 
-class SshLoginForm(ProfilePart):
+class SshLoginForm(ProfileFormSection):
     """The SSH defaults: user, port, keys, known hosts, configuration file and agent."""
 
     def __init__(self) -> None:
@@ -192,7 +192,7 @@ class SshLoginForm(ProfilePart):
         login = side_by_side(self.fields["ssh.user"], self.fields["ssh.port"])
         files = (Field(_("SSH configuration"), self.config_choice), self.config, self.known_hosts)
         self.setLayout(col(Label(_("Login"), "heading"), login, self.keys, self.agent, *files, FLEXIBLE_SPACE, gap=12))
-        for edit in (self.user, self.keys.lines, self.known_hosts.edit, self.config.edit):
+        for edit in (self.user, self.keys.lines_edit, self.known_hosts.edit, self.config.edit):
             edit.textChanged.connect(self._on_edited)
         for signal in (self.port.valueChanged, self.config_choice.currentIndexChanged, self.agent.toggled):
             signal.connect(self._on_edited)
@@ -202,7 +202,7 @@ class SshLoginForm(ProfilePart):
         ssh = profile.ssh
         self.user.setText(ssh.user)
         self.port.setValue(ssh.port)
-        self.keys.lines.set_lines(ssh.identity_files)
+        self.keys.lines_edit.set_lines(ssh.identity_files)
         self.known_hosts.edit.setText(ssh.known_hosts)
         # in the profile, None stands for ~/.ssh/config and "" for no configuration file
         use = {None: _CONFIG_DEFAULT, "": _CONFIG_NONE}.get(ssh.config, _CONFIG_CUSTOM)
@@ -217,7 +217,7 @@ class SshLoginForm(ProfilePart):
         ssh = SshDefaults(
             user=self.user.text().strip(),
             port=self.port.value(),
-            identity_files=self.keys.lines.lines(),
+            identity_files=self.keys.lines_edit.lines(),
             known_hosts=self.known_hosts.edit.text().strip(),
             config=config,
             agent=self.agent.isChecked(),
@@ -236,7 +236,7 @@ class ProfileForm(QWidget):
         edited: Something has changed, and `problems` is up to date.
 
     Attributes:
-        services: The form parts of the subsystems.
+        service_forms: The form parts of the subsystems.
         problems: What prevents saving, in the order of the form.
     """
 
@@ -244,19 +244,27 @@ class ProfileForm(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.cluster = ClusterForm()
-        self.nodes = NodesForm()
+        self.cluster_form = ClusterForm()
+        self.nodes_form = NodesForm()
         self.login = SshLoginForm()
-        self.services: tuple[ProfilePart, ...] = tuple(part() for part in profile_parts())
+        self.service_forms: tuple[ProfileFormSection, ...] = tuple(part() for part in profile_form_part_classes())
         self.servers = tuple(ServerForm(kind) for kind in ServerKind)
         self.problems: tuple[InvalidInput, ...] = ()
         self._taken_names: frozenset[str] = frozenset()
-        self._parts: tuple[ProfilePart, ...] = (self.cluster, self.nodes, self.login, *self.services, *self.servers)
-        node_lists = [part for part in self.services if any(name.endswith(".nodes") for name in part.fields)]
-        others = [part for part in self.services if part not in node_lists]
+        self._parts: tuple[ProfileFormSection, ...] = (
+            self.cluster_form,
+            self.nodes_form,
+            self.login,
+            *self.service_forms,
+            *self.servers,
+        )
+        node_lists = [part for part in self.service_forms if any(name.endswith(".nodes") for name in part.fields)]
+        others = [part for part in self.service_forms if part not in node_lists]
         groups = ([self.login, *others], node_lists, self.servers)
         rows = [row(*(stretched(_card(part)) for part in group), gap=12) for group in groups]
-        self.setLayout(col(_card(self.cluster), stretched(self.nodes), *rows, gap=12, margins=(24, 16, 24, 16)))
+        self.setLayout(
+            col(_card(self.cluster_form), stretched(self.nodes_form), *rows, gap=12, margins=(24, 16, 24, 16))
+        )
         for part in self._parts:
             part.edited.connect(self._validate)
         self._validate()
@@ -279,17 +287,17 @@ class ProfileForm(QWidget):
 
     def first_problem(self) -> str:
         """Return the message of the first problem that prevents saving, or ""."""
-        return self.problems[0].with_hint if self.problems else ""
+        return self.problems[0].message_with_hint if self.problems else ""
 
     def _validate(self) -> None:
         self.problems = form_problems(self.profile(), self._taken_names)
         messages: dict[str, str] = {}
         for problem in self.problems:
             if not isinstance(problem, MissingValue):
-                messages.setdefault(problem.field, problem.with_hint)
+                messages.setdefault(problem.field, problem.message_with_hint)
         for name, field in (pair for part in self._parts for pair in part.fields.items()):
-            field.set_invalid(messages.get(name, ""))
-        self.nodes.show_problems(self.problems)
+            field.set_error_text(messages.get(name, ""))
+        self.nodes_form.show_problems(self.problems)
         self.edited.emit()
 
 

@@ -23,7 +23,7 @@ from nasclustergui.core import profile_validation
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeProfile, Profile
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import draw_icon, role_color
 from nasclustergui.ui.theme.style import size_columns
@@ -34,7 +34,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -57,7 +57,7 @@ _EDIT = QAbstractItemView.EditTrigger
 _VISIBLE_ROWS = 5  # rows visible without scrolling
 
 
-class NodesForm(ProfilePart):
+class NodesForm(ProfileFormSection):
     """The node table with its buttons, and the problem of the current or first invalid cell."""
 
     fields: Mapping[str, Field] = {}  # problems are marked in the cells instead
@@ -79,7 +79,7 @@ class NodesForm(ProfilePart):
         head = row(Label(_("Nodes"), "heading"), self._count, FLEXIBLE_SPACE, *buttons, margins=(16, 10, 12, 10))
         footer = row(self._note_icon, stretched(self._note), gap=6, margins=(14, 8, 14, 8))
         panel = Panel(
-            col(head, Separator(), stretched(self.table), Separator(), box(footer), gap=0, margins=(1, 1, 1, 1))
+            col(head, Separator(), stretched(self.table), Separator(), as_widget(footer), gap=0, margins=(1, 1, 1, 1))
         )
         self.setLayout(col(stretched(panel), gap=0))
         self.model.edited.connect(self._on_edited)
@@ -112,9 +112,9 @@ class NodesForm(ProfilePart):
             if isinstance(problem, MissingValue):
                 continue
             if (cell := problem_cell(problem)) is not None:
-                cells.setdefault(cell, problem.with_hint)
+                cells.setdefault(cell, problem.message_with_hint)
             elif problem.field == "nodes":
-                self._general_problem = self._general_problem or problem.with_hint
+                self._general_problem = self._general_problem or problem.message_with_hint
         self.model.set_problems(cells)
         self._cell_problems = cells
         self._update_note()
@@ -127,7 +127,7 @@ class NodesForm(ProfilePart):
     def _show_note(self, problem_text: str) -> None:
         about = _("Empty cells use the defaults under Login. Ctrl+V pastes a list of hosts, one per line.")
         self._note.set_text(problem_text or about)
-        self._note.set_role("critical" if problem_text else "text_muted")
+        self._note.set_color_role("critical" if problem_text else "text_muted")
         self._note_icon.set_icon("octagon-x" if problem_text else "info", "critical" if problem_text else "text_muted")
 
     def _on_edited(self) -> None:
@@ -136,7 +136,7 @@ class NodesForm(ProfilePart):
         self.edited.emit()
 
     def _on_selection(self) -> None:
-        self.remove_button.set_enabled(bool(self.table.selected_rows()), _("Select a node first"))
+        self.remove_button.set_enabled(bool(self.table.selected_rows()), disabled_reason=_("Select a node first"))
 
     def _on_paste(self) -> None:
         if not self.table.paste_list():
@@ -217,7 +217,7 @@ class _CellDelegate(QStyledItemDelegate):
             )
             inner.adjust(0, 0, -side - 4, 0)
         theme.draw_text(
-            painter, inner, str(index.data() or ""), role="critical" if problem_text else "text", elide=True
+            painter, inner, str(index.data() or ""), color_role="critical" if problem_text else "text", elide=True
         )
         if current or problem_text:
             outline = rect.adjusted(1, 1, -1, -2)
@@ -226,8 +226,8 @@ class _CellDelegate(QStyledItemDelegate):
                 rect=outline,
                 radius=4,
                 fill=None,
-                line=role_color("accent" if current else "critical"),
-                width=2.0 if current else 1.0,
+                border=role_color("accent" if current else "critical"),
+                border_width=2.0 if current else 1.0,
             )
         painter.restore()
 

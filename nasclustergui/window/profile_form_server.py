@@ -6,12 +6,12 @@ from PySide6.QtWidgets import QCheckBox, QLineEdit
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile, ServerKind, ServerProfile, with_server
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, side_by_side
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, side_by_side
 
 
-class ServerForm(ProfilePart):
+class ServerForm(ProfileFormSection):
     """Shows only the URL until one is entered."""
 
     def __init__(self, kind: ServerKind) -> None:
@@ -23,7 +23,7 @@ class ServerForm(ProfilePart):
         self.token = QCheckBox(_("Log in with a token"))
         fields = {
             "url": Field(_("Server URL"), self.edits["url"], _("If empty, the server is looked for on the nodes.")),
-            "node": Field(_("Through node"), self.edits["node"], _("Empty for a direct connection")),
+            "node": Field(_("Connect via node"), self.edits["node"], _("Empty for a direct connection")),
             "user": Field(_("User"), self.edits["user"], _("You are prompted for the password")),
             "tenant": Field(_("Tenant"), self.edits["tenant"]),
             "node_label": Field(_("Label that names the node"), self.edits["node_label"]),
@@ -32,7 +32,7 @@ class ServerForm(ProfilePart):
         self.fields = {f"{kind}.{key}": field for key, field in fields.items()}
         access = side_by_side(fields["user"], fields["node"])
         data = side_by_side(fields["tenant"], fields["node_label"])
-        self._details = box(col(access, self.token, ca, data, gap=12))
+        self._details = as_widget(col(access, self.token, ca, data, gap=12))
         title = _("Existing Loki") if kind is ServerKind.LOKI else _("Existing Prometheus or VictoriaMetrics")
         self.setLayout(col(Label(title, "heading"), fields["url"], self._details, FLEXIBLE_SPACE, gap=12))
         for signal in (self.token.toggled, *(edit.textChanged for edit in self.edits.values())):

@@ -8,15 +8,15 @@ from functools import cached_property, partial
 from PySide6.QtCore import QObject, QTimer, Signal
 
 from nasclustergui.cluster.search.index import SearchIndex, SearchResults
-from nasclustergui.cluster.search.sources import index_source, query_sources, state_sources
+from nasclustergui.cluster.search.sources import index_source, remote_sources, sources_from_state
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
@@ -45,7 +45,7 @@ class IndexLoader(QObject):
     progressed = Signal()
 
     def __init__(
-        self, window_items: Sequence[SearchItem], workspace: Workspace | None, jobs: Jobs, parent: QObject
+        self, window_items: Sequence[SearchItem], workspace: Workspace | None, jobs: JobRunner, parent: QObject
     ) -> None:
         super().__init__(parent)
         self.index = SearchIndex()
@@ -60,9 +60,9 @@ class IndexLoader(QObject):
         sources = [SearchSource(_("Pages"), lambda _job: window_items)]
         if workspace is not None:
             self.state = workspace.controller.state
-            self._find_queries = partial(query_sources, self.state, workspace.session.managers())
-            sources += state_sources(self.state)
-            if unread := [subsystem.name for subsystem in self.state.unread]:
+            self._find_queries = partial(remote_sources, self.state, workspace.session.managers())
+            sources += sources_from_state(self.state)
+            if unread := [subsystem.name for subsystem in self.state.never_read_subsystems]:
                 self.warnings.append(
                     _("Not searched, as there is no data yet: {names}").format(names=", ".join(unread))
                 )
@@ -74,7 +74,7 @@ class IndexLoader(QObject):
 
     def _submit(self, work: Callable[[Job], object], done: Callable[..., object]) -> None:
         if not self._is_discarded:
-            self._running.append(self._jobs.submit(self, Job("search", quiet=True), work, done, self._on_failed))
+            self._running.append(self._jobs.submit(self, Job("search", unlisted=True), work, done, self._on_failed))
 
     def _index_sources(self, sources: Sequence[SearchSource], job: Job) -> list[str]:
         return [warning for source in sources if (warning := index_source(self.index, source, job))]
@@ -109,7 +109,7 @@ class IndexLoader(QObject):
 
     def _free_index(self) -> None:
         index = self.index
-        self._jobs.submit(self, Job("search", quiet=True), lambda job: index.clear(Pacer(job)))
+        self._jobs.submit(self, Job("search", unlisted=True), lambda job: index.clear(Pacer(job)))
         self.deleteLater()
 
 
@@ -121,7 +121,7 @@ class SearchController(QObject):
         window: MainWindow,
         commands: Sequence[WindowCommand],
         current_workspace: Callable[[], Workspace | None],
-        jobs: Jobs,
+        jobs: JobRunner,
     ) -> None:
         super().__init__(window)
         self._window = window
@@ -180,7 +180,7 @@ class SearchController(QObject):
             if not command.page_id or command.page_id in self._window.pages:
                 yield SearchItem(
                     title=command.title,
-                    command=name,
+                    action_id=name,
                     kind=SearchKind.PAGE if command.page_id else SearchKind.ACTION,
                     icon=command.icon or "chevron-right",
                     category=native_shortcut_text(command.shortcuts[0]) if command.shortcuts else "",
@@ -195,7 +195,9 @@ class SearchController(QObject):
         if loader is None:
             return
         state = workspace.controller.state if workspace is not None else None
-        if state is not None and (loader.state is None or state.states.keys() != loader.state.states.keys()):
+        if state is not None and (
+            loader.state is None or state.states_by_subsystem.keys() != loader.state.states_by_subsystem.keys()
+        ):
             self._load()
         elif self._search_job is None and self._searched != (loader.index.revision, loader.is_complete):
             self._search()
@@ -212,7 +214,7 @@ class SearchController(QObject):
             return
         text = self.palette.field.text()
         recent = tuple(self._recent)
-        job = Job("search", quiet=True)
+        job = Job("search", unlisted=True)
         self._search_job = job
         self._searched = (loader.index.revision, loader.is_complete)
         show = partial(self._show_results, job, text, tuple(loader.loading))
@@ -230,15 +232,15 @@ class SearchController(QObject):
             notes.insert(0, _("Nothing was found."))
         if results.total > len(results.items):
             more = _("Showing the best {shown} of {total} matches.")
-            notes.append(more.format(shown=len(results.items), total=count(results.total)))
+            notes.append(more.format(shown=len(results.items), total=format_count(results.total)))
         self.palette.set_status(join_sentences(*notes))
-        is_tentative = bool(loading) and (results.is_corrected or not results.items)
+        is_tentative = bool(loading) and (results.has_spelling_correction or not results.items)
         self.palette.show_results(text, results.items, is_tentative)
 
     def _run(self, item: SearchItem) -> None:
         if item.kind is not SearchKind.SETTING and not item.destructive:
-            self._recent = list(dict.fromkeys([item.command, *self._recent]))[:MAX_RECENT]
-        if item.command in self._commands:
-            self._commands[item.command].run()
+            self._recent = list(dict.fromkeys([item.action_id, *self._recent]))[:MAX_RECENT]
+        if item.action_id in self._commands:
+            self._commands[item.action_id].run()
         else:
-            self._window.action_requested.emit(item.command)
+            self._window.action_requested.emit(item.action_id)

@@ -11,9 +11,9 @@ from nasclustergui.cluster.add_service.flow import INSTALL_ACTION, SMB_SETUP_ACT
 from nasclustergui.cluster.add_service.services import INSTALLERS
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.registry import Entry, subsystem_entries
+from nasclustergui.registry import RegistryEntry, subsystem_entries
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Icon, Label, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Icon, Label, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.main_window import MainWindow
 
@@ -35,30 +35,30 @@ class ServicesDialog(DialogFrame):
         self._window = window
         self.page_buttons: dict[str, Button] = {}
         self.install_buttons: dict[str, Button] = {}
-        errors = {entry.id: subsystem.absence_error(profile) for entry, subsystem in subsystem_entries()}
+        errors = {entry.id: subsystem.not_configured_error(profile) for entry, subsystem in subsystem_entries()}
         lines = [self._service_row(entry, errors[entry.id]) for entry in missing]
         self.install_button = button(
             _("Install a service…"), icon="plus", small=True, on_click=partial(self._install, "")
         )
         more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text_secondary", wrap=True)
-        lines.append(box(row(stretched(more), self.install_button, gap=10)))
+        lines.append(as_widget(row(stretched(more), self.install_button, gap=10)))
         self.grafana_button = button(_("Set up Grafana…"), icon="plus", small=True, on_click=self.accept)
         self.grafana_button.clicked.connect(lambda: window.action_requested.emit("grafana.setup"))
         about = _("Dashboards of the whole cluster, with Prometheus and Loki as data sources.")
         lines.append(
-            box(row(stretched(Label(about, "caption", "text_secondary", wrap=True)), self.grafana_button, gap=10))
+            as_widget(row(stretched(Label(about, "caption", "text_secondary", wrap=True)), self.grafana_button, gap=10))
         )
         self.edit_button = button(_("Open cluster settings…"), "primary", on_click=self.accept)
         self.edit_button.clicked.connect(window.edit_cluster_requested)
         self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
         self.discover_button.clicked.connect(window.discovery_requested)
         close = button(_("Close"), on_click=self.reject)
-        service_list = FormScrollArea(box(col(*lines, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 20))))
+        service_list = FormScrollArea(as_widget(col(*lines, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 20))))
         footer = row(self.discover_button, FLEXIBLE_SPACE, close, self.edit_button, margins=(24, 12, 24, 12))
-        self.compose(col(service_list), footer)
+        self.set_body_and_footer(col(service_list), footer)
         self.finished.connect(self.deleteLater)
 
-    def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:
+    def _service_row(self, entry: RegistryEntry, absence: InvalidInput | None) -> QWidget:
         """Build a service's line. `absence` says what the profile lacks for it; None if it was only not found."""
         service = next((key for key, item in INSTALLERS.items() if item.subsystem == entry.subsystem_id), "")
         if absence is None:
@@ -66,7 +66,7 @@ class ServicesDialog(DialogFrame):
         elif service:
             text = _("Install it, or add an existing installation in the cluster settings.")
         else:
-            text = absence.with_hint
+            text = absence.message_with_hint
         hint = Label(text, "caption", "text_secondary", wrap=True)
         layout = row(
             Icon(entry.icon, "text_secondary", 16), stretched(col(Label(entry.title, "strong"), hint, gap=2)), gap=10
@@ -84,7 +84,7 @@ class ServicesDialog(DialogFrame):
             set_up.clicked.connect(lambda: self._window.action_requested.emit(SMB_SETUP_ACTION))
             self.install_buttons[entry.id] = set_up
             layout.addWidget(set_up)
-        return box(layout)
+        return as_widget(layout)
 
     def _install(self, service: str) -> None:
         self.accept()

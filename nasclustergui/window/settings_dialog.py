@@ -12,12 +12,12 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QLayout, QSpinBox, QWidget
 
 from nasclustergui.core.i18n import _, languages, ngettext
 from nasclustergui.core.settings import POLL_SECONDS_RANGE, Settings
-from nasclustergui.core.units import percent, size
+from nasclustergui.core.units import format_percent, format_size
 from nasclustergui.local.settings_store import save_settings
 from nasclustergui.remote.updates import UpdateChecker
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
@@ -55,7 +55,7 @@ class SettingsDialog(SmallDialog):
     about_requested = Signal()
 
     def __init__(
-        self, settings: Settings, jobs: Jobs, parent: QWidget | None = None, updates: UpdateChecker | None = None
+        self, settings: Settings, jobs: JobRunner, parent: QWidget | None = None, updates: UpdateChecker | None = None
     ) -> None:
         super().__init__(
             _("Settings"), _("For this application on this workstation"), profile=None, width=520, parent=parent
@@ -64,7 +64,7 @@ class SettingsDialog(SmallDialog):
         self._jobs = jobs
         scales = sorted({*TEXT_SCALES, settings.text_scale})
         self.theme_choice = _combo_box(_theme_choices(), settings.theme)
-        self.scale_choice = _combo_box([(percent(scale), scale) for scale in scales], settings.text_scale)
+        self.scale_choice = _combo_box([(format_percent(scale), scale) for scale in scales], settings.text_scale)
         self.language_choice = _combo_box(_language_choices(), settings.language)
         self.motion_check = QCheckBox(_("Reduce motion (disable animations)"))
         self.motion_check.setChecked(settings.reduce_motion)
@@ -75,7 +75,7 @@ class SettingsDialog(SmallDialog):
         self.poll_spin.setValue(settings.poll_seconds)
         self.retention_choice = _combo_box(_retention_choices(settings.keep_days), settings.keep_days)
         limits = sorted({*SIZE_LIMITS, settings.keep_mb})
-        self.size_limit_choice = _combo_box([(size(limit << 20), limit) for limit in limits], settings.keep_mb)
+        self.size_limit_choice = _combo_box([(format_size(limit << 20), limit) for limit in limits], settings.keep_mb)
         self.notifications_choice = _combo_box(_notification_choices(), settings.notices)
         self.updates_field = UpdatesField(updates, jobs, settings.updates) if updates is not None else None
         self.about_button = button(_("Version and licences…"), "quiet", "info", on_click=self._on_about)
@@ -84,7 +84,7 @@ class SettingsDialog(SmallDialog):
         self._language_note.hide()
         self._error_banner = Banner(DisplayState.CRITICAL, title="")
         self._error_banner.hide()
-        self.compose(self._body(), row(self.about_button, FLEXIBLE_SPACE, self.close_button))
+        self.set_body_and_footer(self._body(), row(self.about_button, FLEXIBLE_SPACE, self.close_button))
         self._save_timer = single_shot_timer(self, _SAVE_DELAY_MS, self._save)
         choices_by_setting = {"theme": self.theme_choice, "text_scale": self.scale_choice}
         choices_by_setting |= {
@@ -101,7 +101,7 @@ class SettingsDialog(SmallDialog):
         self.health_check.toggled.connect(lambda checked: self._change(check_clusters=checked))
         self.poll_spin.valueChanged.connect(self._on_poll)
         if self.updates_field is not None:
-            self.updates_field.check.toggled.connect(lambda checked: self._change(updates=checked))
+            self.updates_field.check_box.toggled.connect(lambda checked: self._change(updates=checked))
         self._on_poll(settings.poll_seconds)
         self.close_button.setDefault(True)
         self.theme_choice.setFocus()
@@ -167,9 +167,9 @@ class SettingsDialog(SmallDialog):
         self.deleteLater()
 
     def _save(self) -> None:
-        # `touches` names what a job changes; jobs that share a name run one after the other
-        self._jobs.submit_quiet(
-            self, partial(save_settings, self.settings), failed=self._on_failed, touches=("settings",)
+        # jobs that affect the same resource run one after the other
+        self._jobs.submit_unlisted(
+            self, partial(save_settings, self.settings), on_failed=self._on_failed, affected_resources=("settings",)
         )
 
     def _on_failed(self, error: Exception) -> None:

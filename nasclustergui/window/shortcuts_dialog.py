@@ -26,14 +26,18 @@ class ShortcutsDialog(DialogFrame):
         super().__init__(_("Keyboard shortcuts"), subtitle, profile=None, size=QSize(720, 600), parent=window)
         self.filter = SearchField(_("Filter"))
         self.table = Tree(
-            [(_("Command"), STRETCH), (_("Shortcut"), 220), (_("Where"), 140)], flat=True, name=_("Keyboard shortcuts")
+            [(_("Command"), STRETCH), (_("Shortcut"), 220), (_("Where"), 140)],
+            flat=True,
+            accessible_name=_("Keyboard shortcuts"),
         )
         self.table.setSortingEnabled(False)
         self.table.update_rows([_shortcut_row(*shortcut) for shortcut in _shortcuts(window)])
         self.filter.textChanged.connect(self.table.set_filter)
         self.filter.down_pressed.connect(self.table.setFocus)
         body = col(row(FLEXIBLE_SPACE, self.filter), stretched(self.table), margins=(24, 12, 24, 12))
-        self.compose(body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.reject), margins=(24, 12, 24, 12)))
+        self.set_body_and_footer(
+            body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.reject), margins=(24, 12, 24, 12))
+        )
 
 
 def _shortcuts(window: MainWindow) -> Iterator[Shortcut]:

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.remote.ssh.config_hosts import ConfiguredHost, configured_hosts
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.widgets.parts import (
@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import (
     SearchField,
     Separator,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -52,7 +52,7 @@ class _HostTree(Tree):
         super().mouseReleaseEvent(event)
         index = self.indexAt(event.position().toPoint())
         if event.button() == Qt.MouseButton.LeftButton and index.isValid():
-            self.toggled.emit(self.rows.key(index))
+            self.toggled.emit(self.tree_model.key(index))
 
 
 class SshHostsDialog(DialogFrame):
@@ -60,7 +60,7 @@ class SshHostsDialog(DialogFrame):
 
     hosts_selected = Signal(object)
 
-    def __init__(self, jobs: Jobs, parent: QWidget | None = None) -> None:
+    def __init__(self, jobs: JobRunner, parent: QWidget | None = None) -> None:
         about = _("Select the machines that belong to the cluster")
         super().__init__(_("Hosts in ~/.ssh/config"), about, profile=None, size=_SIZE, parent=parent)
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
@@ -70,22 +70,22 @@ class SshHostsDialog(DialogFrame):
         columns = [(_("Host"), STRETCH), (_("Address"), 220), (_("User"), 110), (_("File"), 130)]
         # `hide_below_width` maps a column to the table width that it needs
         self.tree = _HostTree(
-            columns, flat=True, hide_below_width={3: 640, 2: 520}, name=_("Hosts"), severity_first=False
+            columns, flat=True, hide_below_width={3: 640, 2: 520}, accessible_name=_("Hosts"), sort_by_severity=False
         )
         self.filter = SearchField(_("Filter hosts"), 260)
         self._stack = ContentStack(self.tree, _("Reading ~/.ssh/config…"))
         self._count = Label("", "caption", "text_secondary")
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.continue_button = button(_("Continue…"), "primary", on_click=self.accept)
-        head = box(row(self.filter, FLEXIBLE_SPACE, self._count, margins=(12, 8, 16, 8)))
+        head = as_widget(row(self.filter, FLEXIBLE_SPACE, self._count, margins=(12, 8, 16, 8)))
         body = Panel(col(head, Separator(), stretched(self._stack), gap=0, margins=(1, 1, 1, 8)))
         footer = row(FLEXIBLE_SPACE, self.cancel_button, self.continue_button, margins=(24, 12, 24, 12))
-        self.compose(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(col(stretched(body), gap=0, margins=(24, 16, 24, 16)), footer)
         self.filter.textChanged.connect(self.tree.set_filter)
         self.filter.down_pressed.connect(self.tree.setFocus)
         self.tree.toggled.connect(self.toggle)
         self.tree.row_activated.connect(self._on_enter)
-        self._stack.retry.connect(self.refresh)
+        self._stack.retry_requested.connect(self.refresh)
         self._update()
         self.refresh()
 
@@ -95,7 +95,7 @@ class SshHostsDialog(DialogFrame):
 
     def refresh(self) -> None:
         self._stack.show_loading()
-        self._jobs.submit_quiet(self, configured_hosts, self._on_read, self._stack.show_failed)
+        self._jobs.submit_unlisted(self, configured_hosts, on_done=self._on_read, on_failed=self._stack.show_failed)
 
     def _on_read(self, loaded: tuple[ConfiguredHost, ...]) -> None:
         self._hosts = loaded
@@ -121,7 +121,7 @@ class SshHostsDialog(DialogFrame):
         self.tree.update_rows([_host_row(host, host.alias in self._selected) for host in self._hosts])
         n = len(self._selected)
         self._count.set_text(ngettext("{n} host selected", "{n} hosts selected", n).format(n=n))
-        self.continue_button.set_enabled(bool(n), _("Select at least one host"))
+        self.continue_button.set_enabled(bool(n), disabled_reason=_("Select at least one host"))
 
     def accept(self) -> None:
         if self._selected:
@@ -133,4 +133,4 @@ def _host_row(host: ConfiguredHost, is_selected: bool) -> Row:
     icon, state_text, state = ("square-check", _("selected"), "info") if is_selected else ("square", "", "")
     address, user = (Cell(printable(text) or "—") for text in (host.address, host.user))
     name = Cell(text=printable(host.alias), kind=CellKind.NAME, icon=icon, secondary_text=state_text, state=state)
-    return Row(host.alias, (name, address, user, Cell(host.file.name, role="text_muted")))
+    return Row(host.alias, (name, address, user, Cell(host.file.name, color_role="text_muted")))

@@ -12,7 +12,7 @@ from nasclustergui.local.column_store import load_column_choices, save_column_ch
 from nasclustergui.local.files import save_text
 from nasclustergui.local.paths import columns_file
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.storage import TableStorage
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.main_window import MainWindow
@@ -23,30 +23,32 @@ _TOUCHES = ("columns",)  # Jobs that name the same resource run one after the ot
 class FileTableStorage(TableStorage):
     """Does all file access in worker threads."""
 
-    def __init__(self, window: MainWindow, jobs: Jobs) -> None:
+    def __init__(self, window: MainWindow, jobs: JobRunner) -> None:
         super().__init__(window)
         self._window = window
         self._jobs = jobs
         self._path = columns_file()
         self._choices: dict[str, ColumnChoices] = {}
         self._has_warned = False
-        jobs.submit_quiet(self, partial(load_column_choices, self._path), self._on_loaded, touches=_TOUCHES)
+        jobs.submit_unlisted(
+            self, partial(load_column_choices, self._path), on_done=self._on_loaded, affected_resources=_TOUCHES
+        )
 
-    def choices(self, table_id: str) -> ColumnChoices:
+    def column_choices(self, table_id: str) -> ColumnChoices:
         return self._choices.get(table_id, ColumnChoices())
 
-    def remember(self, table_id: str, choices: ColumnChoices) -> None:
+    def save_column_choices(self, table_id: str, choices: ColumnChoices) -> None:
         self._choices[table_id] = choices
         save = partial(save_column_choices, self._path, table_id, choices)
-        self._jobs.submit_quiet(self, save, failed=self._on_save_failed, touches=_TOUCHES)
+        self._jobs.submit_unlisted(self, save, on_failed=self._on_save_failed, affected_resources=_TOUCHES)
 
     def export(self, path: Path, build_text: Callable[[], str]) -> None:
         message = _("Table exported to {file}").format(file=path.name)
-        self._jobs.submit_quiet(
+        self._jobs.submit_unlisted(
             self,
             work=lambda: save_text(path, build_text()),
-            done=lambda _result: self._window.toasts.show(DisplayState.OK, message),
-            failed=partial(show_error, self._window),
+            on_done=lambda _result: self._window.toasts.show(DisplayState.OK, message),
+            on_failed=partial(show_error, self._window),
         )
 
     def _on_loaded(self, stored: dict[str, ColumnChoices]) -> None:
@@ -55,5 +57,5 @@ class FileTableStorage(TableStorage):
     def _on_save_failed(self, error: Exception) -> None:
         if not self._has_warned:
             self._has_warned = True
-            message = _("The columns will be forgotten when the window closes. {reason}").format(reason=error)
+            message = _("The column settings will be lost when the window closes. {reason}").format(reason=error)
             self._window.toasts.show(DisplayState.WARNING, message)

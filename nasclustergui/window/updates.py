@@ -9,9 +9,9 @@ from PySide6.QtWidgets import QCheckBox, QWidget
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.updates import Release, UpdateChecker
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, as_widget, button, col, row, stretched
 
 DUE_POLL_MS = 3_600_000  # how often to test whether a check is due
 
@@ -21,7 +21,7 @@ class UpdateNotifier(QObject):
 
     release_found = Signal(object)
 
-    def __init__(self, updates: UpdateChecker, jobs: Jobs, parent: QObject) -> None:
+    def __init__(self, updates: UpdateChecker, jobs: JobRunner, parent: QObject) -> None:
         super().__init__(parent)
         self._checker = updates
         self._jobs = jobs
@@ -38,7 +38,7 @@ class UpdateNotifier(QObject):
         def work() -> Release | None:
             return self._checker.check() if self._checker.is_due() else None
 
-        self._jobs.submit_quiet(self, work, self._on_checked)
+        self._jobs.submit_unlisted(self, work, on_done=self._on_checked)
 
     def _on_checked(self, release: Release | None) -> None:
         if release is not None and release.is_newer and self._timer.isActive():
@@ -56,13 +56,13 @@ def open_release_page(release: Release) -> None:
 class UpdatesField(QWidget):
     """The settings field for update checks, with a button to check now."""
 
-    def __init__(self, updates: UpdateChecker, jobs: Jobs, enabled: bool) -> None:
+    def __init__(self, updates: UpdateChecker, jobs: JobRunner, enabled: bool) -> None:
         super().__init__()
         self._checker = updates
         self._jobs = jobs
         self._release: Release | None = None
-        self.check = QCheckBox(_("Check for updates once a day"))
-        self.check.setChecked(enabled)
+        self.check_box = QCheckBox(_("Check for updates once a day"))
+        self.check_box.setChecked(enabled)
         about = _("Contacts {host}. Sends nothing about you or your clusters, and installs nothing.")
         self.status: Label = Label(about.format(host=updates.channel.host), "caption", "text_muted", wrap=True)
         self.check_button = button(_("Check now"), "quiet", "refresh-cw", small=True, on_click=self.check_now)
@@ -70,15 +70,15 @@ class UpdatesField(QWidget):
         self.release_notes_button.hide()
         self.setLayout(
             col(
-                row(self.check, FLEXIBLE_SPACE, self.check_button),
-                box(row(stretched(self.status), self.release_notes_button)),
+                row(self.check_box, FLEXIBLE_SPACE, self.check_button),
+                as_widget(row(stretched(self.status), self.release_notes_button)),
                 gap=2,
             )
         )
 
     def check_now(self) -> None:
-        self.check_button.set_enabled(False, _("Checking…"))
-        self._jobs.submit_quiet(self, self._checker.check, self._on_checked, self._on_failed)
+        self.check_button.set_enabled(False, disabled_reason=_("Checking…"))
+        self._jobs.submit_unlisted(self, self._checker.check, on_done=self._on_checked, on_failed=self._on_failed)
 
     def _show_status(self, text: str, release: Release | None = None) -> None:
         self._release = release
@@ -93,7 +93,7 @@ class UpdatesField(QWidget):
             self._show_status(_("This is the latest version."))
 
     def _on_failed(self, error: Exception) -> None:
-        self._show_status(as_nas_error(error).with_hint)
+        self._show_status(as_nas_error(error).message_with_hint)
 
     def _open(self) -> None:
         if self._release is not None:

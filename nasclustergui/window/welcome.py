@@ -14,18 +14,18 @@ from nasclustergui.core.i18n import _
 from nasclustergui.recording.find import demo_files
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.command_link import CommandLinkButton
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     Banner,
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -39,7 +39,7 @@ from nasclustergui.window.health_monitor import HealthMonitor
 _WIDTH = 780
 
 
-class WelcomePage(Background):
+class WelcomePage(BackgroundWidget):
     """The start page. Call `refresh()` when it is shown.
 
     Signals:
@@ -62,14 +62,14 @@ class WelcomePage(Background):
     settings_requested = Signal()
     about_requested = Signal()
 
-    def __init__(self, jobs: Jobs, monitor: HealthMonitor | None = None) -> None:
+    def __init__(self, jobs: JobRunner, monitor: HealthMonitor | None = None) -> None:
         super().__init__("canvas")
         self._jobs = jobs
         self._drafts = col()
         self.cluster_list = ClusterList(jobs, monitor=monitor)
         heading = Label(_("Clusters on this workstation"), "heading")
         open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
-        head = box(
+        head = as_widget(
             row(heading, FLEXIBLE_SPACE, self.cluster_list.new_window_button, open_button, margins=(16, 8, 10, 8))
         )
         self._card = Panel(col(head, Separator(), stretched(self.cluster_list), gap=0, margins=(1, 1, 1, 8)))
@@ -83,10 +83,13 @@ class WelcomePage(Background):
         title = Label(_("NAS Cluster GUI"), "display")
         self._create_buttons()
         parts = (title, self._intro_label, self._drafts, stretched(self._card), self._button_panel(), self._footer())
-        middle = box(col(*parts, FLEXIBLE_SPACE, gap=16, margins=(24, 24, 24, 12)))
+        middle = as_widget(col(*parts, FLEXIBLE_SPACE, gap=16, margins=(24, 24, 24, 12)))
         middle.setMaximumWidth(theme.px(_WIDTH) + 48)
         self.setLayout(
-            col(FormScrollArea(box(row(FLEXIBLE_SPACE, stretched(middle, factor=8), FLEXIBLE_SPACE, gap=0))), gap=0)
+            col(
+                FormScrollArea(as_widget(row(FLEXIBLE_SPACE, stretched(middle, factor=8), FLEXIBLE_SPACE, gap=0))),
+                gap=0,
+            )
         )
         self.cluster_list.open_requested.connect(self.open_requested)
         self.cluster_list.loaded.connect(self._on_loaded)
@@ -143,13 +146,13 @@ class WelcomePage(Background):
     def _footer(self) -> QWidget:
         settings = button(_("Settings…"), "quiet", "settings", on_click=self.settings_requested.emit)
         about = button(_("About"), "quiet", "info", on_click=self.about_requested.emit)
-        return box(row(settings, about, FLEXIBLE_SPACE))
+        return as_widget(row(settings, about, FLEXIBLE_SPACE))
 
     def refresh(self) -> None:
         """Reload the stored clusters and update the available actions."""
         self.demo_button.setVisible(bool(demo_files()))
         self.cluster_list.refresh()
-        self._jobs.submit_quiet(self, list_drafts, self._show_drafts, touches=(DRAFTS_RESOURCE,))
+        self._jobs.submit_unlisted(self, list_drafts, on_done=self._show_drafts, affected_resources=(DRAFTS_RESOURCE,))
 
     def _show_drafts(self, drafts: Mapping[str, Path]) -> None:
         clear_layout(self._drafts)
@@ -166,8 +169,8 @@ class WelcomePage(Background):
             subtitle=name,
             text=_("Your entries in the wizard are deleted. The machines stay as they are."),
             confirm_button=button(_("Discard"), "danger"),
-            on_confirm=lambda: self._jobs.submit_quiet(
-                self, delete, lambda _result: self.refresh(), partial(show_error, self)
+            on_confirm=lambda: self._jobs.submit_unlisted(
+                self, delete, on_done=lambda _result: self.refresh(), on_failed=partial(show_error, self)
             ),
             profile=None,
             parent=self,

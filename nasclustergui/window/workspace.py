@@ -35,18 +35,18 @@ from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.core.undo import undo_plan
-from nasclustergui.core.units import exact_time, percent, short_time
+from nasclustergui.core.units import exact_time, format_percent, short_time
 from nasclustergui.local.files import write_private
-from nasclustergui.machines.health import refusal_title
+from nasclustergui.machines.health import connection_refusal_title
 from nasclustergui.machines.model import Link
 from nasclustergui.registry import page_modules, subsystems
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
 from nasclustergui.ui.jobs.dock import JobsDock
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.plans.dialog import PlanDialog
@@ -76,7 +76,7 @@ class Workspace(QObject):
     reconnect_requested = Signal(str)
 
     def __init__(
-        self, window: MainWindow, session: Session, jobs: Jobs, interval_ms: int = REFRESH_INTERVAL_MS
+        self, window: MainWindow, session: Session, jobs: JobRunner, interval_ms: int = REFRESH_INTERVAL_MS
     ) -> None:
         super().__init__(window)
         self.main_window = window
@@ -86,12 +86,12 @@ class Workspace(QObject):
         self.controller = ClusterController(session, jobs, self, interval_ms)
         self.polling = PollingRate(window, tuple(self.controller.pollers.values()), self)
         self.lock_watcher = ClusterLockWatcher(
-            session.guard, window.status_bar, self, bool(session.profile.recording_notice)
+            session.cluster_lock, window.status_bar, self, bool(session.profile.playback_mode_message)
         )
         self.overview = OverviewPage(jobs, self.controller.series_store, session)
-        self.nodes = NodesPage(self.controller.series_store)
-        self.machine_monitor = MachineMonitor(session.machines.details, jobs, self)
-        self.nodes.use_session(session, jobs, self.machine_monitor)
+        self.nodes_page = NodesPage(self.controller.series_store)
+        self.machine_monitor = MachineMonitor(session.nodes_manager.inspector, jobs, self)
+        self.nodes_page.use_session(session, jobs, self.machine_monitor)
         self.drift = DriftSection(session, jobs)
         self.service_discovery = ServiceDiscoveryPage(session, jobs)
         self.alerts = AlertsPage()
@@ -101,7 +101,7 @@ class Workspace(QObject):
         self.notifier = DesktopNotifier(window, session.profile.name)
         self.plan_dialog: PlanDialog | None = None
         self.plan_refresher = PlanRefresher(session.replan, jobs, window)
-        self.plan_refresher.ready.connect(self.show_plan)
+        self.plan_refresher.plan_ready.connect(self.show_plan)
         self.dock = JobsDock(jobs)
         window.set_cluster(session.profile, _profile_summary(session))
         # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
@@ -112,14 +112,14 @@ class Workspace(QObject):
         subsystem_flows = (
             view.FLOW(session, jobs, window) for view in subsystem_views.values() if hasattr(view, "FLOW")
         )
-        self.discovery = DiscoveryFlow(session, window)
+        self.discovery_flow = DiscoveryFlow(session, window)
         own_flows = (
             NodeFlow(session, jobs, window),
             IncidentFlow(session, jobs, window),
             GrafanaFlow(session, jobs, window),
             CopyKeysFlow(session, jobs, window),
             AddServiceFlow(session, jobs, window),
-            self.discovery,
+            self.discovery_flow,
         )
         self.flows: tuple[Flow, ...] = (*own_flows, *subsystem_flows)
         self._add_pages()
@@ -135,12 +135,12 @@ class Workspace(QObject):
         """Add the pages to the window, in the order of the sidebar."""
         pages = (
             self.overview,
-            self.nodes,
+            self.nodes_page,
             self.alerts,
             self.timeline,
             self.audit,
             DriftPage(self.drift),
-            *([self.service_discovery] if cluster_store(self.session.profile) else []),
+            *([self.service_discovery] if cluster_store_kind(self.session.profile) else []),
             *self.services.values(),
         )
         pages_by_id = {page.page_id: page for page in pages}
@@ -148,15 +148,15 @@ class Workspace(QObject):
             if page_id in pages_by_id:
                 page = pages_by_id[page_id]
                 page.plan_proposed.connect(self.propose)
-                page.command.connect(self.run_action)
-                page.notice.connect(self.main_window.toasts.show)
+                page.command_requested.connect(self.run_action)
+                page.toast_requested.connect(self.main_window.toasts.show)
                 self.main_window.add_page(page)
 
     def _connect(self) -> None:
         window = self.main_window
         controller = self.controller
         controller.changed.connect(self.refresh)
-        controller.sampled.connect(self._show_nodes)
+        controller.node_samples_changed.connect(self._show_nodes)
         controller.ticked.connect(self._on_tick)
         self.event_history.changed.connect(self._show_timeline)
         controller.event_log.on_added = self.event_history.writer.add
@@ -166,15 +166,15 @@ class Workspace(QObject):
         window.action_requested.connect(self.run_action)
         window.jobs_requested.connect(self.toggle_jobs)
         window.refresh_requested.connect(self.read_now)
-        self.nodes.reconnect_requested.connect(self._reconnect)
+        self.nodes_page.reconnect_requested.connect(self._reconnect)
         self.dock.hide_button.clicked.connect(self.toggle_jobs)
-        self.machine_monitor.changed.connect(lambda: controller.set_machines(self.machine_monitor.readings()))
+        self.machine_monitor.changed.connect(lambda: controller.merge_machine_readings(self.machine_monitor.readings()))
         self.lock_watcher.changed.connect(self._on_lock)
         self._on_lock()
         for flow in self.flows:
             flow.plan_ready.connect(self.propose)
-            flow.notice.connect(window.toasts.show)
-            flow.next_step.connect(
+            flow.toast_requested.connect(window.toasts.show)
+            flow.follow_up_suggested.connect(
                 lambda text, link_text, action: window.toasts.show(
                     DisplayState.INFO, text, self._toast_link(link_text, action)
                 )
@@ -188,14 +188,14 @@ class Workspace(QObject):
     def start(self) -> None:
         self.event_history.start()
         self.controller.start()
-        self.controller.watch_discovery(self.session.discovery)
+        self.controller.watch_discovery(self.session.discovery_reader)
         self.refresh()
 
     def has_new_services(self) -> bool:
         """Return whether the profile has new HAProxy nodes, a new service or another store, and must be reopened."""
         before = self.opened_profile
         after = self.session.profile
-        if cluster_store(before) is not cluster_store(after):
+        if cluster_store_kind(before) is not cluster_store_kind(after):
             return True
         if any(after.service(service).nodes and not before.service(service).nodes for service in NodeService):
             return True
@@ -224,12 +224,12 @@ class Workspace(QObject):
         if self.plan_dialog is not None:
             self.plan_dialog.reject()
 
-    def may_close(self, then: Callable[[], object]) -> bool:
+    def request_close(self, on_confirmed: Callable[[], object]) -> bool:
         """Return False if closing would lose something.
 
-        The user is then asked, and `then` is called on confirmation.
+        The user is then asked, and `on_confirmed` is called on confirmation.
         """
-        return all(flow.may_close(then) for flow in self.flows)
+        return all(flow.request_close(on_confirmed) for flow in self.flows)
 
     def refresh(self) -> None:
         """Show the current state on all pages."""
@@ -246,12 +246,12 @@ class Workspace(QObject):
         self.alerts.set_state(state)
         if self.session.playback is None:
             self.notifier.update(controller.verdict.alerts)
-        self.nodes.badge_changed.emit(*nodes_badge(state, controller.problems))
+        self.nodes_page.badge_changed.emit(*nodes_badge(state, controller.problems))
         self._show_timeline()
         for name, page in self.services.items():
             page.set_disks(controller.disks)
-            if name in state.states or name in state.errors:
-                page.set_state(state.states.get(name), state.errors.get(name))
+            if name in state.states_by_subsystem or name in state.read_errors:
+                page.set_state(state.states_by_subsystem.get(name), state.read_errors.get(name))
             page.set_problems([problem for problem in controller.problems if problem.key.startswith(f"{name}/")])
         self.lock_watcher.refresh()
         self._update_unused_services(state)
@@ -263,14 +263,16 @@ class Workspace(QObject):
         self._unused_services -= {
             subsystem.id for subsystem in subsystems() if subsystem.is_in_use(state.state_of(subsystem))
         }
-        hidden = (name for name in self._unused_services if name in state.states or name not in state.errors)
+        hidden = (
+            name for name in self._unused_services if name in state.states_by_subsystem or name not in state.read_errors
+        )
         self.main_window.set_unused_pages([self.services[name].page_id for name in hidden])
 
     def _show_nodes(self) -> None:
         """Pass the nodes' state to the Nodes page and the subsystems' pages."""
         state = self.controller.state
         events = self._events()
-        self.nodes.set_state(state)
+        self.nodes_page.set_state(state)
         for page in self.services.values():
             page.set_cluster(state.nodes, self.controller.series_store, events)
 
@@ -285,13 +287,13 @@ class Workspace(QObject):
 
     def _show_timeline(self) -> None:
         events = self._events()
-        self.timeline.set_events(events, self.event_history.unwatched, self.session.profile)
+        self.timeline.set_events(events, self.event_history.unwatched_periods, self.session.profile)
         self.timeline.set_subtitle(self.event_history.coverage_text)
         self.overview.set_events(self.event_history.recent_incidents)
 
     def _on_tick(self) -> None:
         self.overview.refresh_charts()
-        self.nodes.refresh_charts()
+        self.nodes_page.refresh_charts()
         self._show_freshness(self.controller.state)
 
     def _show_freshness(self, state: ClusterState) -> None:
@@ -307,23 +309,25 @@ class Workspace(QObject):
             )
             return
         read_at = state.read_at.get(first)
-        error = state.errors.get(first)
+        error = state.read_errors.get(first)
         if read_at is None and error is None:
             offline = [node.name for node in state.nodes.nodes if not node.online]
-            awaited = (subsystem.awaited_data(None) for subsystem in state.unread if subsystem.id == first)
+            awaited = (
+                subsystem.awaited_data_text(None) for subsystem in state.never_read_subsystems if subsystem.id == first
+            )
             waiting = ", ".join(offline or awaited)
             status.set_freshness(DisplayState.BUSY, _("Connecting"), _("waiting for {names}").format(names=waiting))
         elif read_at is None or error is not None or self.polling.is_stale(read_at):
             status.set_stale(read_at, str(error or ""))
         elif notes := _staleness_notes(state):
-            status.set_freshness(DisplayState.STALE, _("Partly live"), " · ".join(notes))
+            status.set_freshness(DisplayState.STALE, _("Partly stale"), " · ".join(notes))
         else:
             status.set_live(read_at, self.polling.interval_seconds)
 
     def _show_running_jobs(self, _job: Job | None = None) -> None:
         running = self.jobs.running()
         shown = [
-            f"{job.title} {percent(100 * job.progress)}" if job.progress is not None else job.title
+            f"{job.title} {format_percent(100 * job.progress)}" if job.progress is not None else job.title
             for job in running[:3]
         ]
         text = ngettext("{n} job: {jobs}", "{n} jobs: {jobs}", len(running))
@@ -368,18 +372,18 @@ class Workspace(QObject):
         self.reconnect_requested.emit("")
         self.controller.read_now()
         self.drift.schedule_refresh()
-        self.nodes.check_again()
+        self.nodes_page.check_again()
         for page in self.main_window.pages.values():
             page.refresh_now()
 
     def propose(self, plan: Plan) -> None:
         """Show a plan, rebuilding it first if it was made from readings that may be outdated."""
         # `recipe` says how to build the plan again; it is `fresh` if its inputs have just been read
-        if plan.recipe is None or plan.recipe.fresh:
+        if plan.rebuild_recipe is None or plan.rebuild_recipe.inputs_just_read:
             self.plan_refresher.stop()
             self.show_plan(plan)
         else:
-            self.plan_refresher.read(plan)
+            self.plan_refresher.refresh(plan)
 
     def show_plan(self, plan: Plan, changes: tuple[str, ...] = ()) -> PlanDialog:
         """Show exactly this plan for confirmation. `changes` lists the differences from the one confirmed earlier."""
@@ -396,12 +400,12 @@ class Workspace(QObject):
         dialog = PlanDialog(
             plan=plan.with_author(author),
             profile=profile,
-            write=write_private,
+            write_file=write_private,
             parent=self.main_window,
-            changes=changes,
+            changes_since_confirmed=changes,
         )
         self.plan_dialog = dialog
-        dialog.set_lock(self.lock_watcher.lock_status)
+        dialog.set_lock_status(self.lock_watcher.lock_status)
         dialog.break_lock_requested.connect(self.break_lock)
         dialog.finished.connect(lambda result: self._on_plan_dialog_closed(dialog, result))
         dialog.open()
@@ -416,12 +420,12 @@ class Workspace(QObject):
 
     def _on_lock(self) -> None:
         for page in self.services.values():
-            page.set_lock(self.lock_watcher.lock_status)
+            page.set_lock_status(self.lock_watcher.lock_status)
         if self.plan_dialog is not None:
-            self.plan_dialog.set_lock(self.lock_watcher.lock_status)
+            self.plan_dialog.set_lock_status(self.lock_watcher.lock_status)
 
     def _show_lock(self) -> None:
-        self.run_action(self.session.guard.show_lock_action)
+        self.run_action(self.session.cluster_lock.show_lock_action)
 
     def break_lock(self) -> None:
         """Close any open plan dialog, and propose a plan that breaks the cluster lock."""
@@ -429,7 +433,7 @@ class Workspace(QObject):
             return
         if self.plan_dialog is not None:
             self.plan_dialog.reject()
-        self.propose(self.session.guard.plan_break(self.session.profile.name))
+        self.propose(self.session.cluster_lock.plan_break_lock(self.session.profile.name))
 
     def toggle_jobs(self) -> None:
         self.dock.toggle()
@@ -438,7 +442,7 @@ class Workspace(QObject):
         for page in self.services.values():
             page.reload_data()
         self.drift.schedule_refresh()
-        self.nodes.check_again()
+        self.nodes_page.check_again()
         self.audit.refresh_now()
         self.service_discovery.refresh_now()
         if isinstance(error, PlanChanged) and self.plan_dialog is None:
@@ -459,7 +463,9 @@ class Workspace(QObject):
                 )
             else:
                 details = lambda: ErrorDialog(error, self.main_window).open()  # noqa: E731
-                self.main_window.toasts.show(DisplayState.CRITICAL, describe_error(error)[0], (_("Details"), details))
+                self.main_window.toasts.show(
+                    DisplayState.CRITICAL, describe_error(error).title, (_("Details"), details)
+                )
         elif job.state is JobState.CANCELLED:
             self.main_window.toasts.show(DisplayState.INFO, _("Cancelled: {title}").format(title=plan.title))
         else:
@@ -481,7 +487,7 @@ class Workspace(QObject):
 def _profile_summary(session: Session) -> str:
     n = len(session.profile.nodes)
     parts = [ngettext("{n} node", "{n} nodes", n).format(n=n), session.profile.location]
-    if session.profile.recording_notice:
+    if session.profile.playback_mode_message:
         parts.append(_("recording"))
     elif session.profile.read_only:
         parts.append(_("read-only"))
@@ -491,21 +497,24 @@ def _profile_summary(session: Session) -> str:
 def _staleness_notes(state: ClusterState) -> list[str]:
     """Return short descriptions of what is not up to date."""
     notes = []
-    refused = [node for node in state.nodes.nodes if node.link is Link.REFUSED]
-    offline = [node.name for node in state.nodes.nodes if not node.online and node.link is not Link.REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is Link.REFUSED]
+    offline = [node.name for node in state.nodes.nodes if not node.online and node.connection_state is not Link.REFUSED]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
         notes.append(text.format(names=", ".join(offline)))
-    refused_groups = [node for node in refused if node.untrusted], [node for node in refused if not node.untrusted]
-    notes += [refusal_title(group) for group in refused_groups if group]
+    refused_groups = (
+        [node for node in refused if node.host_key_untrusted],
+        [node for node in refused if not node.host_key_untrusted],
+    )
+    notes += [connection_refusal_title(group) for group in refused_groups if group]
     for subsystem, subsystem_state in state.subsystem_states:
-        if subsystem.id in state.errors:
+        if subsystem.id in state.read_errors:
             at = short_time(state.read_at.get(subsystem.id))
             notes.append(_("{service} as of {time}").format(service=subsystem.name, time=at))
-        elif stale_text := subsystem.stale_parts(subsystem_state):
+        elif stale_text := subsystem.stale_parts_text(subsystem_state):
             notes.append(stale_text)
-    for subsystem in state.unread:
-        if subsystem.id in state.errors:
+    for subsystem in state.never_read_subsystems:
+        if subsystem.id in state.read_errors:
             notes.append(_("{service} status is unavailable").format(service=subsystem.name))
     return notes
 
@@ -516,7 +525,7 @@ def _connection_summary(state: ClusterState) -> tuple[str, str]:
     online = sum(node.online for node in nodes)
     statuses = [(_("SSH {online} of {nodes}").format(online=online, nodes=len(nodes)), online == len(nodes))]
     statuses += (
-        subsystem.sidebar_status(subsystem_state, state.errors.get(subsystem.id))
+        subsystem.sidebar_status(subsystem_state, state.read_errors.get(subsystem.id))
         for subsystem, subsystem_state in state.subsystem_states
     )
     text = " · ".join(text for text, _is_complete in statuses if text)

@@ -1,4 +1,4 @@
-# Print the state of HAProxy and keepalived on this node. Appended to service.pl, haproxy.pl and keepalived.pl.
+# Print the state of HAProxy and keepalived on this node. Follows quick_poll.pl, service.pl, haproxy.pl and keepalived.pl.
 # Each part of the output is a line "@NAME LENGTH", LENGTH bytes and a newline; see parse.py.
 # $ARGV[0]: the "stamp" part of the previous output. Parts that rarely change are omitted while the stamp is the same,
 # which it is for a minute at most.
@@ -6,7 +6,7 @@
 my ($previous_stamp, $fresh) = @ARGV;
 my $state_dir = "/var/lib/nascluster/haproxy";
 my $MAX_CERTIFICATES = 500;
-sub print_part { print "\@$_[0] ", length "$_[1]", "\n", $_[1], "\n" }
+my $MAX_BASELINE_PATHS = 200;
 
 # keepalived dumps its state as JSON on signal 36, if it handles that signal.
 # This takes a moment and is logged, so a dump is reused for a minute.
@@ -80,4 +80,24 @@ if ($can_dump) {
         select undef, undef, undef, 0.02;
     }
     print_part "routers", $dump;
+}
+
+# The baseline lets quick_poll.pl answer the next polls, until a path changes, the minute ends or the dump gets old.
+my @paths = (@{ $haproxy->{files} }, grep(-d, @{ $haproxy->{arguments} }), $keepalived->{path}, @dump_paths);
+push @paths, "$state_dir/trial", "$state_dir/reverted", "/etc/nascluster-follow", "/run/keepalived.pid";
+push @paths, $pid ? "/proc/$pid/exe" : map "/sys/fs/cgroup$_/system.slice/keepalived.service", "", "/unified", "/systemd";
+my $versions = file_versions @paths;
+my ($socket_path) = $statistics ? $socket_used->{address} =~ m{^(?:unix@)?(/.+)} : ();
+my $expires_at = $^T - $^T % 60 + 60;
+my $dump_expires_at = newest_mtime(dumps_newer_than 0) + 60;
+$expires_at = $dump_expires_at if $can_dump && $dump_expires_at < $expires_at;
+# Timestamps cannot reveal a second change within the same second.
+my $is_trackable = @paths <= $MAX_BASELINE_PATHS && !grep { m{[^\w./\@ -]} || (stat)[10] > $^T - 3 } @paths;
+# The paths cover neither keepalived's includes, nor every way to start a stopped one, nor relative HAProxy folders.
+$is_trackable &&= $pid ? $keepalived->{text} !~ /^\s*include/m && !$keepalived->{limit} : !$keepalived->{text};
+$is_trackable &&= !grep $_ eq "-C", @{ $haproxy->{arguments} };
+if ($socket_path && $is_trackable && !@followers) {
+    my ($haproxy_pid) = $statistics =~ /^Pid: (\d+)/m;
+    my $needs_links = $pid ? 1 : 0;
+    print_part "baseline", join "\n", $^T, $expires_at, $socket_path, $haproxy_pid, $needs_links, $versions, @paths;
 }

@@ -29,8 +29,9 @@ BALANCERS = 100
 SERVERS = 20
 REPEATS = 15
 OPENED = ("web000", "web001")
+SETTLE_SECONDS = 4
 LAB = True
-TINY = {"BALANCERS": 3, "SERVERS": 2, "REPEATS": 1}
+TINY = {"BALANCERS": 3, "SERVERS": 2, "REPEATS": 1, "SETTLE_SECONDS": 0}
 SOCAT = ("sh", "-c", "echo show stat | socat stdio /run/haproxy/admin.sock")
 PROBE = """
 import json, resource, statistics, subprocess, sys
@@ -56,7 +57,7 @@ PROFILE = Profile("bench", tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in
 def state(turn: int, changing: int) -> BalancerState:
     """Return a state with new objects, as after a poll. `changing` of the 20 servers get new counters at each turn."""
     balancers = tuple(_balancer(number, turn, changing) for number in range(BALANCERS))
-    return BalancerState((HaproxyNode("node1", "2.6.12", running=True, text=b"global\n"),), balancers)
+    return BalancerState((HaproxyNode("node1", "2.6.12", running=True, raw_config=b"global\n"),), balancers)
 
 
 def _balancer(number: int, turn: int, changing: int) -> Balancer:
@@ -111,10 +112,17 @@ def polls(lab: Lab, balancers: int, servers: int) -> Iterator[Figure]:
         lines += [f"listen web{number:03}", f"    bind :{20000 + number}"]
         lines += [f"    server node{n} 10.77.0.11:{1000 + n}" for n in range(servers)]
     lab.exec(1, "sh", "-c", "cat >/etc/haproxy/haproxy.cfg; systemctl restart haproxy", text="\n".join([*lines, ""]))
-    first = parse_reading("node1", Result(0, lab.exec(1, *map(str, commands.read().argv)).stdout))
-    asked = json.dumps([list(map(str, commands.read(first.stamp).argv)), SOCAT])
-    ours, socat = json.loads(lab.exec(1, "python3", "-c", PROBE, asked).stdout)
-    detail = f"{ours:.1f} ms / {socat:.1f} ms for {balancers} balancers × {servers} servers"
+    # Polls are full readings for 3 s after a change, and at the start of each minute.
+    time.sleep(SETTLE_SECONDS)
+    if time.time() % 60 > 60 - 2 * SETTLE_SECONDS:
+        time.sleep(2 * SETTLE_SECONDS)
+    full_reading = commands.read().argv
+    first = parse_reading("node1", Result(0, lab.exec(1, *full_reading).stdout))
+    poll = commands.read(first.version_marker, baseline=first.baseline).argv
+    ours, socat, full = json.loads(lab.exec(1, "python3", "-c", PROBE, json.dumps([poll, SOCAT, full_reading])).stdout)
+    detail = (
+        f"{ours:.1f} ms / {socat:.1f} ms for {balancers} balancers × {servers} servers; {full:.1f} ms once a minute"
+    )
     yield multiple("CPU of the balancer's machine: a poll / socat", ours, socat, 1, detail)
 
 

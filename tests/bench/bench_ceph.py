@@ -57,7 +57,7 @@ def table_ms(tab: str, *, relisted: bool, reset: bool) -> float:
 
     def refresh() -> None:
         if reset:
-            table._rows = type(table._rows)()
+            table._rows_factory = type(table._rows_factory)()
             table.tree.update_rows([])
         page.set_state(next(upcoming))
 

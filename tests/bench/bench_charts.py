@@ -51,7 +51,7 @@ def strips(app: QApplication) -> float:
     """Time adding one sample to each of 50 chart cards."""
     series = filled()
     cards = [
-        StripChart(f"node{i}", [ChartLine(one)], PERCENT, threshold=80.0, seconds=POINTS)
+        StripChart(f"node{i}", [ChartLine(one)], PERCENT, threshold=80.0, span_seconds=POINTS)
         for i, one in enumerate(series)
     ]
     board = grid(cards.__getitem__)
@@ -60,7 +60,7 @@ def strips(app: QApplication) -> float:
 
     def step() -> None:
         for one, card in zip(series, cards, strict=True):
-            one.append(one.last_time + 1, (one.last + 7) % 100)
+            one.append(one.last_time + 1, (one.last_value + 7) % 100)
             card.refresh()
 
     took = cpu_ms(step, 5 * ROUNDS)
@@ -92,14 +92,14 @@ def plots(app: QApplication) -> float:
 def one_strip(app: QApplication) -> float:
     """Time the same 50 series as lines of one card."""
     series = filled()
-    card = StripChart("CPU", [ChartLine(one, str(i)) for i, one in enumerate(series)], PERCENT, seconds=POINTS)
+    card = StripChart("CPU", [ChartLine(one, str(i)) for i, one in enumerate(series)], PERCENT, span_seconds=POINTS)
     card.resize(1180, 700)
     card.show()
     app.processEvents()
 
     def step() -> None:
         for one in series:
-            one.append(one.last_time + 1, (one.last + 7) % 100)
+            one.append(one.last_time + 1, (one.last_value + 7) % 100)
         card.refresh()
 
     took = cpu_ms(step, 5 * ROUNDS)

@@ -23,7 +23,7 @@ from nasclustergui.remote.consul.agent import Agent
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.consul.token import TokenSource
-from nasclustergui.remote.http import HOST
+from nasclustergui.remote.http import LOOPBACK_HOST
 from nasclustergui.remote.http_transport import DirectConnection
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.catalog import CATALOG_PATH
@@ -41,8 +41,8 @@ TRANSACTION_SIZE = 64
 LAB = True  # For the Consul program.
 TIMEOUT = 600
 TINY = {"SERVICES": 3, "KEYS": 10, "SECONDS": 2}
-JOB = Job("bench", quiet=True)
-PROFILE = Profile("bench", (NodeProfile("node1", HOST),), consul=ConsulProfile(("node1",)))
+JOB = Job("bench", unlisted=True)
+PROFILE = Profile("bench", (NodeProfile("node1", LOOPBACK_HOST),), consul=ConsulProfile(("node1",)))
 
 
 @dataclass
@@ -54,7 +54,7 @@ class Traffic:
 
 class CountingConnection(DirectConnection):
     def __init__(self, port: int, traffic: Traffic) -> None:
-        super().__init__(HOST, port)
+        super().__init__(LOOPBACK_HOST, port)
         self._traffic = traffic
         traffic.open_connections.add(self)
         traffic.most_connections = max(traffic.most_connections, len(traffic.open_connections))
@@ -68,9 +68,9 @@ class CountingConnection(DirectConnection):
         self._traffic.chunk_sizes.append(len(data))
         return data
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         self._traffic.open_connections.discard(self)
-        super().end()
+        super().close_underlying()
 
 
 def run() -> Iterator[Figure]:
@@ -114,7 +114,7 @@ def watching_bytes(client: ConsulClient, traffic: Traffic) -> int:
     connected = threading.Event()
     changed = threading.Event()
     with closing(Session(PROFILE)) as session, closing(ConsulManager(session, client)) as manager:
-        session.live = True  # As in the window, which also watches the cluster lock.
+        session.is_polling = True  # As in the window, which also watches the cluster lock.
         watch = ConsulStore(client).watch_prefix("/", lambda _events: changed.set(), lambda _state: connected.set())
         try:
             assert connected.wait(TIMEOUT)

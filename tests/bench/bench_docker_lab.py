@@ -16,7 +16,7 @@ import docker
 
 from nasclustergui.core.job import Job
 from nasclustergui.local import profiles
-from nasclustergui.remote.docker.client import DockerNode
+from nasclustergui.remote.docker.client import NodeDockerClient
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from tests.bench.measure import Figure, lateness, multiple
@@ -52,8 +52,8 @@ def run() -> Iterator[Figure]:
 def figures(lab: Lab) -> Iterator[Figure]:
     with on_hub(lab.name), tempfile.TemporaryDirectory() as home:
         session = Session(profiles.load_profile(lab.profile_path))
-        job = Job("bench", quiet=True)
-        node = DockerNode(session.nodes["node1"])
+        job = Job("bench", unlisted=True)
+        node = NodeDockerClient(session.nodes["node1"])
         theirs = docker_py_client(lab, Path(home))
         yield call_latency(lambda: node.request("/_ping", job), theirs.ping)
         ours, took = concurrent_calls(lambda until: node.request(f"/events?until={until}", job))
@@ -107,7 +107,7 @@ def log_responsiveness(lab: Lab) -> Iterator[Figure]:
         idle = lateness(IDLE_SECONDS)
         panel = app.docker.logs
         wanted = ContainerLogQuery(("services/chatty",), follow=True)
-        panel.follow("chatty", lambda manager, take, job: manager.logs(wanted, take, job))
+        panel.follow("chatty", lambda manager, take, job: manager.stream_logs(wanted, take, job))
         lab.exec(1, "docker", "service", "scale", "--detach", "chatty=1")
         app.wait(lambda: panel._next_number > 0, "the first lines")
         busy = [lateness(1)]

@@ -29,10 +29,10 @@ ROLE_CHANGES = 4
 SETTLE_SECONDS = 15.0
 TINY = {"POLL_SECONDS": 0.5, "POLLS": 1, "ROLE_CHANGES": 1, "SETTLE_SECONDS": 0.0}
 FULL_SNAPSHOT_SECONDS = 900  # As in resources/drbd/watch.pl
-STATUS = Command(("drbdadm", "status"), only_reads=True)
+STATUS = Command(("drbdadm", "status"), read_only=True)
 # The CPU time of sshd and of everything that it has started
 CPU_USAGE = Command(
-    ("sh", "-c", "cd /sys/fs/cgroup; cat system.slice/ssh.service/cpu.stat user.slice/cpu.stat"), only_reads=True
+    ("sh", "-c", "cd /sys/fs/cgroup; cat system.slice/ssh.service/cpu.stat user.slice/cpu.stat"), read_only=True
 )
 
 
@@ -58,9 +58,9 @@ def _idle_cost(node: SshNode) -> Figure:
     polling = _cpu_ms_per_poll(node, lambda: node.run(STATUS), POLL_SECONDS) - connection
     with closing(NodeWatcher(node, on_change=lambda: None)) as watcher:
         snapshot = _cpu_ms_per_poll(node, lambda: watcher.read_fresh(job), pause=0)
-        watcher.read_watched(job)
+        watcher.read_cached(job)
         time.sleep(SETTLE_SECONDS)
-        watching = _cpu_ms_per_poll(node, lambda: watcher.read_watched(job), POLL_SECONDS) - connection
+        watching = _cpu_ms_per_poll(node, lambda: watcher.read_cached(job), POLL_SECONDS) - connection
     watching += snapshot * POLL_SECONDS / FULL_SNAPSHOT_SECONDS
     detail = (
         f"{watching:.1f} ms against {polling:.1f} ms per {POLL_SECONDS:g} s; the idle connection: {connection:.1f} ms"

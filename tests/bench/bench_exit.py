@@ -23,10 +23,10 @@ def child(stuck: int) -> None:
     from PySide6.QtCore import QCoreApplication, QTimer
 
     from nasclustergui.core.job import Job
-    from nasclustergui.ui.jobs.runner import Jobs
+    from nasclustergui.ui.jobs.runner import JobRunner
 
     app = QCoreApplication([])
-    jobs = Jobs(app)
+    jobs = JobRunner(app)
     never = threading.Event()
     nobody = os.pipe()[0]
 

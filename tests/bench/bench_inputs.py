@@ -11,11 +11,11 @@ from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.keyvalue.keys.values import yaml_error
 from nasclustergui.keyvalue.prefixes import archive
 from nasclustergui.local.audit import AuditEntry, AuditLog
-from nasclustergui.local.audit_reader import latest_entries
+from nasclustergui.local.audit_reader import read_latest_entries
 from nasclustergui.local.toml_files import parse_toml
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.remote.ssh import config_parser
@@ -45,12 +45,12 @@ def write_input(folder: Path, text: str) -> Path:
 
 def masking_log(count: int, _folder: Path) -> Reader:
     text = lines("app[{n}]: login user=nas password=secret{n} from https://a:b@host/{n}\n", count)
-    return lambda: mask_text(text)
+    return lambda: mask_secret_patterns(text)
 
 
 def masking_long_word(count: int, _folder: Path) -> Reader:
     text = "PRIVATE KEY " + "A" * count + " token=a<" * (count // 10)
-    return lambda: mask_text(text)
+    return lambda: mask_secret_patterns(text)
 
 
 def toml(count: int, _folder: Path) -> Reader:
@@ -96,14 +96,14 @@ def haproxy_backends(count: int, _folder: Path) -> Reader:
 
 
 def haproxy_reading(count: int, _folder: Path) -> Reader:
-    return uncached(haproxy_backends_text(count), proxies.balancers)
+    return uncached(haproxy_backends_text(count), proxies.parse_balancers)
 
 
 def keepalived(count: int, _folder: Path) -> Reader:
     instance = (
         "vrrp_instance vip{n} {{\n    interface eth0\n    virtual_ipaddress {{\n        10.0.0.9/24\n    }}\n}}\n"
     )
-    return uncached(lines(instance, count), vrrp.instances)
+    return uncached(lines(instance, count), vrrp.parse_instances)
 
 
 def uncached(text: str, read: Callable[[bytes], object]) -> Reader:
@@ -126,7 +126,7 @@ def audit_log(count: int, folder: Path) -> Reader:
     path = folder / "audit.jsonl"
     AuditLog(path).write(AuditEntry("result", "lab", command="gluster volume start data"))
     path.write_bytes(path.read_bytes() * count)
-    return lambda: latest_entries(path, 20)
+    return lambda: read_latest_entries(path, 20)
 
 
 def recording(count: int, folder: Path) -> Reader:
@@ -138,7 +138,7 @@ def recording(count: int, folder: Path) -> Reader:
 
     def read() -> object:
         with closing(RecordingFile(path)) as file:
-            return list(file.answers_between(0, math.inf)), list(file.stream("metrics", 0, math.inf))
+            return list(file.answers_between(0, math.inf)), list(file.read_stream("metrics", 0, math.inf))
 
     return read
 

@@ -71,12 +71,12 @@ def kubectl_bytes(lab: Lab) -> int:
 
 def watching_bytes(lab: Lab) -> int:
     interval = Settings().poll_seconds
-    job = Job("bench", quiet=True)
+    job = Job("bench", unlisted=True)
     with on_hub(lab.name), closing(Session(profiles.load_profile(lab.profile_path))) as session:
         manager = session.require_manager(K3S)
-        assert len(manager.read_watched(job).pods) == PODS
+        assert len(manager.read_state_from_watches(job).pods) == PODS
         before = transferred_bytes(lab)
         for _reading in range(round(SECONDS / interval)):
             time.sleep(interval)
-            manager.read_watched(job)
+            manager.read_state_from_watches(job)
         return transferred_bytes(lab) - before

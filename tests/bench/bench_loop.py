@@ -14,16 +14,16 @@ from PySide6.QtCore import QTimer
 from PySide6.QtWidgets import QGridLayout, QScrollArea, QSplitter, QWidget
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.topology import Layer, Topology, TopologyMember, TopologyNode, TopologyRow
-from nasclustergui.core.units import decimal, percent, rate
+from nasclustergui.core.units import format_byte_rate, format_decimal, format_percent
 from nasclustergui.remote.procfs import ProcReading, parse_reading, to_sample
 from nasclustergui.ui.charts.axis import PERCENT
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.jobs.poller import Poller
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.topology.view import TopologyView
@@ -79,11 +79,11 @@ class Cluster:
         self._before: dict[str, ProcReading] = {}
         self._second = 0
 
-    def read(self, job: Job) -> dict[str, Sample]:
+    def read(self, job: Job) -> dict[str, NodeMetricsSample]:
         self._second += 1
         return {name: self._sample(name) for name in NAMES}
 
-    def _sample(self, name: str) -> Sample:
+    def _sample(self, name: str) -> NodeMetricsSample:
         n = self._second
         busy = self._rng.randrange(5, 95)
         disks = "".join(
@@ -111,9 +111,9 @@ class Window(QSplitter):
     def __init__(self) -> None:
         super().__init__()
         self._rng = random.Random(5)
-        self.jobs = Jobs(self)
+        self.jobs = JobRunner(self)
         self.book = SeriesStore()
-        self.samples: dict[str, Sample] = {}
+        self.samples: dict[str, NodeMetricsSample] = {}
         heads = [("Node", -1), *((f"Column {c}", 90) for c in range(1, COLUMNS))]
         self.table = Tree(heads, right_aligned=range(2, COLUMNS), flat=True)
         self.rows = [self._row(name) for name in NAMES]
@@ -135,7 +135,7 @@ class Window(QSplitter):
             self.addWidget(widget)
         self.resize(1900, 1000)
         self.poller = Poller(self.jobs, Cluster().read, EVERY_MS, parent=self)
-        self.poller.state.connect(self._on_samples)
+        self.poller.result_ready.connect(self._on_samples)
         self._cells = QTimer(self)
         self._cells.setInterval(TABLE_MS)
         self._cells.timeout.connect(self._change_cells)
@@ -168,8 +168,8 @@ class Window(QSplitter):
     def _cell(self, column: int) -> Cell:
         value = self._rng.randrange(100)
         if column < 5:
-            return Cell(percent(value), CellKind.METER, state="accent", value=value / 100)
-        return Cell(rate(value * 1e6) if column < 8 else decimal(value / 7), CellKind.NUMBER)
+            return Cell(format_percent(value), CellKind.METER, state="accent", bar_fraction=value / 100)
+        return Cell(format_byte_rate(value * 1e6) if column < 8 else format_decimal(value / 7), CellKind.NUMBER)
 
     def _change_cells(self) -> None:
         for _i in range(CELLS_AT_ONCE):
@@ -202,7 +202,7 @@ class Window(QSplitter):
                     name=name,
                     address=f"10.0.{i // 250}.{i}",
                     role="worker",
-                    group=f"Rack {i % 10}",
+                    failure_domain=f"Rack {i % 10}",
                     state=state,
                     status_text=status_text,
                     cpu_percent=sample.cpu_percent,

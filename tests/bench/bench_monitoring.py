@@ -11,7 +11,7 @@ import numpy as np
 import pyqtgraph as pg
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.subsystems.monitoring.metrics import PERCENT, NodeMetric
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.totals import CARD_METRICS
 from nasclustergui.ui.charts.rendering import SeriesByName
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.bench.measure import Figure, application, fraction, multiple
 
 NODES = 200
@@ -48,7 +48,7 @@ class FullDayHistory:
 
 
 def nodes(count: int) -> NodesState:
-    sample = Sample(
+    sample = NodeMetricsSample(
         at=time.time(),
         uptime=9e5,
         load=1.0,
@@ -60,7 +60,9 @@ def nodes(count: int) -> NodesState:
         receive_rate=21e6,
         send_rate=8e6,
     )
-    return NodesState(tuple(NodeState(f"node{n}", "", link=Link.ONLINE, sample=sample) for n in range(count)))
+    return NodesState(
+        tuple(NodeState(f"node{n}", "", connection_state=Link.ONLINE, last_sample=sample) for n in range(count))
+    )
 
 
 def wait_until_rendered(section: ChartsSection) -> None:
@@ -77,7 +79,7 @@ def wait_until_rendered(section: ChartsSection) -> None:
     raise TimeoutError
 
 
-def open_charts(jobs: Jobs, day: FullDayHistory, count: int) -> ChartsSection:
+def open_charts(jobs: JobRunner, day: FullDayHistory, count: int) -> ChartsSection:
     metrics = [metric for card in CARD_METRICS.values() for metric in card]
     metrics += [f"metric{n}" for n in range(CHARTS - len(metrics))]
     section = ChartsSection(
@@ -93,7 +95,7 @@ def open_charts(jobs: Jobs, day: FullDayHistory, count: int) -> ChartsSection:
     return section
 
 
-def measure_opening(jobs: Jobs, day: FullDayHistory) -> tuple[float, float]:
+def measure_opening(jobs: JobRunner, day: FullDayHistory) -> tuple[float, float]:
     """Return the process CPU time in milliseconds for opening the charts with few and with many nodes."""
     took: dict[int, list[float]] = {4: [], NODES: []}
     for _round in range(ROUNDS):
@@ -152,7 +154,7 @@ def measure_pyqtgraph(day: FullDayHistory) -> float:
 
 def run() -> Iterator[Figure]:
     application()
-    jobs = Jobs()
+    jobs = JobRunner()
     day = FullDayHistory()
     open_charts(jobs, day, 4).close()
     few, many = measure_opening(jobs, day)

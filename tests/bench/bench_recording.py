@@ -88,13 +88,13 @@ def _measure(profile: Path, timer: CpuTimer, path: Path) -> Iterator[Figure]:
     with closing(App(profile, recorder=recorder)) as app:
         app.wait_ready()
         pause(int(1000 * WARM_UP_SECONDS))
-        recorder.write()
+        recorder.flush()
         size = path.stat().st_size
         ours = timer.seconds
         whole = time.process_time()
         began = time.monotonic()
         pause(1000 * SECONDS)
-        recorder.write()
+        recorder.flush()
         seconds = time.monotonic() - began
         ours = timer.seconds - ours
         whole = time.process_time() - whole

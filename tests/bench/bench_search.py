@@ -19,7 +19,7 @@ from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.garbage import GarbageCollector
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.window import search
 from nasclustergui.window.main_window import MainWindow
@@ -84,7 +84,7 @@ def run() -> Iterator[Figure]:
     application()
     cluster_state = large_cluster()
     window = MainWindow()
-    jobs = Jobs(window)
+    jobs = JobRunner(window)
     workspace = Workspace(window, Session(cluster_state.profile), jobs)
     workspace.controller.state = cluster_state
     workspace.refresh()
@@ -95,7 +95,7 @@ def run() -> Iterator[Figure]:
     garbage = GarbageCollector(window)
     garbage.start()
     garbage.freeze()
-    with patch.object(search, "query_sources", return_value=[SearchSource("etcd keys", generate_keys)]):
+    with patch.object(search, "remote_sources", return_value=[SearchSource("etcd keys", generate_keys)]):
         idle = lateness(SECONDS)
         typist = repeating_timer(window, KEY_INTERVAL_MS, partial(next, user_input(controller), None))
         typist.start()

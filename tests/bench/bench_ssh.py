@@ -122,7 +122,7 @@ def _ssh(argv: list[str]) -> None:
 def _readings(sshd: LocalSshd) -> Figure:
     """Compare the time of a no-op command in the persistent shell and in its own session."""
     with closing(SshNodes(sshd.profile(1))) as nodes:
-        command = Command(("true",), root=False)
+        command = Command(("true",), needs_root=False)
         kinds = (partial(nodes["nas-1"].run, each) for each in (command.as_read_only(), command))
         ours, peer = (1000 * median(timeit.repeat(kind, repeat=READINGS, number=1)) for kind in kinds)
     return fraction("a reading, against a session of its own", ours, peer, 2, f"{ours:.1f} ms; {peer:.1f} ms")
@@ -134,7 +134,7 @@ def _cancels(sshd: LocalSshd) -> Figure:
         nodes = SshNodes(sshd.profile(1))
         silent = NodeProfile("nas-2", "127.0.0.1", port=mute.getsockname()[1])
         unconnected = SshNodes(Profile("mute", (silent,), ssh=SshDefaults(config="", agent=False)))
-        nodes["nas-1"].run(Command(("true",), root=False))
+        nodes["nas-1"].run(Command(("true",), needs_root=False))
         late = [_cancel(lambda job: nodes["nas-1"].run(_forever(), job)) for _number in range(CANCELS)]
         dead = [_cancel(lambda job: unconnected["nas-2"].run(_forever(), job)) for _number in range(CANCELS)]
         nodes.close()
@@ -149,7 +149,7 @@ def _cancels(sshd: LocalSshd) -> Figure:
 
 
 def _forever() -> Command:
-    return Command(("sleep", "3600"), timeout=None, root=False)
+    return Command(("sleep", "3600"), timeout=None, needs_root=False)
 
 
 def _cancel(blocked: Callable[[Job], object]) -> float:

@@ -38,7 +38,7 @@ def state(turn: int, moves: bool = False) -> GlusterState:
     volumes = tuple(_volume(number, turn if number == chosen else 0, moves) for number in range(VOLUMES))
     peers = tuple(Peer(f"uuid{n}", (f"node{n}",), f"node{n}", True, PeerState.CONNECTED) for n in range(1, NODES + 1))
     now = 1_795_000_000.0 + turn
-    return GlusterState(volumes, peers, version="10.3", queried_node="node1", read_at=now, status_at=now)
+    return GlusterState(volumes, peers, version="10.3", queried_node="node1", read_at=now, status_read_at=now)
 
 
 def _volume(number: int, turn: int, moves: bool) -> Volume:

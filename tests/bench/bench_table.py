@@ -57,7 +57,7 @@ def reset(tree: Tree, rows: list[Row]) -> None:
     """Do the cheapest possible reset: swap the rows without comparing, and restore selection and scroll position."""
     key = tree.current_key()
     place = tree.verticalScrollBar().value()
-    model = tree.rows
+    model = tree.tree_model
     model.beginResetModel()
     for item, row in zip(model._root.children, rows, strict=True):
         item.row = row

@@ -16,7 +16,7 @@ from PySide6.QtWidgets import QApplication, QWidget
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.settings import LaunchOptions, Settings
-from nasclustergui.recording import DEMO
+from nasclustergui.recording import DEMO_RECORDING_NAME
 from nasclustergui.subsystems.monitoring.page import MonitoringPage
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
@@ -56,12 +56,12 @@ def main(words: list[str]) -> int:
     frame = MainWindow()
     frame.resize(*SIZE)
     frame.show()
-    opener = ClusterOpener(frame, LaunchOptions(recording=DEMO, smoke=True), Settings())
+    opener = ClusterOpener(frame, LaunchOptions(recording=DEMO_RECORDING_NAME, smoke=True), Settings())
     opener.start()
     if not wait(lambda: opener.workspace is not None and opener.workspace.controller.state.read_at):
         print("The demo recording cannot be read.", file=sys.stderr)
         return 1
-    wait(lambda: opener.workspace is not None and not opener.workspace.controller.state.unread)
+    wait(lambda: opener.workspace is not None and not opener.workspace.controller.state.never_read_subsystems)
     (_capture_for_docs if "--docs" in words else _capture_all_pages)(frame, opener)
     opener.close()
     return 0
@@ -93,8 +93,8 @@ def _capture_for_docs(frame: MainWindow, opener: ClusterOpener) -> None:
     _save_for_docs(dialog, "recording-compare")
     dialog.close()
     assert opener.workspace is not None
-    opener.workspace.nodes.select_node("nas1")
-    opener.workspace.nodes.detail.reboot_check_bar.reasons_button.click()
+    opener.workspace.nodes_page.select_node("nas1")
+    opener.workspace.nodes_page.detail.reboot_check_bar.reasons_button.click()
     pause(SETTLE_MS)
     _save_for_docs(frame, "reboot")
     _capture_simulation(frame, opener)

@@ -15,7 +15,7 @@ from PySide6.QtWidgets import QDialog, QWidget
 import nasclustergui
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import DialogContext
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.recorded.examples import Examples, hints
 from tests.support.cluster_scenes import PROFILE
 
@@ -30,7 +30,7 @@ def dialog_classes(base: type[QDialog] = QDialog) -> Iterator[type[QDialog]]:
             yield from subclasses or [kind]
 
 
-def remaining_dialogs(opened: Set[type], window: QWidget, jobs: Jobs) -> Iterator[QDialog]:
+def remaining_dialogs(opened: Set[type], window: QWidget, jobs: JobRunner) -> Iterator[QDialog]:
     """Build each dialog that has not been opened yet from generated arguments. Raises if none fit."""
     for module in pkgutil.walk_packages(nasclustergui.__path__, "nasclustergui."):
         importlib.import_module(module.name)
@@ -39,13 +39,13 @@ def remaining_dialogs(opened: Set[type], window: QWidget, jobs: Jobs) -> Iterato
             yield _build_with_examples(kind, window, jobs)
 
 
-def _build_with_examples(kind: type[QDialog], window: QWidget, jobs: Jobs) -> QDialog:
+def _build_with_examples(kind: type[QDialog], window: QWidget, jobs: JobRunner) -> QDialog:
     parameters = list(inspect.signature(kind.__init__).parameters.values())[1:]
     known = hints(kind.__init__)
     error: Exception | None = None
     for seed in SEEDS:
         examples = Examples(seed)
-        examples._plain |= {Profile: lambda: PROFILE, QWidget: lambda: window, Jobs: lambda: jobs}
+        examples._plain |= {Profile: lambda: PROFILE, QWidget: lambda: window, JobRunner: lambda: jobs}
         arguments = {p.name: _example(examples, known[p.name], window) for p in parameters if p.default is p.empty}
         if "parent" in known:
             arguments["parent"] = window

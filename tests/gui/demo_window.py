@@ -13,7 +13,7 @@ from PySide6.QtWidgets import QAbstractButton, QApplication, QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.settings import LaunchOptions, Settings
-from nasclustergui.recording import DEMO
+from nasclustergui.recording import DEMO_RECORDING_NAME
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
@@ -100,7 +100,7 @@ class DrivenWindow:
 
 
 @contextmanager
-def demo_window(qtbot: QtBot, recording: str = DEMO) -> Iterator[DrivenWindow]:
+def demo_window(qtbot: QtBot, recording: str = DEMO_RECORDING_NAME) -> Iterator[DrivenWindow]:
     """Open the demo on a small screen and wait until it has been read. Without a recording, show the start page."""
     window = MainWindow()
     window.resize(1366, 700)
@@ -110,7 +110,9 @@ def demo_window(qtbot: QtBot, recording: str = DEMO) -> Iterator[DrivenWindow]:
     try:
         opener.start()
         if recording:
-            driven.wait(lambda: opener.workspace is not None and not opener.workspace.controller.state.unread)
+            driven.wait(
+                lambda: opener.workspace is not None and not opener.workspace.controller.state.never_read_subsystems
+            )
             driven.wait(lambda: not driven.workspace.controller.is_reading)
         driven.activate()
         yield driven

@@ -45,7 +45,7 @@ from nasclustergui.subsystems.etcd.access.view.section import AdminLoginDialog
 from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaSettingDialog
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS
 from nasclustergui.subsystems.monitoring.alerts.rules import RulePreview
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
 from nasclustergui.subsystems.monitoring.dialogs.receiver import NamedReceiverDialog
@@ -56,7 +56,7 @@ from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.window import connection_test
 from nasclustergui.window.cluster_chooser import confirm_profile_removal
@@ -85,10 +85,10 @@ FINGERPRINT = "SHA256:YQm0VrXhAGLZ0c7b9xkKfD2QpJ4sN6tRuW8yE1iO3{:02}"
 HOLDER = LockHolder(
     user="bert@desk-4",
     instance_id="b",
-    title="web",
+    plan_title="web",
     resource_path="gluster",
     plan_id="0123456789ab",
-    started=1795452153.0,
+    started_at=1795452153.0,
     other_plan_count=0,
     create_revision=7,
 )
@@ -118,7 +118,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield confirm_close([("node1", ["vim"]), ("node2", None)], bool, PROFILE, window)
     yield confirm_paste("ls -l /\n" * 9, 9, bool, PROFILE, window)
     yield JoinDialog(
-        node="node5", inspect=_fake_inspection, prepare=Mock(), jobs=opener.jobs, profile=PROFILE, parent=window
+        node="node5", inspect=_fake_inspection, plan_factory=Mock(), jobs=opener.jobs, profile=PROFILE, parent=window
     )
     adding = AddNodeDialog(PROFILE, lambda _node, job, report: _fake_inspection(job, report), opener.jobs, window)
     adding.form.host.setText("10.20.0.40")
@@ -140,7 +140,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield BenchmarkDialog(pools.volume(), pools.state(), BenchmarkSettings(), PROFILE, window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())
-    standard = {word: value for word, (_option, value) in SETTINGS.items()}
+    standard = {word: value for word, (_option, value) in QUOTA_SETTINGS.items()}
     yield QuotaSettingDialog("web", standard, Mock(side_effect=InvalidInput("web", hint="web")), PROFILE, window)
     yield ResolveSplitBrainDialog(
         DialogContext(drbd_states.recorded("split-brain"), PROFILE, window, BackgroundReader()), "r0"
@@ -156,15 +156,16 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from share_dialogs(window)
     yield from monitoring_dialogs(window, opener.jobs)
     assert opener.workspace is not None
-    yield DetailChartDialog(opener.workspace.nodes.visible_charts().charts["cpu"], "node1", window)
+    yield DetailChartDialog(opener.workspace.nodes_page.visible_charts().charts["cpu"], "node1", window)
 
 
-def docker_dialogs(window: QWidget, jobs: Jobs) -> Iterator[QDialog]:
+def docker_dialogs(window: QWidget, jobs: JobRunner) -> Iterator[QDialog]:
     """Yield the Docker dialogs, for a fully populated swarm and for a cluster without one."""
     state = docker_states.busy()
     lost = (_("Nothing is interrupted and nothing is lost"),)
     manager = Mock(
-        shared_paths=lambda _job: {"/data": ("node1",)}, read_container_spec=lambda *_: (state.services[0].spec, lost)
+        read_gluster_mount_points=lambda _job: {"/data": ("node1",)},
+        read_container_spec=lambda *_: (state.services[0].spec, lost),
     )
     here = DialogContext(state, docker_states.PROFILE, window, BackgroundReader(jobs, lambda: manager))
     yield service.ServiceDialog(here, "shop_web")
@@ -183,7 +184,7 @@ def docker_dialogs(window: QWidget, jobs: Jobs) -> Iterator[QDialog]:
         yield forms.CreateObjectDialog(here, kind)
 
 
-def monitoring_dialogs(window: QWidget, jobs: Jobs) -> Iterator[QDialog]:
+def monitoring_dialogs(window: QWidget, jobs: JobRunner) -> Iterator[QDialog]:
     """Yield the monitoring dialogs for a cluster with Prometheus on all nodes."""
     here = DialogContext(
         monitoring_states.healthy_monitoring(),
@@ -259,12 +260,19 @@ def _plan_dialogs(window: QWidget) -> Iterator[PlanDialog]:
             driver="gluster",
             risk=risk,
             undo_text="web",
-            prompts=("web",),
+            auto_confirmed_prompts=("web",),
         )
         meaning = tuple(Consequence(severity, _("Nothing is interrupted and nothing is lost")) for severity in Severity)
         plan = Plan(
-            "web", PROFILE.name, (step, step), meaning, undo="web", confirmation_name="web", seconds=90, by="web"
+            "web",
+            PROFILE.name,
+            (step, step),
+            meaning,
+            undo_text="web",
+            confirmation_name="web",
+            estimated_seconds=90,
+            author="web",
         )
-        dialog = PlanDialog(plan, profile, lambda _path, _text: None, window, changes=("web",))
-        dialog.set_lock(lock)
+        dialog = PlanDialog(plan, profile, lambda _path, _text: None, window, changes_since_confirmed=("web",))
+        dialog.set_lock_status(lock)
         yield dialog

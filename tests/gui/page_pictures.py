@@ -10,14 +10,14 @@ from PySide6.QtWidgets import QApplication, QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.ui.pages.page import Page
-from nasclustergui.ui.widgets.parts import Background, Label, col, row, stretched
+from nasclustergui.ui.widgets.parts import BackgroundWidget, Label, col, row, stretched
 
 
 def show_with_header(page: Page, title: str, qtbot: QtBot, size: QSize) -> QWidget:
     """Show the page below its header."""
     titles = col(Label(title, "title"), Label(page.subtitle, "caption", "text_muted"), gap=1)
     head = row(stretched(titles), *page.header_actions(), gap=8, margins=(24, 12, 24, 10))
-    frame = Background("canvas", col(head, stretched(page), gap=0))
+    frame = BackgroundWidget("canvas", col(head, stretched(page), gap=0))
     qtbot.addWidget(frame)
     frame.resize(size)
     frame.show()

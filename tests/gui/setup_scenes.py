@@ -14,15 +14,15 @@ from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.local.secret_store import SecretStore
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.setup_wizard.wizard import SetupWizard
 from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
 
 STEP_COUNT = 8
 
 
-def setup_wizards(window: QWidget | None, jobs: Jobs) -> Iterator[SetupWizard]:
-    report = report_with(survey(1, cores=2, listeners={2379: "web"}), survey(2, cores=2))
+def setup_wizards(window: QWidget | None, jobs: JobRunner) -> Iterator[SetupWizard]:
+    report = report_with(survey(1, cores=2, programs_by_port={2379: "web"}), survey(2, cores=2))
     proposal = SetupProposal(report, DESCRIPTION.ssh_profile)
     machines = tuple(replace(machine, disks=("/dev/sdb",)) for machine in DESCRIPTION.machines)
     states = (StepState.FAILED, StepState.DONE, StepState.NOT_RUN)

@@ -10,7 +10,7 @@ from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.widgets.environment import EnvironmentStripe
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     Banner,
     Cell,
     Label,
@@ -22,7 +22,7 @@ from nasclustergui.ui.widgets.parts import (
     Separator,
     Tag,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -53,9 +53,9 @@ EMPTY_CELL = Cell()
 
 def usage_cell(value: float | None, stale: bool = False) -> Cell:
     if value is None:
-        return Cell("—", role="text_muted")
+        return Cell("—", color_role="text_muted")
     state = "warn" if value >= 0.8 else "accent"
-    return Cell(f"{value:.0%}".replace("%", NBSP + "%"), CellKind.METER, value=value, state=state, stale=stale)
+    return Cell(f"{value:.0%}".replace("%", NBSP + "%"), CellKind.METER, bar_fraction=value, state=state, stale=stale)
 
 
 def brick_row(
@@ -75,7 +75,7 @@ def brick_row(
 
 def storage_rows() -> list[Row]:
     """Return the rows of the sample volumes."""
-    heal = Cell("source of the heal", role="text_muted")
+    heal = Cell("source of the heal", color_role="text_muted")
     old = Cell("last read 02:58:03", stale=True)
     bricks = (
         brick_row(key="d1", node="node1", state="ok", word="Online", value=0.64, work=heal),
@@ -88,19 +88,19 @@ def storage_rows() -> list[Row]:
             Cell(name, CellKind.NAME, "layers", secondary_text=sub),
             Cell("3 replicas"),
             state,
-            Cell(work, role="text_secondary"),
+            Cell(work, color_role="text_secondary"),
             Cell(up),
             EMPTY_CELL,
             Cell("12.0" + TIB, CellKind.NUMBER),
         )
-        return Row(key, cells, children, open=True)
+        return Row(key, cells, children, initially_expanded=True)
 
     def volume(
         name: str, kind: str, state: Cell, work: Cell, up: str, value: float | None, size: str, *kids: Row
     ) -> Row:
-        head = Cell(name, CellKind.NAME, "database", strong=True)
+        head = Cell(name, CellKind.NAME, "database", bold=True)
         cells = (head, Cell(kind), state, work, Cell(up), usage_cell(value), Cell(size + TIB, CellKind.NUMBER))
-        return Row(name, cells, kids, open=True)
+        return Row(name, cells, kids, initially_expanded=True)
 
     sets = (
         of_set("s1", "Set 1", "tolerates 1 failure", Cell("Healthy", CellKind.STATE, state="ok"), "", "3 of 3 up"),
@@ -115,8 +115,8 @@ def storage_rows() -> list[Row]:
         ),
     )
     degraded = Cell("Degraded", CellKind.STATE, state="critical", secondary_text="set 2: 2 of 3")
-    rebalance = Cell("62" + NBSP + "%, 1 h 24 min left", CellKind.PROGRESS, value=0.62)
-    heal_work = Cell("78" + NBSP + "%, 6 min left", CellKind.PROGRESS, value=0.78)
+    rebalance = Cell("62" + NBSP + "%, 1 h 24 min left", CellKind.PROGRESS, bar_fraction=0.62)
+    heal_work = Cell("78" + NBSP + "%, 6 min left", CellKind.PROGRESS, bar_fraction=0.78)
     healthy = Cell("Healthy", CellKind.STATE, state="ok")
     stopped = Cell("Stopped", CellKind.STATE, state="stopped", secondary_text="since 21 Nov")
     return [
@@ -155,7 +155,7 @@ def storage_tree() -> Tree:
         ("Used", 112),
         ("Size", 84),
     ]
-    tree = Tree(heads, right_aligned=(6,), hide_below_width={1: 1080, 4: 900}, name="Volumes")
+    tree = Tree(heads, right_aligned=(6,), hide_below_width={1: 1080, 4: 900}, accessible_name="Volumes")
     tree.update_rows(storage_rows())
     tree.select_key("data")
     return tree
@@ -189,7 +189,7 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
             button("Replace failed disk…", "primary", "disc", small=True),
             button("Heal", icon="heart-pulse", small=True),
             button("Rebalance…", icon="arrow-left-right", small=True),
-            button("Bricks", icon="hard-drive", small=True, menu=True),
+            button("Bricks", icon="hard-drive", small=True, has_menu=True),
             button("Stop…", "caution", "circle-stop", small=True),
             button("Delete…", "danger-quiet", "trash-2", small=True),
         ]
@@ -210,6 +210,6 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
     status.set_freshness("ok", "Live", "read 03:12:08, every 5 s")
     status.set_jobs(f"2 jobs: rebalance media 62{NBSP}%, heal vm-images 78{NBSP}%")
     status.set_hints([("Ctrl+K", "Find or run"), ("Ctrl+J", "Jobs")])
-    body = box(col(note, stretched(table), detail, gap=12, margins=(24, 4, 24, 12)))
-    page = Background("canvas", col(head, stretched(body), Separator(), status, gap=0))
-    return box(col(EnvironmentStripe(environment), stretched(row(side, stretched(page), gap=0)), gap=0))
+    body = as_widget(col(note, stretched(table), detail, gap=12, margins=(24, 4, 24, 12)))
+    page = BackgroundWidget("canvas", col(head, stretched(body), Separator(), status, gap=0))
+    return as_widget(col(EnvironmentStripe(environment), stretched(row(side, stretched(page), gap=0)), gap=0))

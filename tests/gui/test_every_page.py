@@ -31,7 +31,7 @@ from tests.support.recording_scenes import recording
 
 # text scale and available screen size, by theme
 APPEARANCES = {"light": (1.0, QSize(1440, 900)), "dark": (2.0, QSize(1920, 1032))}
-PARTS = functools.cache(about_dialog.components)  # the same in every language
+PARTS = functools.cache(about_dialog.read_licensed_components)  # the same in every language
 EXAMPLE_ERRORS = (StopIteration, ValueError, KeyError)  # errors caused by generated examples that do not fit together
 
 
@@ -100,7 +100,7 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
 
     monkeypatch.setattr(sys, "excepthook", failed)
     theme.apply_theme(look, scale)
-    monkeypatch.setattr(about_dialog, "components", PARTS)
+    monkeypatch.setattr(about_dialog, "read_licensed_components", PARTS)
     monkeypatch.setattr(QDesktopServices, "openUrl", lambda _url: True)  # "Open in Grafana" would start a browser
     opener = open_window(monkeypatch, size)
     # reapplied whenever a setting is changed

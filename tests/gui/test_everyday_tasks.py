@@ -20,11 +20,11 @@ from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.membership import flow as node_flow
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, required_confirmation
-from nasclustergui.core.plan_json import stored_undo
+from nasclustergui.core.plan_json import undo_plan_json
 from nasclustergui.keyvalue.keys.view.panel import KeyPanel
 from nasclustergui.local import profiles
 from nasclustergui.local.audit import AuditEntry
-from nasclustergui.local.audit_reader import ChangeReader
+from nasclustergui.local.audit_reader import AuditChangeReader
 from nasclustergui.remote.ssh import login_shell
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
 from nasclustergui.subsystems.gluster.options.view.card import OptionCard
@@ -66,7 +66,7 @@ def demo(qtbot: QtBot) -> Iterator[DrivenWindow]:
 def live(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[DrivenWindow]:
     window = DrivenWindow(open_window(monkeypatch, QSize(1366, 700)), qtbot)
     monkeypatch.setattr(window.workspace.controller, "run_plan", Mock(side_effect=lambda *_plan: Job("plan")))
-    monkeypatch.setattr(window.workspace.plan_refresher, "read", window.workspace.show_plan)
+    monkeypatch.setattr(window.workspace.plan_refresher, "refresh", window.workspace.show_plan)
     window.activate()
     settle(window.opener.jobs)
     yield window
@@ -101,10 +101,10 @@ def test_connect_to_a_cluster(live: DrivenWindow) -> None:
     settle(live.opener.jobs)
     live.click(live.opener.welcome.new_button)
     dialog = live.shown(ProfileDialog)
-    QTest.keyClicks(dialog.form.cluster.name, "staging")
-    live.click(dialog.form.nodes.add_button)
+    QTest.keyClicks(dialog.form.cluster_form.name, "staging")
+    live.click(dialog.form.nodes_form.add_button)
     QApplication.clipboard().setText("nas1.example.org")
-    QTest.keyClick(dialog.form.nodes.table, Qt.Key.Key_V, Qt.KeyboardModifier.ControlModifier)
+    QTest.keyClick(dialog.form.nodes_form.table, Qt.Key.Key_V, Qt.KeyboardModifier.ControlModifier)
     live.click(dialog.save_button)
     live.wait(lambda: live.opener.workspace is not None)
     assert [node.host for node in live.workspace.session.profile.nodes] == ["nas1.example.org"]
@@ -116,7 +116,7 @@ def test_create_a_volume(live: DrivenWindow) -> None:
     live.click_page("GlusterFS")
     live.click_button("Create volume…")
     dialog = live.shown(CreateVolumeDialog)
-    dialog.directory_inspector.inspect = None  # The fake nodes have no directories
+    dialog.directory_inspector.inspect_callback = None  # The fake nodes have no directories
     QTest.keyClicks(dialog.focusWidget(), "photos")
     QTest.keyClick(dialog.auto_assign_button, Qt.Key.Key_Space)  # Fills in the form's bricks
     live.click_button("Review plan…", dialog)
@@ -153,15 +153,17 @@ def test_change_an_option(demo: DrivenWindow) -> None:
 
 def test_undo_a_change(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("read", "_read_new_lines"):  # Read the real file instead of generated examples
-        monkeypatch.setattr(ChangeReader, name, inspect.unwrap(getattr(ChangeReader, name)))
+        monkeypatch.setattr(AuditChangeReader, name, inspect.unwrap(getattr(AuditChangeReader, name)))
     session = live.workspace.session
-    entry = AuditEntry("start", session.profile.name, "plan-1", SET.title, touches=SET.touches, back=stored_undo(SET))
+    entry = AuditEntry(
+        "start", session.profile.name, "plan-1", SET.title, touches=SET.affected_resources, back=undo_plan_json(SET)
+    )
     session.audit.write(entry)
     session.audit.write(AuditEntry("end", session.profile.name, "plan-1", SET.title, outcome="done"))
     live.click_page("Audit log")
     click_row(live, live.workspace.audit.tree, SET.title)
     live.click_button("Undo…")
-    assert [step.command for step in run_plan(live).steps] == [SET.steps[0].undo]
+    assert [step.command for step in run_plan(live).steps] == [SET.steps[0].undo_command]
 
 
 def test_find_a_key(demo: DrivenWindow) -> None:
@@ -173,7 +175,7 @@ def test_find_a_key(demo: DrivenWindow) -> None:
 def test_reboot_a_node(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(node_flow, "plan_maintenance", lambda _facts, nodes, _work: replace(SET, title=nodes[0]))
     live.click_page("Nodes")
-    click_row(live, live.workspace.nodes.tree, "node2")
+    click_row(live, live.workspace.nodes_page.tree, "node2")
     live.click_button("Reboot…")
     assert run_plan(live).title == "node2"
 
@@ -190,7 +192,7 @@ def test_set_up_mail_for_alerts(live: DrivenWindow) -> None:
 def test_see_why_a_service_is_down(live: DrivenWindow) -> None:
     controller = live.workspace.controller
     controller.state = having(cluster_scenes.healthy(), docker=TROUBLES["a service does not run"])
-    controller.set_machines({})
+    controller.merge_machine_readings({})
     verdict = live.workspace.overview.verdict
     live.wait(lambda: any("Exited with code 1" in label.text() for label in visible_widgets(verdict, Label)))
     live.click_button("Open log", verdict)
@@ -206,7 +208,7 @@ def test_open_a_shell_on_a_node(live: DrivenWindow, monkeypatch: pytest.MonkeyPa
     shells = FakeShells()
     monkeypatch.setattr(login_shell, "ShellOpener", lambda _nodes: shells)
     live.click_page("Nodes")
-    click_row(live, live.workspace.nodes.tree, "node2")
+    click_row(live, live.workspace.nodes_page.tree, "node2")
     live.click_button("Terminal")
     assert [tab.session.node for tab in live.shown(TerminalWindow).tabs] == ["node2"]
 
@@ -236,8 +238,8 @@ def test_search_everything(demo: DrivenWindow) -> None:
     }
     for text, command in expected.items():
         demo.search(text)
-        assert demo.palette.results.items[0].command == command, text
+        assert demo.palette.results.items[0].action_id == command, text
         demo.press("Esc")
     demo.search_and_enter("nas3")
     assert demo.window.sidebar.current() == "nodes"
-    assert demo.workspace.nodes.page_layout.detail is not None
+    assert demo.workspace.nodes_page.page_layout.detail is not None

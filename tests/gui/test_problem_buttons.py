@@ -17,7 +17,7 @@ from nasclustergui.core.profile import ConsulProfile, ServiceProfile
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.errors import ErrorDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.ui.widgets.parts import Label
@@ -34,13 +34,13 @@ from tests.support import cluster_scenes, storage_scenes
 TROUBLES = list(troubles())
 
 
-class IdleJobs(Jobs):
+class IdleJobs(JobRunner):
     """Accepts jobs without running them, so that nothing is read. Only plan refreshes are run."""
 
-    def submit(self, owner: Any, job: Job, work: Any, done: Any = None, *_more: Any) -> Job:
+    def submit(self, owner: Any, job: Job, work: Any, on_done: Any = None, *_more: Any) -> Job:
         """Return the job, running it only if it refreshes a plan."""
         if isinstance(owner, PlanRefresher):
-            done(work(job))
+            on_done(work(job))
         return job
 
 
@@ -91,7 +91,7 @@ def test_button_leads_to_its_subject(space: Workspace, what: str, state: Cluster
     show_state(space, state)
     refused: list[str] = []
     note = lambda _state, text: refused.append(text)  # noqa: E731
-    space.services["gluster"].notice.connect(note)
+    space.services["gluster"].toast_requested.connect(note)
     for problem in find_problems(state):
         if problem.action is None:
             continue
@@ -104,7 +104,7 @@ def test_button_leads_to_its_subject(space: Workspace, what: str, state: Cluster
             assert not isinstance(dialog, ErrorDialog), dialog.findChildren(Label)[0].text()
             dialog.done(QDialog.DialogCode.Rejected)  # Esc would only stop a running check
         _assert_target_shown(space, problem.action, bool(dialogs))
-    space.services["gluster"].notice.disconnect(note)
+    space.services["gluster"].toast_requested.disconnect(note)
     assert refused == []
 
 
@@ -118,7 +118,7 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             row = storage.pool_section("peers").tree.current_row()  # type: ignore[attr-defined]
             assert (page, row.cells[0].text) == (storage, subject)
         case ["gluster", "split-brain" | "healing" | "rebalancing" | "quorum" | "clients"]:
-            assert (page, storage.volume_page.volume) == (storage, subject)
+            assert (page, storage.volume_page.volume_name) == (storage, subject)
         case ["config", "members"] if subject:
             section = space.services["etcd"].section("members")
             assert section.tree.current_row().cells[0].text == subject  # type: ignore[attr-defined]
@@ -149,7 +149,7 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             assert page.page_layout.tabs.current_content() is scaling
             assert scaling.policies.tree.current_key() == subject  # type: ignore[attr-defined]
         case ["nodes", "add"]:
-            assert page is space.nodes
+            assert page is space.nodes_page
         case ["balancer" | "docker", verb] if verb != "read":
             assert opened_dialog
         case ["gluster", "show"]:
@@ -160,8 +160,8 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
         case ["node", "heartbeat" | "remove" | "join"] | ["discovery", "review"]:
             assert opened_dialog
         case ["nodes", tab]:
-            assert (page, space.nodes.selected_node()) == (space.nodes, subject)
-            assert tab in ("retry", "connect", space.nodes.node_page.tabs.current_id)
+            assert (page, space.nodes_page.selected_node()) == (space.nodes_page, subject)
+            assert tab in ("retry", "connect", space.nodes_page.node_page.tabs.current_id)
 
 
 def test_sidebar_counts_a_problem_on_its_own_page(space: Workspace) -> None:
@@ -178,8 +178,8 @@ def test_sidebar_counts_a_problem_on_its_own_page(space: Workspace) -> None:
 
 def test_action_on_a_missing_subject_is_not_handled(space: Workspace) -> None:
     healthy = cluster_scenes.healthy()
-    assert healthy.states["gluster"] is not None
-    show_state(space, having(healthy, gluster=replace(healthy.states["gluster"], peers=(peer(1),))))
+    assert healthy.states_by_subsystem["gluster"] is not None
+    show_state(space, having(healthy, gluster=replace(healthy.states_by_subsystem["gluster"], peers=(peer(1),))))
     assert not space.run_action("gluster.split-brain:long-gone")
 
 

@@ -11,9 +11,9 @@ from PySide6.QtWidgets import QApplication
 from nasclustergui import registry
 from nasclustergui.cli import session as commands
 from nasclustergui.cli.arguments import build_parser
-from nasclustergui.cluster.membership.join.preflight import read_lifecycle_steps
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import plan_drain
+from nasclustergui.cluster.membership.lifecycle_steps import read_lifecycle_steps
 from nasclustergui.cluster.nodes.rows import node_rows
 from nasclustergui.cluster.topology import build_topology
 from nasclustergui.core.job import Job
@@ -37,7 +37,9 @@ SILENT = BellState({"node1": False, "node2": False})
 @pytest.fixture(autouse=True)
 def registered(monkeypatch: pytest.MonkeyPatch) -> None:
     """Register the toy subsystem."""
-    monkeypatch.setattr(registry, "MORE", [registry.Entry("toy", "bell", "Bells", "tests.toy", "bells on the nodes")])
+    monkeypatch.setattr(
+        registry, "MORE", [registry.RegistryEntry("toy", "bell", "Bells", "tests.toy", "bells on the nodes")]
+    )
 
 
 @pytest.fixture
@@ -67,7 +69,7 @@ def test_window_shows_its_page_problem_event_and_plan(space: Workspace) -> None:
     space.main_window.show_page("toy")
     page = space.main_window.current_page()
     assert page is space.services["toy"]
-    assert page.tree.rows.rowCount() == 2  # type: ignore[attr-defined]
+    assert page.tree.tree_model.rowCount() == 2  # type: ignore[attr-defined]
     problem = next(problem for problem in controller.problems if problem.key == "toy/node1")
     assert space.main_window.sidebar._model.badges["toy"].count == 1
     assert space.run_action(problem.action.command)  # type: ignore[union-attr]
@@ -85,7 +87,7 @@ def test_nodes_and_topology_show_it() -> None:
     assert [child.cells[0].text for child in first.children] == ["bell"]
     assert [(edge.a, edge.b) for edge in build_topology(state).edges] == [("node1", "node2")]
     (row,) = build_topology(state).rows
-    assert (row.name, row.action) == ("Bells", "page:toy")
+    assert (row.name, row.open_action_id) == ("Bells", "page:toy")
     assert [(member.node, member.label) for member in row.members] == [("node1", "Rings"), ("node2", "Silent")]
 
 
@@ -93,7 +95,7 @@ def test_its_plan_runs_and_its_command_is_available(
     session: Session, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     job = Job("look")
-    session.executor.run(plan_silence("node1", PROFILE.name), job, confirmed=PROFILE.name)
+    session.executor.run(plan_silence("node1", PROFILE.name), job, typed_confirmation=PROFILE.name)
     assert not session.require_manager(TOY).read(job).bells["node1"]
     options = build_parser().parse_args(["toy", "silence", "node2", "--dry-run"])
     assert commands.import_function(options.handler)(session, options) == 0

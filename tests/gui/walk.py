@@ -208,7 +208,7 @@ def _rows(tree: Tree) -> list[str]:
     keys = []
     index = tree.model().index(0, 0)
     while index.isValid() and len(keys) < MAX_ROWS:
-        keys.append(tree.rows.key(index))
+        keys.append(tree.tree_model.key(index))
         index = tree.indexBelow(index)
     return keys
 

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.node_roles.model import EtcdInstallation
 from nasclustergui.subsystems.logs.manager import LogSession
 from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity
 from nasclustergui.ui import screen_size
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window import cluster_opener
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.controller import ClusterController
@@ -38,7 +38,7 @@ LAYOUT_TURNS = 60
 FEATURES = dict.fromkeys(("features.quota", "features.bitrot", "diagnostics.latency-measurement"), "on")
 
 
-class ImmediateJobs(Jobs):
+class ImmediateJobs(JobRunner):
     """Runs every job in the GUI thread at the next event loop turn, so that runs are deterministic.
 
     `pending` counts the jobs that have not run yet.
@@ -47,7 +47,7 @@ class ImmediateJobs(Jobs):
     pending = 0
 
     def submit(
-        self, owner: Any, job: Job, work: Any, done: Any = bool, failed: Any = bool, _stopped: Any = None
+        self, owner: Any, job: Job, work: Any, on_done: Any = bool, on_failed: Any = bool, on_cancelled: Any = None
     ) -> Job:
         """Schedule the job for the next turn."""
         self.pending += 1
@@ -59,10 +59,10 @@ class ImmediateJobs(Jobs):
             try:
                 job.result = work(job)
             except Exception as error:
-                failed(error)
+                on_failed(error)
             else:
                 job.state = JobState.DONE
-                done(job.result)
+                on_done(job.result)
 
         QTimer.singleShot(0, self, act)
         return job
@@ -88,7 +88,7 @@ def open_window(patch: pytest.MonkeyPatch, size: QSize) -> ClusterOpener:
     patch.setattr(LogSession, "start", _add_sample_logs)
     patch.setattr(Session, "replan", lambda _session, plan, _job: plan)
     patch.setattr(ClusterController, "start", Mock())
-    patch.setattr(cluster_opener, "Jobs", ImmediateJobs)
+    patch.setattr(cluster_opener, "JobRunner", ImmediateJobs)
     for name in ("getOpenFileName", "getOpenFileNames", "getSaveFileName"):
         patch.setattr(QFileDialog, name, Mock(return_value=("", "")))
     patch.setattr(QFileDialog, "getExistingDirectory", Mock(return_value=""))
@@ -98,21 +98,21 @@ def open_window(patch: pytest.MonkeyPatch, size: QSize) -> ClusterOpener:
         if vars(module).get("max_window_size") is screen_size.max_window_size
     ]:
         patch.setattr(module, "max_window_size", lambda _window: size)
-    behind = ClusterOpener(MainWindow(), LaunchOptions(smoke=True), Settings())
+    opener = ClusterOpener(MainWindow(), LaunchOptions(smoke=True), Settings())
     known = cluster_scenes.PROFILE
     nodes = (*known.nodes, NodeProfile(examples.NAME, "10.20.0.99"))  # the generated examples refer to this node
-    space = behind.open_profile(None, replace(known, nodes=nodes, balancers=balancer_scenes.HOSTS))
+    space = opener.open_profile(None, replace(known, nodes=nodes, balancers=balancer_scenes.HOSTS))
     pool = storage_scenes.pool(at=time.time())
     volumes = tuple(replace(volume, options=dict(volume.options) | FEATURES) for volume in pool.volumes)
     state = cluster_scenes.cluster(replace(pool, volumes=volumes))
     space.controller.state = having(state, balancer=balancer_scenes.busy())
-    space.controller.set_machines({})
-    behind.main_window.resize(size)
-    behind.main_window.show()
-    return behind
+    space.controller.merge_machine_readings({})
+    opener.main_window.resize(size)
+    opener.main_window.show()
+    return opener
 
 
-def settle(jobs: Jobs) -> None:
+def settle(jobs: JobRunner) -> None:
     """Process events until all jobs and layouts are done."""
     assert isinstance(jobs, ImmediateJobs)
     for _turn in range(50):

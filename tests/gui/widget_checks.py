@@ -25,7 +25,7 @@ from PySide6.QtWidgets import (
 )
 
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import CopyLine, ElidedLabel
+from nasclustergui.ui.widgets.parts import CopyableLine, ElidedLabel
 from tests.gui.walk import owner, visible_widgets
 
 # Treated as a single control, whatever they consist of
@@ -90,7 +90,7 @@ def find_untranslated(window: QWidget, widgets: Iterable[QWidget] = ()) -> list[
     """Report texts that were not translated. Translated ones contain `MARK`."""
     flaws = []
     for widget in widgets or _visible_widgets(window):
-        if isinstance(widget, CopyLine) or isinstance(widget.parentWidget(), CopyLine):  # Commands
+        if isinstance(widget, CopyableLine) or isinstance(widget.parentWidget(), CopyableLine):  # Commands
             continue
         texts = (*_texts(widget), widget.accessibleName(), widget.toolTip())
         plain = (text for text in texts if MARK not in text and _WORD.search(_DATA.sub("", text)))

@@ -27,7 +27,7 @@ from nasclustergui.subsystems.gluster.model import Volume, VolumeType
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.garbage import GarbageCollector
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
@@ -76,7 +76,7 @@ class App:
         assert isinstance(self.qt, QApplication)
         style.install_style(self.qt)
         theme.apply_theme("light")
-        self.jobs = Jobs()
+        self.jobs = JobRunner()
         self.frame = MainWindow()
         self.menu_bar = MenuBar(self.frame)
         self._size = size
@@ -86,11 +86,11 @@ class App:
         self.session = Session(profiles.load_profile(profile), credentials)
         self.session.file = profile
         if recorder is not None:
-            self.session.record(recorder)
+            self.session.start_recording(recorder)
         self.workspace = Workspace(self.frame, self.session, self.jobs, 1000 * Settings().poll_seconds)
         self.controller = self.workspace.controller
         self.workspace.machine_monitor._delayed_poll.setInterval(self.DETAILS_DELAY_MS)
-        self.session.machines._sampler.interval = self.SAMPLE_INTERVAL
+        self.session.nodes_manager._sampler.interval = self.SAMPLE_INTERVAL
         self.workspace.start()
 
     @classmethod
@@ -116,11 +116,11 @@ class App:
         """Reset the window to its initial state: no dialogs, no toasts, and the overview page."""
         for dialog in self.dialogs():
             dialog.reject()
-        for toast in tuple(self.frame.toasts.shown):
+        for toast in tuple(self.frame.toasts.visible_toasts):
             toast.close_toast()
         self.workspace.dock.hide()
         self.frame.resize(*self._size)
-        if self.session.has(GLUSTER):
+        if self.session.has_subsystem(GLUSTER):
             self.workspace.services["gluster"].show_table()
         self.page("overview")
 
@@ -128,7 +128,7 @@ class App:
         """Wait until volumes, etcd and daemons have all been read again after this call."""
         pollers = {name: poller for name, poller in self.controller.pollers.items() if name in ("gluster", "etcd")}
         for name in pollers:
-            self.session.managers()[name].expire()
+            self.session.managers()[name].invalidate_cache()
         pollers["discovery"] = self.controller.discovery_poller
         for poller in pollers.values():
             poller.poll_now()
@@ -150,9 +150,9 @@ class App:
             (v.name, str(v.status), [b.online for b in v.bricks], v.heal_pending, [str(t.state) for t in v.tasks])
             for v in (state.state_of(GLUSTER).volumes if state.state_of(GLUSTER) else ())
         ]
-        jobs = [(j.title, str(j.state), j.step, str(j.error or "")) for j in self.jobs.all[:4]]
-        errors = {name: str(error) for name, error in state.errors.items()}
-        links = {n.name: (str(n.link), n.error) for n in state.nodes.nodes}
+        jobs = [(j.title, str(j.state), j.activity_text, str(j.error or "")) for j in self.jobs.listed_jobs[:4]]
+        errors = {name: str(error) for name, error in state.read_errors.items()}
+        links = {n.name: (str(n.connection_state), n.error) for n in state.nodes.nodes}
         status = state.state_of(GLUSTER).status_error if state.state_of(GLUSTER) else ""
         dialog_texts = [[text.text() for text in dialog.findChildren(QLabel)[:3]] for dialog in self.dialogs()]
         return (
@@ -171,11 +171,11 @@ class App:
             state = self.controller.state
             online = all(node.online for node in state.nodes.nodes)
             has_storage = state.state_of(GLUSTER) is not None and bool(self.controller.disks)
-            read = (has_storage or not self.session.has(GLUSTER)) and not unscanned_nodes(state)
-            return online and read and not state.errors
+            read = (has_storage or not self.session.has_subsystem(GLUSTER)) and not unscanned_nodes(state)
+            return online and read and not state.read_errors
 
         self.wait(ready, "the cluster to be read")
-        if self.session.has(ETCD):
+        if self.session.has_subsystem(ETCD):
             self.wait(lambda: self.controller.state.state_of(ETCD) is not None, "etcd to be read")
 
     def volume(self, name: str) -> Volume | None:
@@ -262,10 +262,10 @@ class App:
         if dialog.confirm_field is not None:
             assert not dialog.run_button.isEnabled()
             self.type(dialog.confirm_field, dialog.plan.confirmation_name or self.session.profile.name)
-        before = {job.number for job in self.jobs.all}
+        before = {job.number for job in self.jobs.listed_jobs}
         self.click(dialog.run_button)
-        self.wait(lambda: {job.number for job in self.jobs.all} - before, "the job", 10)
-        return self.jobs.all[0]
+        self.wait(lambda: {job.number for job in self.jobs.listed_jobs} - before, "the job", 10)
+        return self.jobs.listed_jobs[0]
 
     def finish(self, job: Job, seconds: float = 2 * WAIT_TIMEOUT) -> Job:
         """Wait until the job has ended, and assert that it succeeded."""
@@ -302,28 +302,28 @@ class App:
     def assign(self, dialog: BrickLayoutDialog, disks: Sequence[str]) -> None:
         """Assign disks ("node1:/bricks/d1") to the next suitable slots with the keyboard."""
         for key in disks:
-            self.wait(lambda k=key: dialog.disks.select_key(k), f"the disk {key}", 30)
-            QTest.keyClick(dialog.disks, Qt.Key.Key_Return)
+            self.wait(lambda k=key: dialog.disk_tree.select_key(k), f"the disk {key}", 30)
+            QTest.keyClick(dialog.disk_tree, Qt.Key.Key_Return)
             self.qt.processEvents()
 
     def drag_disk(self, dialog: BrickLayoutDialog, key: str, number: int) -> None:
         """Drag a disk with the real mouse (xdotool) to slot `number` of the first set."""
-        assert dialog.disks.select_key(key), f"no disk {key}"
-        dialog.disks.scrollTo(dialog.disks.currentIndex())
+        assert dialog.disk_tree.select_key(key), f"no disk {key}"
+        dialog.disk_tree.scrollTo(dialog.disk_tree.currentIndex())
         self.qt.processEvents()
-        row = dialog.disks.visualRect(dialog.disks.currentIndex())
-        start = dialog.disks.viewport().mapToGlobal(row.center())
+        row = dialog.disk_tree.visualRect(dialog.disk_tree.currentIndex())
+        start = dialog.disk_tree.viewport().mapToGlobal(row.center())
         end = dialog.set_editor.mapToGlobal(dialog.set_editor.slot_rect(SlotPosition(0, number)).center().toPoint())
-        before = len(list(dialog.draft.assigned()))
+        before = len(list(dialog.draft.assignments()))
         mouse = subprocess.Popen(["xdotool", *drag_arguments(start, end)])
         try:
-            self.wait(lambda: len(list(dialog.draft.assigned())) > before, f"{key} in slot {number}", 15)
+            self.wait(lambda: len(list(dialog.draft.assignments())) > before, f"{key} in slot {number}", 15)
         finally:
             self.wait(lambda: mouse.poll() is not None, "the mouse", 15)
 
     def review(self, dialog: BrickLayoutDialog) -> PlanDialog:
         """Continue to the plan dialog."""
-        self.wait(dialog.review_button.isEnabled, f"a complete volume; {dialog.missing_input()}", 10)
+        self.wait(dialog.review_button.isEnabled, f"a complete volume; {dialog.missing_input_text()}", 10)
         self.click(dialog.review_button)
         return self.plan()
 

@@ -19,14 +19,14 @@ def authority(cluster: Lab) -> tuple[bytes, bytes]:
 
 
 def other_name(cluster: Lab) -> tuple[bytes, bytes]:
-    issued = issue_certificate(*authority(cluster), "node9", ("10.77.0.19", "node9"), seconds=YEAR)
+    issued = issue_certificate(*authority(cluster), "node9", ("10.77.0.19", "node9"), lifetime_seconds=YEAR)
     return issued.certificate, issued.key
 
 
 def expired(cluster: Lab) -> tuple[bytes, bytes]:
     """Return a certificate that is valid except for its dates."""
     ca_text, ca_key_text = authority(cluster)
-    good = issue_certificate(ca_text, ca_key_text, "node4", ("10.77.0.14",), seconds=YEAR)
+    good = issue_certificate(ca_text, ca_key_text, "node4", ("10.77.0.14",), lifetime_seconds=YEAR)
     return _with_expiry(good.certificate, ca_key_text, days=-1), good.key
 
 
@@ -66,6 +66,6 @@ def foreign() -> tuple[bytes, bytes]:
     )
     pem = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     issued = issue_certificate(
-        root.public_bytes(serialization.Encoding.PEM), pem, "node4", ("10.77.0.14",), seconds=YEAR
+        root.public_bytes(serialization.Encoding.PEM), pem, "node4", ("10.77.0.14",), lifetime_seconds=YEAR
     )
     return issued.certificate, issued.key

@@ -22,7 +22,7 @@ CLIENTS = Path(__file__).parent / "scripts/web_clients.py"
 
 
 def read_state(session: Session) -> BalancerState:
-    return session.require_manager(BALANCER).read(Job("read", quiet=True))
+    return session.require_manager(BALANCER).read(Job("read", unlisted=True))
 
 
 def run_plan(session: Session, planner: Callable[..., Plan], *args: object) -> BalancerState:

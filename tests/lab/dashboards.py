@@ -10,12 +10,12 @@ from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.monitoring.plans import plan_setup
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 SCRAPE_OFTEN = "sed -i s/15s/3s/g /etc/prometheus/nascluster-prometheus/config.yml && systemctl reload prometheus"
 
 
 def read(session: Session) -> MonitoringState:
-    session.require_manager(MONITORING).expire()
+    session.require_manager(MONITORING).invalidate_cache()
     return session.require_manager(MONITORING).read(JOB)
 
 

@@ -64,7 +64,7 @@ class FullWindow:
         if self.opener.workspace is not None:
             parts.append(visible_texts(self.opener.workspace.overview.verdict))
             links = self.controller.state.nodes.nodes
-            parts.append("\n".join(f"{node.name} {node.link} {node.error}" for node in links))
+            parts.append("\n".join(f"{node.name} {node.connection_state} {node.error}" for node in links))
         return "\n---\n".join(parts)
 
     def open_dialogs(self) -> list[QDialog]:

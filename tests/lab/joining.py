@@ -72,7 +72,7 @@ def peers(cluster: Lab, node: int) -> dict[str, str]:
 def open_add(window: FullWindow) -> AddNodeDialog:
     window.frame.show_page("nodes")
     assert window.opener.workspace is not None
-    window.click(window.opener.workspace.nodes.add_button)
+    window.click(window.opener.workspace.nodes_page.add_button)
     return window.dialog(AddNodeDialog)
 
 
@@ -125,10 +125,10 @@ def confirm_plan(window: FullWindow, dialog: PlanDialog) -> Job:
     if dialog.confirm_field is not None:
         assert window.opener.workspace is not None
         window.type(dialog.confirm_field, dialog.plan.confirmation_name or window.opener.workspace.session.profile.name)
-    before = {job.number for job in window.opener.jobs.all}
+    before = {job.number for job in window.opener.jobs.listed_jobs}
     window.click(dialog.run_button)
-    window.wait(lambda: {job.number for job in window.opener.jobs.all} - before, "the job", 10)
-    return window.opener.jobs.all[0]
+    window.wait(lambda: {job.number for job in window.opener.jobs.listed_jobs} - before, "the job", 10)
+    return window.opener.jobs.listed_jobs[0]
 
 
 def wait_for_success(window: FullWindow, job: Job) -> Job:

@@ -90,7 +90,7 @@ class MonitoredApp(App):
         now = time.monotonic()
         self.longest_freeze = max(self.longest_freeze, now - (self._last or now))
         self._last = now
-        shown = self.workspace.services["gluster"].volume_stack.showing()
+        shown = self.workspace.services["gluster"].volume_stack.current_view_name()
         self._rows_seen = self._rows_seen or shown == "rows"
         if self._rows_seen and shown != "rows":
             self.false_claims.add(f"volumes vanished: {shown}")
@@ -133,12 +133,13 @@ class MonitoredApp(App):
         state = self.controller.state
         gluster = state.state_of(GLUSTER)
         etcd = state.state_of(ETCD)
-        if self.controller.problems or state.errors or gluster is None or gluster.status_error:
+        if self.controller.problems or state.read_errors or gluster is None or gluster.status_error:
             return False
         bricks = [b for v in gluster.volumes if v.status is VolumeStatus.STARTED for b in v.bricks]
         all_online = all(b.online for b in bricks) and all(n.online for n in state.nodes.nodes)
         return all_online and (
-            not self.session.has(ETCD) or (etcd is not None and etcd.quorum.online_voters == len(etcd.members))
+            not self.session.has_subsystem(ETCD)
+            or (etcd is not None and etcd.quorum.online_voters == len(etcd.members))
         )
 
     def assert_honest(self) -> None:
@@ -173,14 +174,14 @@ class MonitoredApp(App):
 
     def row(self, tree: Tree, key: str) -> Row:
         """Return the table row with this key."""
-        found = tree.rows.row(tree.rows.find(key))
+        found = tree.tree_model.row(tree.tree_model.find(key))
         assert found is not None, key
         return found
 
     def node_row(self, name: str) -> Row:
         """Return a row of the Nodes page. The node is selected first, because a hidden page isn't updated."""
-        self.workspace.nodes.select_node(name)
-        return self.row(self.workspace.nodes.tree, name)
+        self.workspace.nodes_page.select_node(name)
+        return self.row(self.workspace.nodes_page.tree, name)
 
     def assert_node_is_stale(self, name: str) -> None:
         """Assert that the node's row shows when it was last seen, its meters are stale and its chart has a gap."""
@@ -190,7 +191,9 @@ class MonitoredApp(App):
         assert state.secondary_text.startswith("last seen ")
         assert all(cell.stale for cell in row.cells if cell.kind == "meter")
         self.wait(
-            lambda: math.isnan(self.controller.series_store.series(name, "cpu_percent").last), "a gap in the chart", 20
+            lambda: math.isnan(self.controller.series_store.series(name, "cpu_percent").last_value),
+            "a gap in the chart",
+            20,
         )
 
     def screenshot_pages(self, folder: Path, name: str) -> None:

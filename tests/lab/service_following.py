@@ -51,7 +51,7 @@ class FollowingScenarios:
         with App.on(cluster) as app:
             app.page("services")
             section = app.workspace.service_discovery.section
-            app.wait(lambda: section.stack.showing() == "empty", "the empty list")
+            app.wait(lambda: section.stack.current_view_name() == "empty", "the empty list")
             section.create_new()
             app.type(section.dialog.name, "site")
             app.type(section.dialog.path, "/ready")
@@ -61,7 +61,7 @@ class FollowingScenarios:
             app.click(section.dialog.review_button)
             app.finish(app.agree(app.plan()))
             app.wait(lambda: [each.health for each in section.state.instances] == ["passing"] * 2, "passing checks")
-            section.press("follow")
+            section.trigger_action("follow")
             app.click(section.dialog.review_button)
             app.finish(app.agree(app.plan()))
         return cluster
@@ -85,10 +85,10 @@ class FollowingScenarios:
         with App.on(lab) as app:
             app.page("services")
             section = app.workspace.service_discovery.section
-            app.wait(lambda: section.stack.showing() == "content", "the list")
+            app.wait(lambda: section.stack.current_view_name() == "content", "the list")
             section.tree.select_key(f"{self.store_unit}/site/node2/spare")
             app.shot(output, f"service-discovery-{self.store_unit}")
-            section.press("remove")
+            section.trigger_action("remove")
             app.finish(app.agree(app.plan()))
         assert wait_until(lambda: "discovered-" not in command(lab, "balancer show web"), 90, pause=1), (
             "the server's removal"

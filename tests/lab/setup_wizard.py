@@ -32,7 +32,7 @@ def log_in(window: FullWindow, wizard: SetupWizard, pictures: Path) -> None:
     window.type(wizard.machines_step.name, "office")
     window.type(wizard.machines_step.user, "admin")
     QApplication.clipboard().setText("".join(f"10.77.0.1{n} nas{n}\n" for n in NUMBERS))
-    window.click(wizard.machines_step.nodes.paste_button)
+    window.click(wizard.machines_step.nodes_form.paste_button)
     window.shot(pictures, "setup-machines", wizard)
     window.click(wizard.next_button)
     host_keys = window.dialog(HostKeyDialog, TIMEOUT)

@@ -62,7 +62,7 @@ class SwarmApp(App):
     def nodes_of(self, service: str) -> list[str]:
         """Return the sorted nodes on which the service's tasks run."""
         found = self.state.services_by_name.get(service)
-        return sorted(self.state.members_by_id[task.node_id].name for task in found.running) if found else []
+        return sorted(self.state.members_by_id[task.node_id].name for task in found.running_tasks) if found else []
 
     # ---- User actions
 
@@ -71,7 +71,7 @@ class SwarmApp(App):
         part = self.docker.tables[tab]
         assert self.docker.run_action(f"docker.tab:{tab}")
         self.wait(lambda: part.tree.select_key(key), f"a row of {key}")
-        return next(button for button in part.applicable_buttons() if part.row_actions[button].id == verb)
+        return next(button for button in part.applicable_buttons() if part.actions_by_button[button].id == verb)
 
     def press(self, tab: str, key: str, action_id: str) -> None:
         """Select the row and press its button."""

@@ -63,7 +63,7 @@ class TaskRecorder:
         self.lab = lab
         self.session = Session(profiles.load_profile(lab.profile_path))
         self.session.nodes.connect_all()
-        self._job = Job("watch", quiet=True)
+        self._job = Job("watch", unlisted=True)
 
     def close(self) -> None:
         self.session.close()
@@ -74,8 +74,8 @@ class TaskRecorder:
 
     def volume(self, name: str) -> Volume:
         """Read the volume with current sizes and inode counts."""
-        self.session.require_manager(GLUSTER).expire()
-        found = self.session.require_manager(GLUSTER).pool.read(self._job).volume(name)
+        self.session.require_manager(GLUSTER).invalidate_cache()
+        found = self.session.require_manager(GLUSTER).pool.read_full_state(self._job).volume(name)
         assert found is not None
         return found
 
@@ -127,7 +127,7 @@ class TaskRecorder:
             command = commands.heal_indices((brick.path,))
             client = self.session.require_manager(GLUSTER).pool.client
             found.append(
-                client.query_node(brick.node, command, lambda a: parse_indices(a, 1), self._job)[0].entries or 0
+                client.query_node(brick.node, command, lambda a: parse_indices(a, 1), self._job)[0].entry_count or 0
             )
         return max(found)
 

@@ -29,13 +29,13 @@ def first_host(session: Session) -> HaproxyNode:
 
 
 def run_on_node1(session: Session, command: Command) -> None:
-    session.require_manager(BALANCER).run("node1", command, Job("tell", quiet=True))
+    session.require_manager(BALANCER).run("node1", command, Job("tell", unlisted=True))
 
 
 def stage(session: Session, more: bytes) -> bytes:
     """Append to node1's file and stage the result. Return the old file."""
-    old = first_host(session).text
-    run_on_node1(session, commands.stage(old + more, sha256(old).hexdigest()))
+    old = first_host(session).raw_config
+    run_on_node1(session, commands.stage_config(old + more, sha256(old).hexdigest()))
     return old
 
 
@@ -45,8 +45,8 @@ def test_change_loses_no_request_and_preserves_drained_servers(cluster: Lab, ses
     run_plan(session, plans.plan_server_state, "web", "node3", "drain")
     with client_traffic(cluster, "10.77.0.11") as clients:
         state = run_plan(session, plans.plan_create, DAV)
-        assert all(host.pending_config and host.running and not host.stale for host in state.hosts)
-        assert state.balancers[1].servers[0].check == "L7OK 200"
+        assert all(host.pending_config and host.running and not host.needs_reload for host in state.hosts)
+        assert state.balancers[1].servers[0].check_status == "L7OK 200"
         state = run_plan(session, plans.plan_revert)
     assert clients.lost == []
     assert clients.answers["node1"] > 100
@@ -60,7 +60,10 @@ def test_change_loses_no_request_and_preserves_drained_servers(cluster: Lab, ses
     ]
     assert not any(host.pending_config or host.rollback_message for host in state.hosts)
     assert cluster.sh(1, f"stat -c %U:%G:%a {FILE}; ls {FILE}*").stdout.split() == ["root:haproxy:640", FILE]
-    assert session.require_manager(BALANCER).versions(Job("read", quiet=True))[0].title == "Create load balancer dav"
+    assert (
+        session.require_manager(BALANCER).list_config_versions(Job("read", unlisted=True))[0].title
+        == "Create load balancer dav"
+    )
     run_plan(session, plans.plan_server_state, "web", "node3", "ready")
 
 
@@ -84,16 +87,16 @@ def test_rejected_configuration_is_never_installed(cluster: Lab, session: Sessio
     old = first_host(session)
     with pytest.raises(CommandFailed, match=said):
         stage(session, more)
-    assert first_host(session).text == old.text
+    assert first_host(session).raw_config == old.raw_config
     assert cluster.sh(1, f"ls {FILE}*").stdout.split() == [FILE]
     with pytest.raises(CommandFailed, match="has not been checked"):
-        run_on_node1(session, commands.apply("Unchecked", 9))
+        run_on_node1(session, commands.apply_staged_config("Unchecked", 9))
 
 
 def test_haproxy_without_stats_socket_is_reported(cluster: Lab, session: Session) -> None:
-    old = first_host(session).text
+    old = first_host(session).raw_config
     with pytest.raises(CommandFailed, match="has no “stats socket”"):
-        run_on_node1(session, commands.stage(old.replace(b"stats socket", b"# "), sha256(old).hexdigest()))
+        run_on_node1(session, commands.stage_config(old.replace(b"stats socket", b"# "), sha256(old).hexdigest()))
     cluster.sh(1, f"cp -p {FILE} /root; sed -i '/stats socket/d' {FILE}; systemctl restart haproxy")
     host = first_host(session)
     cluster.sh(1, f"cp -p /root/haproxy.cfg {FILE}; systemctl restart haproxy")
@@ -106,16 +109,16 @@ def test_haproxy_without_stats_socket_is_reported(cluster: Lab, session: Session
 
 def test_confirmed_configuration_persists(cluster: Lab, session: Session) -> None:
     old = stage(session, b"# gr\xfc\xdfe\r\n")
-    run_on_node1(session, commands.apply("To be confirmed", 60))
+    run_on_node1(session, commands.apply_staged_config("To be confirmed", 60))
     with pytest.raises(CommandFailed, match="is pending confirmation"):
-        run_on_node1(session, commands.apply("Another one", 9))
-    run_on_node1(session, commands.confirm())
+        run_on_node1(session, commands.apply_staged_config("Another one", 9))
+    run_on_node1(session, commands.confirm_config())
     assert wait_until(lambda: "Rolls back haproxy.cfg" not in cluster.exec(1, "systemctl", "list-units").stdout, 9)
     assert "nascluster" not in cluster.exec(1, "find", "/etc/systemd").stdout
     host = first_host(session)
-    assert (host.text, host.pending_config, host.rollback_message) == (old + b"# gr\xfc\xdfe\r\n", None, "")
-    version = session.require_manager(BALANCER).versions(Job("read", quiet=True))[0]
-    assert session.require_manager(BALANCER).version(version.id, Job("read", quiet=True)) == old
+    assert (host.raw_config, host.pending_config, host.rollback_message) == (old + b"# gr\xfc\xdfe\r\n", None, "")
+    version = session.require_manager(BALANCER).list_config_versions(Job("read", unlisted=True))[0]
+    assert session.require_manager(BALANCER).read_config_version(version.id, Job("read", unlisted=True)) == old
 
 
 def test_port_in_use_is_detected_before_reload(cluster: Lab, session: Session) -> None:
@@ -128,58 +131,58 @@ def test_failed_reload_restores_old_file(session: Session) -> None:
     """Binds inside a conditional block are not checked in advance."""
     old = stage(session, b"listen taken\n.if 1\n    bind :8080\n.endif\n")
     with pytest.raises(CommandFailed, match="Address already in use"):
-        run_on_node1(session, commands.apply("Take a port", 60))
+        run_on_node1(session, commands.apply_staged_config("Take a port", 60))
     host = first_host(session)
-    assert (host.text, host.running, host.stale, host.pending_config) == (old, True, False, None)
+    assert (host.raw_config, host.running, host.needs_reload, host.pending_config) == (old, True, False, None)
 
 
 def test_concurrently_edited_file_is_not_overwritten(cluster: Lab, session: Session) -> None:
     old = stage(session, b"# ours\n")
     cluster.sh(1, f"sleep 1; echo '# theirs' >>{FILE}")  # HAProxy reports its start time in whole seconds
     with pytest.raises(CommandFailed, match="Someone else has changed"):
-        run_on_node1(session, commands.apply("Too late", 60))
+        run_on_node1(session, commands.apply_staged_config("Too late", 60))
     with pytest.raises(CommandFailed, match="Someone else has changed"):
-        run_on_node1(session, commands.stage(old, sha256(old).hexdigest()))
+        run_on_node1(session, commands.stage_config(old, sha256(old).hexdigest()))
     host = first_host(session)
-    assert host.text == old + b"# theirs\n"
-    assert host.stale
+    assert host.raw_config == old + b"# theirs\n"
+    assert host.needs_reload
 
 
 def test_thousands_of_servers_are_supported(session: Session) -> None:
     old = stage(session, b"listen many\n    bind :8091\n    server-template s 1-2000 10.77.0.11:8080\n")
-    run_on_node1(session, commands.apply("Many", 60))
-    run_on_node1(session, commands.confirm())
-    run_on_node1(session, commands.stage(old, sha256(first_host(session).text).hexdigest()))
-    run_on_node1(session, commands.apply("Few again", 60))
-    run_on_node1(session, commands.confirm())
-    assert first_host(session).text == old
+    run_on_node1(session, commands.apply_staged_config("Many", 60))
+    run_on_node1(session, commands.confirm_config())
+    run_on_node1(session, commands.stage_config(old, sha256(first_host(session).raw_config).hexdigest()))
+    run_on_node1(session, commands.apply_staged_config("Few again", 60))
+    run_on_node1(session, commands.confirm_config())
+    assert first_host(session).raw_config == old
 
 
 def test_full_disk_leaves_old_file(cluster: Lab, session: Session) -> None:
-    old = first_host(session).text
+    old = first_host(session).raw_config
     cluster.sh(1, f"mkdir /small; mount -t tmpfs -o size=16k small /small; cp -p {FILE} /small")
     cluster.sh(1, "mount --bind /small /etc/haproxy")
     try:
         with pytest.raises(CommandFailed, match="could not be written"):
             stage(session, b"# long\n" * 4000)
-        assert first_host(session).text == old
+        assert first_host(session).raw_config == old
         assert cluster.sh(1, "ls /etc/haproxy").stdout.split() == ["haproxy.cfg"]
     finally:
         cluster.sh(1, "umount /etc/haproxy /small")
 
 
 def test_automatic_rollback_when_servers_go_down(session: Session) -> None:
-    old = first_host(session).text
-    run_on_node1(session, commands.stage(old.replace(b"12:8080", b"12:8081"), sha256(old).hexdigest()))
-    run_on_node1(session, commands.apply("Wrong port", 60))
+    old = first_host(session).raw_config
+    run_on_node1(session, commands.stage_config(old.replace(b"12:8080", b"12:8081"), sha256(old).hexdigest()))
+    run_on_node1(session, commands.apply_staged_config("Wrong port", 60))
     assert wait_until(lambda: first_host(session).pending_config is None, 15, pause=0.3)
     assert first_host(session).rollback_message == "“Wrong port” was rolled back: it caused web/node2 to go down."
-    assert first_host(session).text == old
+    assert first_host(session).raw_config == old
 
 
 def test_automatic_rollback_when_unconfirmed_even_after_power_loss(cluster: Lab, session: Session) -> None:
     old = stage(session, b"# new\n")
-    run_on_node1(session, commands.apply("Cut off", 5))
+    run_on_node1(session, commands.apply_staged_config("Cut off", 5))
     assert first_host(session).pending_config
     session.close()
     cluster.poweroff(1)

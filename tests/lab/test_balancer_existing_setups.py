@@ -9,7 +9,7 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.command import Command
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer import commands, driver, health, plans
 from nasclustergui.subsystems.balancer.model import ServerStatus
@@ -136,8 +136,8 @@ def test_change_that_is_not_loaded_fails_postcondition(
     cluster: Lab, session: Session, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     set_up(cluster, {MAIN: HEAD + SHOP})
-    monkeypatch.setattr(commands, "apply", lambda *_arguments: Command(("true",)))
-    with pytest.raises(NotInEffect, match="whose contents differ"):
+    monkeypatch.setattr(commands, "apply_staged_config", lambda *_arguments: Command(("true",)))
+    with pytest.raises(PostconditionFailed, match="whose contents differ"):
         run_plan(session, plans.plan_create, WIKI)
 
 
@@ -162,7 +162,7 @@ def test_config_directory_from_drop_in_is_read_changed_and_restored(cluster: Lab
     assert cluster.exec(2, "cat", "/etc/haproxy/parts/20-pool.cfg").stdout == part
     assert cluster.exec(2, "ls", "-A", "/etc/haproxy/parts").stdout.split() == ["20-pool.cfg", "notes.txt"]
     cluster.exec(2, "systemctl", "stop", "haproxy")
-    assert read_state(session).hosts[1].files == (MAIN, "/etc/haproxy/parts/20-pool.cfg")
+    assert read_state(session).hosts[1].config_files == (MAIN, "/etc/haproxy/parts/20-pool.cfg")
 
 
 @pytest.mark.long
@@ -179,8 +179,8 @@ listen slow
         command = commands.send_to_socket("set server slow/dead health down", "set server slow/mended health down")
         cluster.exec(node, *command.argv)
     run_plan(session, plans.plan_server_state, "slow", "spare", "ready")
-    mended = read_state(session).hosts[0].text.replace(b"12:9", b"12:8080")
-    servers = run_plan(session, plans.plan_config, mended, "Mend").balancers[0].servers
+    mended = read_state(session).hosts[0].raw_config.replace(b"12:9", b"12:8080")
+    servers = run_plan(session, plans.plan_deploy_config, mended, "Mend").balancers[0].servers
     assert [(server.status, server.differing_statuses) for server in servers] == [
         (ServerStatus.DOWN, {}),
         (ServerStatus.UP, {}),

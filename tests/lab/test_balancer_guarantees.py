@@ -38,7 +38,8 @@ def all_nodes_run(session: Session, text: bytes) -> bool:
     """Return whether all nodes run this configuration, confirmed, with all servers up."""
     state = read_state(session)
     alike = all(
-        (host.text, host.running, host.stale, host.pending_config) == (text, True, False, None) for host in state.hosts
+        (host.raw_config, host.running, host.needs_reload, host.pending_config) == (text, True, False, None)
+        for host in state.hosts
     )
     return alike and len(state.balancers[0].serving_servers) == 3
 
@@ -58,14 +59,14 @@ def all_nodes_run(session: Session, text: bytes) -> bool:
     ids=["no such address", "an address of one node", "port in use", "no certificate", "name in use"],
 )
 def test_invalid_change_is_applied_on_no_node(session: Session, wish: BalancerSpec, said: str) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     with pytest.raises(NasError, match=said):
         run_plan(session, plans.plan_create, wish)
     assert all_nodes_run(session, old)
 
 
 def test_change_that_takes_server_down_is_rolled_back(session: Session) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     with pytest.raises(NasError, match="it caused web/node2 to go down"):
         run_plan(session, plans.plan_change, "web", WRONG_PORT_SPEC)
     assert wait_until(lambda: all_nodes_run(session, old), 20, pause=0.2)
@@ -73,19 +74,21 @@ def test_change_that_takes_server_down_is_rolled_back(session: Session) -> None:
 
 def inject_between_hosts(monkeypatch: pytest.MonkeyPatch, fault: Callable[[], object]) -> None:
     """Inject a fault after the first node has loaded the new configuration and the second has checked it."""
-    monkeypatch.setitem(driver.FOLLOWS, "serves", lambda *_step: fault())
+    monkeypatch.setitem(driver.TASK_WAITERS, "serves", lambda *_step: fault())
 
 
 def test_cancelled_change_is_rolled_back(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
-    old = read_state(session).hosts[0].text
-    monkeypatch.setitem(driver.FOLLOWS, "serves", lambda _read, _step, job: job.cancel() or job.check())
+    old = read_state(session).hosts[0].raw_config
+    monkeypatch.setitem(
+        driver.TASK_WAITERS, "serves", lambda _read, _step, job: job.cancel() or job.raise_if_cancelled()
+    )
     with pytest.raises(Cancelled):
         run_plan(session, plans.plan_create, dav())
     assert all_nodes_run(session, old)
 
 
 def test_full_disk_on_second_node_rolls_back(cluster: Lab, session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     home = "/var/lib/nascluster/haproxy"
     fill = f"mount -t tmpfs -o size=99k full /mnt; cp -a {home}/. /mnt; cat /dev/zero >/mnt/x; mount --bind /mnt {home}"
     inject_between_hosts(monkeypatch, lambda: cluster.sh(2, fill))
@@ -98,12 +101,15 @@ def test_full_disk_on_second_node_rolls_back(cluster: Lab, session: Session, mon
 def test_concurrent_edit_on_second_node_rolls_back(
     cluster: Lab, session: Session, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     inject_between_hosts(monkeypatch, lambda: cluster.sh(2, f"echo '# theirs' >>{FILE}"))
     with pytest.raises(NasError, match=r"node2.*Someone else has changed"):
         run_plan(session, plans.plan_create, dav())
     state = read_state(session)
-    assert [(host.text, host.pending_config) for host in state.hosts] == [(old, None), (old + b"# theirs\n", None)]
+    assert [(host.raw_config, host.pending_config) for host in state.hosts] == [
+        (old, None),
+        (old + b"# theirs\n", None),
+    ]
     assert health.problems(state)[0].text.startswith("node2 differs from node1")
     run_plan(session, plans.plan_copy_config, "node1")
     run_plan(session, plans.plan_confirm)
@@ -111,7 +117,7 @@ def test_concurrent_edit_on_second_node_rolls_back(
 
 
 def test_losing_second_node_rolls_back(cluster: Lab, session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     monkeypatch.setattr(plans, "CONFIRM_SECONDS", 10)
     inject_between_hosts(monkeypatch, partial(cluster.poweroff, 2))
     with pytest.raises(NasError, match="node2"):
@@ -121,7 +127,7 @@ def test_losing_second_node_rolls_back(cluster: Lab, session: Session, monkeypat
 
 
 def test_killed_application_leads_to_automatic_rollback(cluster: Lab, session: Session) -> None:
-    old = read_state(session).hosts[0].text
+    old = read_state(session).hosts[0].raw_config
     main = (
         "from nasclustergui.__main__ import main; from nasclustergui.subsystems.balancer import plans; "
         "plans.CONFIRM_SECONDS = 10; main()"

@@ -42,7 +42,9 @@ def set_up(cluster: Lab, session: Session, files_of: Callable[[int], dict[str, s
         cluster.sh(node, "systemctl reset-failed keepalived; systemctl start keepalived")
 
     def settled() -> bool:
-        found = {(health.holders(address), address.standby_nodes) for address in read_state(session).virtual_ips}
+        found = {
+            (health.nodes_holding_vip(address), address.standby_nodes) for address in read_state(session).virtual_ips
+        }
         return found == {(("node1",), ("node2",))}
 
     assert wait_until(settled, 30, pause=0.5), read_state(session).virtual_ips
@@ -112,7 +114,7 @@ def test_sync_group_moves_as_whole(cluster: Lab, session: Session) -> None:
 
     set_up(cluster, session, files)
     state = run_plan(session, plan_move_vip, "inner", "node2")
-    assert [health.holders(address) for address in state.virtual_ips] == [("node2",), ("node2",)]
+    assert [health.nodes_holding_vip(address) for address in state.virtual_ips] == [("node2",), ("node2",)]
 
 
 @pytest.mark.long

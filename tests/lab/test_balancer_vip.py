@@ -15,7 +15,7 @@ import pytest
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.balancer.health import holders
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp_failover import plan_failover_test
@@ -56,7 +56,7 @@ class Client:
 
 
 def vip_holders(state: BalancerState) -> tuple[str, ...]:
-    return holders(state.virtual_ips[0])
+    return nodes_holding_vip(state.virtual_ips[0])
 
 
 def test_client_keeps_reaching_vip(cluster: Lab, session: Session) -> None:

@@ -111,20 +111,20 @@ def test_window_names_each_fault(cluster: Lab) -> None:
         # While frozen OSDs count as up, rbd hangs and Ceph still looks able to lose a node.
         for n in (2, 3):
             cluster.exec(n, "systemctl", "kill", "--signal=STOP", f"ceph-osd@{n - 1}")
-        app.session.expire()
+        app.session.invalidate_cache()
         effects = CEPH.check_reboot(
             app.controller.state.state_of(CEPH), None, app.session, frozenset({"node1"}), Job("check")
         )
         assert [effect.title for effect in effects] == ["Not all Ceph daemons respond: osd.*"]
         app.wait_for_problem("rbd on node")
-        assert images.tree.rows.shown_count() == 4
+        assert images.tree.tree_model.visible_row_count() == 4
         for n in (2, 3):
             cluster.exec(n, "systemctl", "kill", "--signal=CONT", f"ceph-osd@{n - 1}")
 
         ratios = ("nearfull", "backfillfull", "full")
         ceph.run_commands(cluster.spec, *(f"osd set-{ratio}-ratio 0.0001" for ratio in ratios))
         assert app.wait_for_problem("An OSD is full") is Severity.CRITICAL
-        assert app.controller.state.state_of(CEPH).pool("vms").available == 0
+        assert app.controller.state.state_of(CEPH).pool("vms").available_bytes == 0
         ceph.run_commands(cluster.spec, *(f"osd set-{ratio}-ratio 0.9" for ratio in ratios))
 
         cluster.exec(1, "systemctl", "stop", "ceph-mgr@node1")

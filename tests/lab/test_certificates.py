@@ -20,11 +20,11 @@ from nasclustergui.core.script import to_script
 from nasclustergui.local import certificates, paths, profiles
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE, StoredAuthority
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.remote.etcd.certs import served_certificate
+from nasclustergui.remote.etcd.certs import fetch_served_certificate
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.access.view.certificates import CertificatesPane
 from nasclustergui.subsystems.etcd.bootstrap import steps
-from nasclustergui.subsystems.etcd.bootstrap.model import MEMBER_FILES, WORKER_FILES, EtcdNodeSpec
+from nasclustergui.subsystems.etcd.bootstrap.model import MEMBER_TLS_FILES, WORKER_FILES, EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.plans import bootstrap_steps
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
 from nasclustergui.subsystems.etcd.subsystem import ETCD
@@ -64,7 +64,7 @@ class Workstation:
     def plan(self, session: Session, roles: tuple[NodeRole, ...]) -> Plan:
         specs = [EtcdNodeSpec(f"node{n}", self.lab.address(n), role) for n, role in enumerate(roles, 1)]
         remaining = bootstrap_steps(read_bootstrap_facts(session.nodes, session.profile, specs, Job("read")))
-        return Plan("Set up etcd", self.lab.name, (*remaining.authority_steps, *remaining.steps))
+        return Plan("Set up etcd", self.lab.name, (*remaining.ca_steps, *remaining.steps))
 
     def set_up_step_by_step(self, roles: tuple[NodeRole, ...]) -> None:
         """Plan anew after every change, as after a kill, until nothing is left to do."""
@@ -85,7 +85,7 @@ class Workstation:
     def healthy_members(self) -> int:
         with self.session() as session:
             return sum(
-                member.healthy and not member.learner
+                member.healthy and not member.is_learner
                 for member in session.require_manager(ETCD).read(Job("read")).members
             )
 
@@ -97,7 +97,7 @@ class Workstation:
         stored = StoredAuthority.for_profile(self.profile)
         authority = stored.unlock(Credentials())
         for n in (1, 2, 3, 4):
-            files = WORKER_FILES if n == 4 else MEMBER_FILES
+            files = WORKER_FILES if n == 4 else MEMBER_TLS_FILES
             path = files.ca if ca else files.cert
             old = self.lab.exec(n, "cat", path).stdout.encode()
             self.lab.exec(n, "tee", path, text=with_expiry(old, authority, days * DAY).decode())
@@ -163,7 +163,7 @@ def test_exported_script_completes_the_cluster(cluster: Lab, workstation: Workst
     for text in (script, paths.audit_file().read_text()):
         assert "PRIVATE KEY" not in text
         assert PASSPHRASE not in text
-    anonymous = f"etcdctl --command-timeout=2s --endpoints=https://127.0.0.1:2379 --cacert={MEMBER_FILES.ca} get x"
+    anonymous = f"etcdctl --command-timeout=2s --endpoints=https://127.0.0.1:2379 --cacert={MEMBER_TLS_FILES.ca} get x"
     assert cluster.sh(1, anonymous, check=False).returncode
 
 
@@ -178,7 +178,7 @@ def test_status_warns_and_renewal_needs_no_restart(ready: Workstation) -> None:
     for url in ready.profile.etcd.endpoints:
         assert f"{url} serves the new certificate" in renewal.stdout
         with on_hub(ready.lab.name):
-            assert served_certificate(url).not_after > time.time() + 700 * DAY
+            assert fetch_served_certificate(url).not_after > time.time() + 700 * DAY
     assert ready.etcd_pids() == pids
     assert "The certificate of" not in ready.cli("status", status=None).stdout
     listed = json.loads(ready.cli("certificates", "list", "--json").stdout)["certificates"]
@@ -190,7 +190,7 @@ def test_window_renews_expired_certificates(cluster: Lab, ready: Workstation) ->
     ready.set_expiry(-1)
     cluster.sh(3, "systemctl restart --no-block etcd")
     with WindowWithoutEtcd.on(cluster, ready.file) as app:
-        assert "client.crt has expired" in app.controller.state.errors["etcd"].hint
+        assert "client.crt has expired" in app.controller.state.read_errors["etcd"].hint
         app.workspace.run_action("config.access:certificates")
         pane = app.frame.findChild(CertificatesPane)
         app.wait(lambda: pane.inventory_query.value, "the certificate files")
@@ -199,12 +199,12 @@ def test_window_renews_expired_certificates(cluster: Lab, ready: Workstation) ->
         app.click(app.dialogs()[0].review_button)
         app.finish(app.agree(app.plan()))
         app.wait_ready()
-        app.wait(lambda: app.controller.state.states["etcd"].quorum.online_voters == 3, "all members")
+        app.wait(lambda: app.controller.state.states_by_subsystem["etcd"].quorum.online_voters == 3, "all members")
 
 
 class WindowWithoutEtcd(App):
     def wait_open(self) -> None:
-        self.wait(lambda: "etcd" in self.controller.state.errors, "etcd's error")
+        self.wait(lambda: "etcd" in self.controller.state.read_errors, "etcd's error")
 
 
 @pytest.mark.long
@@ -231,7 +231,7 @@ def test_second_administrator_logs_in(ready: Workstation, tmp_path: Path, monkey
     shutil.move(tmp_path / "nas", home / "nas")
     monkeypatch.setenv("HOME", str(home))
     assert sorted(os.listdir(home / "nas")) == ["ca.crt", "client.crt", "client.key", "profile.toml"]
-    assert certificates.read_certificate((home / "nas/client.crt").read_bytes()).subject == "anna"
+    assert certificates.parse_certificate((home / "nas/client.crt").read_bytes()).subject == "anna"
     role = ready.cli("--cluster", "~/nas/profile.toml", "etcd", "get", "/cluster/nodes/node1/role")
     assert "manager" in role.stdout
 

@@ -12,7 +12,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer.model import ServerStatus
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.gluster import commands
-from nasclustergui.subsystems.gluster.commands.node_sample import parse_node_sample, sample_node
+from nasclustergui.subsystems.gluster.commands.node_sample import node_sample_command, parse_node_sample
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=1, balancers=1, etcd=False)
 TIMEOUT = 120.0
 BRICK_PATH = "/bricks/d1/files"
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 def gluster(lab: Lab, node: int, line: str) -> str:
@@ -91,7 +91,7 @@ def test_idle_poll_returns_the_same_volumes_with_a_new_time(polls: Polls) -> Non
     after = polls.next()
     assert after.volumes is before.volumes or after.volumes != before.volumes  # the free space may have changed
     assert after.read_at > before.read_at
-    assert after.status_at > before.status_at
+    assert after.status_read_at > before.status_read_at
 
 
 def test_changes_by_another_tool(polls: Polls, lab: Lab) -> None:
@@ -170,12 +170,12 @@ def test_failed_backend(lab: Lab, session: Session) -> None:
 
 def test_sample_is_the_same_without_perl(polls: Polls, lab: Lab) -> None:
     polls.until_idle()
-    command = sample_node([BRICK_PATH])
+    command = node_sample_command([BRICK_PATH])
     without_perl = [word.replace("$(perl -e", "$(missing-perl -e") for word in command.argv]
     usual, fallback = (
         parse_node_sample(GlusterResponse(command, Result(0, lab.exec(2, *argv).stdout)))
         for argv in (command.argv, without_perl)
     )
     assert usual.fingerprint == fallback.fingerprint
-    assert usual.empty_indices == {BRICK_PATH}
-    assert not fallback.empty_indices
+    assert usual.paths_with_empty_heal_index == {BRICK_PATH}
+    assert not fallback.paths_with_empty_heal_index

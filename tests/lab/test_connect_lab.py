@@ -20,10 +20,10 @@ from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
-from nasclustergui.ui.widgets.parts import CopyLine
+from nasclustergui.ui.widgets.parts import CopyableLine
 from nasclustergui.window.connection_test import connection_tester
 from nasclustergui.window.credential_prompts import CredentialDialog, CredentialPrompter
 from nasclustergui.window.host_key_dialog import HostKeyPrompter
@@ -48,7 +48,7 @@ class SimulatedUser:
         self.window = QWidget()
         qtbot.addWidget(self.window)
         self.window.show()
-        self.jobs = Jobs()
+        self.jobs = JobRunner()
         self.asker = CredentialPrompter(self.window)
         self.links: list[SshNodes] = []
         self.dialogs: HostKeyPrompter | None = None
@@ -80,12 +80,12 @@ class SimulatedUser:
         self.qtbot.mouseClick(dialog.ok_button, Qt.MouseButton.LeftButton)
 
     def online(self, nodes: SshNodes) -> None:
-        self.wait(lambda: all(nodes.link(name).state is LinkState.ONLINE for name in nodes))
+        self.wait(lambda: all(nodes.link_info(name).state is LinkState.ONLINE for name in nodes))
 
     def wait_refused(self, nodes: SshNodes, name: str) -> NasError:
         """Wait until the node's login has failed, and return the error."""
-        self.wait(lambda: nodes.link(name).state is LinkState.REFUSED)
-        error = nodes.link(name).error
+        self.wait(lambda: nodes.link_info(name).state is LinkState.REFUSED)
+        error = nodes.link_info(name).error
         assert error is not None
         return error
 
@@ -127,7 +127,7 @@ class BackgroundCommand:
         self.result: Result | None = None
         self.error: NasError | None = None
         self.ended = threading.Event()
-        self._work = lambda: run_checked(nodes["node1"], Command(argv, root=root))
+        self._work = lambda: run_checked(nodes["node1"], Command(argv, needs_root=root))
         threading.Thread(target=self._run, daemon=True).start()
 
     def _run(self) -> None:
@@ -214,14 +214,14 @@ def test_changed_host_key_blocks_until_the_old_one_is_removed(
     error = dialogs.changed_key_dialog.error
     assert isinstance(error, HostKeyChanged)
     assert str(error) == "node1: the host key of 10.77.0.11 has changed, so the connection was refused"
-    assert error.shown == reinstalled
+    assert error.presented_fingerprint == reinstalled
     assert not any("ccept" in button.text() for button in dialogs.changed_key_dialog.findChildren(QPushButton))
     assert dialogs.changed_key_dialog.grab().save(str(output / "dialog-lab-changed.png"))
     task = BackgroundCommand(nodes, "true")
     person.wait(task.ended.is_set)
     assert isinstance(task.error, HostKeyChanged)
     command = next(
-        line.text() for line in dialogs.changed_key_dialog.findChildren(CopyLine) if "ssh-keygen -R" in line.text()
+        line.text() for line in dialogs.changed_key_dialog.findChildren(CopyableLine) if "ssh-keygen -R" in line.text()
     )
     # run the command exactly as the dialog shows it
     subprocess.run(shlex.split(command), check=True, capture_output=True)
@@ -261,7 +261,7 @@ def test_profile_is_imported_tested_and_saved(
     monkeypatch.setattr(QFileDialog, "getOpenFileName", lambda *_args: (str(cluster.profile_path), ""))
     person.qtbot.mouseClick(dialog.import_button, Qt.MouseButton.LeftButton)
     person.wait(lambda: dialog.form.profile().name == named.name)
-    dialog.form.nodes.model.append([NodeProfile("spare", UNUSED_ADDRESS)])
+    dialog.form.nodes_form.model.append([NodeProfile("spare", UNUSED_ADDRESS)])
     cluster.unplug(3)
     try:
         person.qtbot.mouseClick(dialog.test_button, Qt.MouseButton.LeftButton)

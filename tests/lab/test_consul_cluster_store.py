@@ -19,8 +19,8 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.script import to_script
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY
-from nasclustergui.remote.consul.kv_format import session_id
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.consul.kv_format import lease_to_session_id
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.session.session import Session
@@ -58,13 +58,13 @@ def markers(session: Session) -> list[str]:
 
 def test_two_administrators_exclude_each_other(app: App, cluster: Lab, session: Session, output: Path) -> None:
     name = session.profile.name
-    hold = session.guard.hold(slow_plan("Bert changes", name, 1, 0), Job("bert"), wait=0)
+    hold = session.cluster_lock.acquire(slow_plan("Bert changes", name, 1, 0), Job("bert"), wait=0)
     app.wait(lambda: "Bert changes" in app.frame.status_bar.lock_text, "the other administrator's lock")
-    app.workspace.run_action(app.session.guard.show_lock_action)
+    app.workspace.run_action(app.session.cluster_lock.show_lock_action)
     status = app.frame.pages["consul"].cluster_lock
     app.wait(status.break_button.isVisible, "the lock on the Consul page")
     job = app.agree(app.workspace.show_plan(slow_plan("Anna changes", name, 1, 0)))
-    app.wait(lambda: job.waits_for, "the job to wait")
+    app.wait(lambda: job.waiting_for_text, "the job to wait")
     refused = run(cluster, "node", "drain", "node3", "--yes")
     assert (refused.returncode, "Bert changes" in refused.stderr) == (Exit.LOCKED, True), refused.stderr
     assert cluster.sh(1, f"cat {MARKS}", check=False).stdout == ""
@@ -72,13 +72,13 @@ def test_two_administrators_exclude_each_other(app: App, cluster: Lab, session: 
     hold.release()
     app.finish(job)
     assert cluster.sh(1, f"cat {MARKS}").stdout == "Anna begin\nAnna end\n"
-    assert not job.remarks
+    assert not job.notices
     app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.FREE, "the lock to be free")
 
 
 @pytest.mark.long
 def test_the_lock_commands(cluster: Lab, session: Session) -> None:
-    hold = session.guard.hold(slow_plan("Bert changes", session.profile.name, 1, 0), Job("bert"), wait=60)
+    hold = session.cluster_lock.acquire(slow_plan("Bert changes", session.profile.name, 1, 0), Job("bert"), wait=60)
     holder = json.loads(run(cluster, "consul", "cluster-lock", "show", "--json").stdout)["holder"]
     assert holder["title"] == "Bert changes"
     locked = run(cluster, "consul", "lock", "jobs/backup", "--", "sh", "-c", "echo $CONSUL_LOCK_HELD; exit 42")
@@ -91,7 +91,7 @@ def test_the_lock_commands(cluster: Lab, session: Session) -> None:
 
 @pytest.mark.long
 def test_an_exported_script_writes_once(cluster: Lab, session: Session) -> None:
-    step = write_step(StoreKind.CONSUL, "Save", Txn.if_unchanged(Put("/script/größe", b"it's \xff\n"), 0))
+    step = store_write_step(StoreKind.CONSUL, "Save", Txn.if_unchanged(Put("/script/größe", b"it's \xff\n"), 0))
     profile = replace(session.profile, name=str(cluster.profile_path))
     script = f'nasclustergui() {{ {shlex.join(PROGRAM)} "$@"; }}\n' + to_script(Plan("Save", "lab", (step,)), profile)
     cluster.hub("sh", "-c", script, timeout=120)
@@ -138,17 +138,19 @@ def test_the_lock_avoids_the_plans_node_and_outlasts_its_own(cluster: Lab, sessi
     def session_node() -> str:
         with suppress(StoreError):
             lock = session.key_value_store().get(LOCK_KEY)
-            if lock and (sessions := client.get(f"/v1/session/info/{session_id(lock.lease)}", None)):
+            if lock and (sessions := client.get(f"/v1/session/info/{lease_to_session_id(lock.lease)}", None)):
                 return sessions[0]["Node"]
         return ""
 
-    client.leader(None)
+    client.read_leader_address(None)
     changed_node = client.current_agent
     job = Job("plan")
-    hold = session.guard.hold(Plan("Reboot", "lab", (), touches=(f"node/{changed_node}",)), job, wait=60)
+    hold = session.cluster_lock.acquire(
+        Plan("Reboot", "lab", (), affected_resources=(f"node/{changed_node}",)), job, wait=60
+    )
     lost_node = session_node()
     assert lost_node not in ("", changed_node)
     cluster.poweroff(int(lost_node.removeprefix("node")))
     assert wait_until(lambda: session_node() not in ("", lost_node), 240, pause=1), "autopilot removes a dead server"
-    hold.check(job)
+    hold.ensure_held(job)
     hold.release()

@@ -63,7 +63,7 @@ def test_reboot_is_refused_if_the_agent_would_not_return(
 @pytest.mark.parametrize(
     ("path", "reason"),
     [
-        (f"{DATA_DIRECTORY}/raft/peers.json", "would replace its Raft configuration"),
+        (f"{DATA_DIRECTORY}/raft/peers.json", "would replace the server's Raft configuration"),
         (f"{CONFIG_DIRECTORY}/only_for_root.hcl", "would reject its configuration"),
     ],
 )

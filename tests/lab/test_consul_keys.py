@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.keyvalue.keys.dialogs import MergeDialog
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.local.profiles import load_profile
@@ -50,7 +50,7 @@ def current_tab(app: App) -> Any:
 def open_keys(app: App) -> KeysSection:
     app.workspace.run_action("consul.show:keys")
     keys = current_tab(app)
-    app.wait(lambda: keys.watcher.live, "the watch")
+    app.wait(lambda: keys.watcher.is_connected, "the watch")
     return keys
 
 
@@ -65,7 +65,7 @@ def test_edit_is_merged_with_a_concurrent_change_and_keeps_flags_and_lock(
     select_key(app, keys, "/backup/schedule")
     assert "flags 42 · no history" in keys.panel.metadata_label.text()
     assert session in keys.panel.lease_badge.toolTip()
-    menu = {entry.text: entry for group in keys.menus.key_groups(b"/backup/schedule") for entry in group}
+    menu = {entry.text: entry for group in keys.menus.key_menu_groups(b"/backup/schedule") for entry in group}
     assert "no history" in menu["History…"].disabled_reason
     type_value(app, keys, "hour: 3\nvolume: data\nkeep: 7\n")
     app.shot(output, "consul-keys")
@@ -84,7 +84,7 @@ def test_search_finds_a_key_and_tree_follows_a_restore(app: App, consul: ConsulA
     consul.put("/kv/site/name", "before")
     manager = app.workspace.session.require_manager(CONSUL)
     (source,) = CONSUL.search_sources(manager.read(Job("test")), manager)
-    app.workspace.run_action(next(item.command for item in source.load(Job("test")) if item.title == "/site/name"))
+    app.workspace.run_action(next(item.action_id for item in source.load(Job("test")) if item.title == "/site/name"))
     keys = current_tab(app)
 
     def shown_value() -> str:
@@ -100,7 +100,7 @@ def test_search_finds_a_key_and_tree_follows_a_restore(app: App, consul: ConsulA
         app.wait(lambda: shown_value() == "after" and row(keys, "/site/new"), "the live changes")
         if is_hidden:
             app.workspace.run_action("consul.show:nodes")
-        manager.client.request("PUT", "/v1/snapshot", None, body=snapshot.getvalue(), seconds=60)
+        manager.client.request("PUT", "/v1/snapshot", None, body=snapshot.getvalue(), timeout_seconds=60)
         open_keys(app)
         app.wait(lambda: shown_value() == "before" and not row(keys, "/site/new"), "the restored keys")
 
@@ -112,7 +112,7 @@ def test_feed_restores_an_old_value(app: App, consul: ConsulApi, output: Path) -
     feed = current_tab(app)
     app.wait(lambda: feed.feed.status.is_live, "the watch")
     consul.request("DELETE", "/kv/feed/colour")
-    app.wait(lambda: feed.tree.rows.shown_count(), "the change")
+    app.wait(lambda: feed.tree.tree_model.visible_row_count(), "the change")
     feed.tree.select_key("1")
     assert not feed.history_button.isEnabled()
     app.shot(output, "consul-changes")
@@ -155,7 +155,7 @@ def test_views_work_on_the_selected_datacenter(
 
     consul_lab.kill_second_datacenter(cluster.spec)
     page.select_datacenter("dc2")
-    app.wait(lambda: current_tab(app).stack.showing() == "failed", "the error")
+    app.wait(lambda: current_tab(app).stack.current_view_name() == "failed", "the error")
     app.shot(output, "consul-keys-datacenter-down")
 
 
@@ -168,7 +168,7 @@ def test_narrow_token_is_named(cluster: Lab, consul: ConsulApi, monkeypatch: pyt
         keys = open_keys(app)
         app.wait(lambda: row(keys, "/public/"), "the readable folder")
         assert row(keys, "/private/") is None
-        assert "may not read all keys" in keys.action_bar.status()
+        assert "lacks permission to read some keys" in keys.action_bar.status()
         app.shot(output, "consul-keys-narrow-token")
 
 
@@ -187,6 +187,6 @@ def test_cluster_switches_to_consul(cluster: Lab, consul: ConsulApi, tmp_path: P
         app.shot(output, "switch-store", app.plan())
         app.finish(app.agree(app.plan()))
         assert app.workspace.has_new_services()  # so the window reopens the cluster
-    assert cluster_store(load_profile(profile)) is StoreKind.CONSUL
+    assert cluster_store_kind(load_profile(profile)) is StoreKind.CONSUL
     assert stored(consul, "cluster/config/smb/workgroup") == ("MOVED", 0)
     assert stored(consul, "cluster/nodes/node1/last_heartbeat") is None

@@ -138,7 +138,7 @@ def test_update_keeps_a_working_token_and_repair_replaces_it(cluster: Lab, windo
 def test_election_and_lock_exclude_other_clients(cluster: Lab, window: FullWindow, output: Path) -> None:
     run_action(window, "consul.show:sessions")
     table = window.opener.workspace.services["consul"].tables["sessions"]
-    assert table.press("elect")
+    assert table.trigger_action("elect")
     dialog = window.dialog(ConsulCampaignDialog)
     window.type(dialog.name, "jobs/backup/.lock")
     window.type(dialog.value, "desk")
@@ -149,16 +149,16 @@ def test_election_and_lock_exclude_other_clients(cluster: Lab, window: FullWindo
     assert json.loads(cli(cluster, "consul observe jobs/backup/.lock --once --json")) == {"leader": "desk"}
     native = f"CONSUL_HTTP_TOKEN={MANAGEMENT_TOKEN} consul lock -timeout=2s jobs/backup echo acquired 2>&1 || true"
     assert "timeout during lock acquisition" in cluster.sh(1, native).stdout
-    window.wait(lambda: table.state.own_sessions, "the session")
-    table.tree.select_key(next(iter(table.state.own_sessions)))
+    window.wait(lambda: table.state.own_lock_keys_by_session, "the session")
+    table.tree.select_key(next(iter(table.state.own_lock_keys_by_session)))
     window.shot(output, "lab-consul-sessions")
-    assert table.press("release")
+    assert table.trigger_action("release")
     run_shown_plan(window)
     assert "acquired" in cluster.sh(1, native).stdout
     assert "held=true" in cli(
         cluster, "consul lock jobs/backup", "--", "sh", "-c", "echo held=$CONSUL_LOCK_HELD; exit 42", status=42
     )
-    assert "Nobody holds" in cli(cluster, "consul unlock jobs/backup --yes --ensure")
+    assert "is not held" in cli(cluster, "consul unlock jobs/backup --yes --ensure")
 
 
 @pytest.mark.long
@@ -172,7 +172,10 @@ def test_candidate_succeeds_a_foreign_leader_and_resigns_on_close(cluster: Lab) 
     assert "There is no leader" in cli(cluster, "consul observe service/db/leader --once", status=Exit.FAILED)
     with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as candidate:
         candidate.executor.run(plan_elect(candidate.profile.name, "service/db/leader", "me"), Job("elect"))
-        assert api.get("/kv/service/db/leader")[0]["Session"] in candidate.require_manager(CONSUL).stores.own_sessions()
+        assert (
+            api.get("/kv/service/db/leader")[0]["Session"]
+            in candidate.require_manager(CONSUL).stores.own_lock_keys_by_session()
+        )
     assert wait_until(lambda: api.get("/kv/service/db/?keys") == ["service/db/port"], 60, pause=0.5)
 
 
@@ -184,7 +187,10 @@ def test_scaling_survives_the_loss_of_its_leader(cluster: Lab, session: Session)
         assert wait_until(lambda: any(row[1:3] == (replicas, "done") for row in decisions()), 180, pause=1.0)
 
     def decisions() -> list[tuple[int, int, str, bool]]:
-        return [(item.before, item.after, item.state, item.by == "node3") for item in engine.read(session).decisions]
+        return [
+            (item.replicas_before, item.replicas_after, item.state, item.by == "node3")
+            for item in engine.read(session).decisions
+        ]
 
     cli(cluster, "node join node3 --yes")
     cluster.exec(1, "docker", "service", "create", "-d", "--name=web", "web:1")

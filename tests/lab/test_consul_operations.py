@@ -60,11 +60,11 @@ def press(app: App, tab: str, key: str, action: str) -> Any:
 
     def is_offered() -> bool:
         buttons = table.applicable_buttons() if table.tree.select_key(key) else []
-        return any(table.row_actions[button].id == action and button.isEnabled() for button in buttons)
+        return any(table.actions_by_button[button].id == action and button.isEnabled() for button in buttons)
 
     app.controller.pollers["consul"].poll_now()
     app.wait(is_offered, f"{action} for {key}", PATIENCE)
-    table.press(action)
+    table.trigger_action(action)
     return table.dialog
 
 
@@ -171,16 +171,16 @@ def test_restore_returns_to_the_snapshot_and_can_be_reversed(app: App, cluster: 
 def test_narrow_or_missing_token_changes_nothing(app: App, cluster: Lab, tmp_path: Path) -> None:
     consul = api(cluster.spec)
     session = consul.put("/session/create", {"Name": "kept"})["ID"]
-    tokens = app.session.require_manager(CONSUL).client.tokens
+    tokens = app.session.require_manager(CONSUL).client.token_source
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(tokens, "fixed", Secret(consul.create_token(READ_ONLY_RULES)))
+        patch.setattr(tokens, "fixed_token", Secret(consul.create_token(READ_ONLY_RULES)))
         assert "lacks the permission" in failure(app, review(app, registration(app, "denied")))
         assert "lacks the permission" in failure(app, review(app, press(app, "nodes", "node2", "maintenance")))
         press(app, "sessions", session, "remove")
         assert "lacks the permission" in failure(app, app.plan())
 
         plan = review(app, registration(app, "denied"))
-        tokens.fixed = None
+        tokens.fixed_token = None
         assert "ACL token" in failure(app, plan)
         dialog = open_dialog(app, "snapshot")
         dialog.path.edit.setText(str(tmp_path / "denied.snap"))

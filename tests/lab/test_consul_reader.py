@@ -29,7 +29,7 @@ from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.support.consul_states import PROFILE
 
 pytestmark = pytest.mark.lab
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 READ_ALL = "".join(f'{kind}_prefix "" {{ policy = "read" }}\n' for kind in ("node", "service", "session", "key"))
 
 
@@ -48,13 +48,15 @@ def read(consul: ConsulCluster, token: str = MANAGEMENT_TOKEN) -> ConsulState:
 
 
 def test_missing_narrow_and_unknown_tokens_are_told_apart(consul: ConsulCluster) -> None:
-    assert read(consul).access == TokenAccess(acls_enabled=True, has_token=True)
+    assert read(consul).token_access == TokenAccess(acls_enabled=True, has_token=True)
     anonymous = read(consul, token="")
-    assert anonymous.access == TokenAccess(acls_enabled=True, restricted=tuple(AclResource))
+    assert anonymous.token_access == TokenAccess(acls_enabled=True, restricted_resources=tuple(AclResource))
     assert (anonymous.datacenter, anonymous.nodes, anonymous.failure_tolerance) == ("dc1", (), None)
-    assert read(consul, consul.api().create_token(READ_ALL)).access.restricted == (AclResource.OPERATOR,)
+    assert read(consul, consul.api().create_token(READ_ALL)).token_access.restricted_resources == (
+        AclResource.OPERATOR,
+    )
     narrow = consul.api().create_token(READ_ALL.replace('service_prefix ""', 'service_prefix "smb"'))
-    assert AclResource.SERVICE in read(consul, narrow).access.restricted
+    assert AclResource.SERVICE in read(consul, narrow).token_access.restricted_resources
     with pytest.raises(ConsulError, match="does not know the ACL token"):
         read(consul, "11111111-1111-4111-8111-111111111111")
 
@@ -90,7 +92,7 @@ def test_cached_catalog_follows_every_change_and_a_restore(consul: ConsulCluster
     assert "ipp" not in reader.read(JOB).services
     consul.api().put("/catalog/register", external | {"Check": {"Name": "toner", "Status": "critical"}})
     assert reader.read(JOB).services["ipp"].status == "critical"
-    client.upload("/v1/snapshot", JOB, BytesIO(b"".join(chunks)), seconds=60)
+    client.upload("/v1/snapshot", JOB, BytesIO(b"".join(chunks)), timeout_seconds=60)
     assert "ipp" not in reader.read(JOB).services
 
 
@@ -104,9 +106,9 @@ def test_blocking_query_is_cancelled(consul: ConsulCluster) -> None:
 def test_no_token_is_asked_for_without_acls(tmp_path: Path) -> None:
     with running_consul(tmp_path, acl=False) as consul:
         client = connect(consul, token="")
-        client.tokens.ask = Mock()
-        assert DatacenterReader(client).read(JOB).access == TokenAccess()
-        client.tokens.ask.assert_not_called()
+        client.token_source.ask = Mock()
+        assert DatacenterReader(client).read(JOB).token_access == TokenAccess()
+        client.token_source.ask.assert_not_called()
 
 
 @pytest.mark.long
@@ -122,7 +124,7 @@ def test_failed_server_that_autopilot_keeps_is_read(tmp_path: Path) -> None:
 
 def compare(client: ConsulClient, comparison: AgentComparison) -> ConsulState:
     state = with_profile_nodes(DatacenterReader(client).read(JOB), PROFILE, addresses={})
-    return comparison.apply(state, client.agent_names(), JOB)
+    return comparison.cross_check_with_agents(state, client.agent_names(), JOB)
 
 
 def test_failure_is_found_although_a_deleted_token_keeps_it_from_the_catalog(consul: ConsulCluster) -> None:
@@ -145,14 +147,14 @@ def test_failure_is_found_although_a_deleted_token_keeps_it_from_the_catalog(con
 def test_server_that_bootstrapped_itself_is_a_second_cluster(consul: ConsulCluster, tmp_path: Path) -> None:
     with running_consul(tmp_path, acl=False) as second:
         client = loopback_client({"node1": consul.port(), "node2": second.port()}, MANAGEMENT_TOKEN)
-        assert compare(client, AgentComparison(client)).split_agents == ("node2",)
+        assert compare(client, AgentComparison(client)).split_brain_agents == ("node2",)
 
 
 @pytest.mark.parametrize("acl", [True, False])
 def test_documented_api_replaces_the_internal_endpoints(tmp_path: Path, acl: bool) -> None:
     with running_consul(tmp_path, acl=acl, settings={"http_config": {"block_endpoints": ["/v1/internal"]}}) as consul:
         reader = DatacenterReader(connect(consul))
-        assert reader.read(JOB).access == TokenAccess(acls_enabled=acl, has_token=acl)
+        assert reader.read(JOB).token_access == TokenAccess(acls_enabled=acl, has_token=acl)
         assert wait_until(lambda: reader.read(JOB).instances is reader.read(JOB).instances, 30)
         external = {"Node": "printer", "Address": "127.0.0.9"}
         for change, status in (
@@ -161,6 +163,6 @@ def test_documented_api_replaces_the_internal_endpoints(tmp_path: Path, acl: boo
         ):
             consul.api().put("/catalog/register", external | change)
             assert reader.read(JOB).services["ipp"].status == status
-        assert read(consul, token="").sees_all_nodes is not acl
+        assert read(consul, token="").can_read_all_nodes is not acl
         if acl:
-            assert read(consul, consul.api().create_token(READ_ALL)).access.rights_unknown
+            assert read(consul, consul.api().create_token(READ_ALL)).token_access.rights_unknown

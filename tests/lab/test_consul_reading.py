@@ -108,17 +108,17 @@ def test_recording_over_mutual_tls_has_the_state_but_no_secret(cluster: Lab, tmp
         with pytest.raises(AgentUnavailable, match="Hostname mismatch"):
             session.require_manager(CONSUL).read(job)
         session.profile = replace(profile, consul=mutual)
-        session.record(Recorder(lambda _now: file))
+        session.start_recording(Recorder(lambda _now: file))
         live = session.require_manager(CONSUL).read(job)
     session.recorder.close()
     with closing(RecordingFile(path)) as recording:
-        start, end = recording.span()
+        start, end = recording.time_span()
         content = "".join(str(answer) for answer in recording.answers_between(start, end + 1))
     assert "/v1/status/leader" in content
     for secret in (MANAGEMENT_TOKEN, "PRIVATE KEY", "url-password", "url-parameter", "meta-value", "key-value"):
         assert secret not in content
     with closing(Playback([path])) as playback, closing(playback_session(playback)) as played:
-        playback.clock.set(end)
+        playback.clock.seek(end)
         assert replace(played.require_manager(CONSUL).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
 
 
@@ -148,7 +148,7 @@ def test_client_with_only_https_on_its_own_address_is_discovered(cluster: Lab) -
         scan = NodeDaemons((Daemon("consul", "consul", pid),))
         with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as session:
             node = session.nodes["node4"]
-            assert wait_until(lambda: len(detect(node, scan, Job("test")).neighbours) == 3, WAIT_SECONDS, pause=1)
+            assert wait_until(lambda: len(detect(node, scan, Job("test")).peers) == 3, WAIT_SECONDS, pause=1)
     finally:
         cluster.exec(4, "rm", path)
         cluster.exec(4, "systemctl", "restart", "consul")
@@ -198,8 +198,8 @@ def test_window_with_missing_wrong_and_narrow_tokens(cluster: Lab, window: FullW
     enter_token(window, MANAGEMENT_TOKEN)
     window.wait(lambda: "web" in services.state.services, "the whole list")
     window.frame.action_requested.emit("consul.show:sessions")
-    sessions = window.frame.pages["consul"].tables["sessions"].tree.rows
-    window.wait(lambda: any(row.data.locks == ("locks/backup",) for row in sessions.shown_rows()), "the lock")
+    sessions = window.frame.pages["consul"].tables["sessions"].tree.tree_model
+    window.wait(lambda: any(row.data.locks == ("locks/backup",) for row in sessions.visible_rows()), "the lock")
     window.shot(output, "lab-consul-sessions")
 
 

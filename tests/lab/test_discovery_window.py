@@ -36,7 +36,7 @@ def wait_for_verdict(window: FullWindow, title: str) -> None:
 
 
 def press_the_problems_button(window: FullWindow) -> UncheckedServicesDialog:
-    problem = window.controller.verdict.problem
+    problem = window.controller.verdict.most_urgent_problem
     assert window.opener.workspace is not None
     assert problem is not None
     assert problem.action is not None

@@ -57,7 +57,7 @@ def disk(cluster: Lab) -> Iterator[str]:
 
 
 def survey(session: Session) -> DiskSurvey:
-    return session.machines.survey_disks("node1", Job("survey"))
+    return session.nodes_manager.survey_disks("node1", Job("survey"))
 
 
 def preparation_plan(session: Session, disk: str, mount_point: str = "/bricks/new") -> Plan:
@@ -65,7 +65,7 @@ def preparation_plan(session: Session, disk: str, mount_point: str = "/bricks/ne
 
 
 def run_plan(session: Session, plan: Plan) -> None:
-    session.executor.run(plan, Job(plan.title), confirmed=plan.confirmation_name)
+    session.executor.run(plan, Job(plan.title), typed_confirmation=plan.confirmation_name)
 
 
 def run_step(cluster: Lab, step: Step) -> Completed:
@@ -93,12 +93,12 @@ def test_disk_with_contents_is_never_formatted_but_can_be_wiped(
     script, description = CONTENTS[kind]
     planned_while_blank = preparation_plan(session, disk)
     cluster.exec(1, "sh", "-c", script, "sh", disk)
-    assert re.fullmatch(description, describe_contents(survey(session).find(disk)))
+    assert re.fullmatch(description, describe_contents(survey(session).require_device(disk)))
     with pytest.raises(InvalidInput, match="is not blank"):
         preparation_plan(session, disk)
     assert_refused(cluster, planned_while_blank.steps[0], disk, "is not blank")
     run_plan(session, plan_wipe_disk(survey(session), disk, session.profile.name))
-    assert survey(session).find(disk).state is DeviceState.BLANK
+    assert survey(session).require_device(disk).state is DeviceState.BLANK
 
 
 def test_disk_swapped_between_plan_and_run_is_left_alone(cluster: Lab, session: Session, disk: str) -> None:
@@ -121,7 +121,7 @@ def test_interrupted_preparation_is_finished(cluster: Lab, session: Session, dis
     assert [run_step(cluster, step).returncode for step in steps[:steps_done]] == [0] * steps_done
     if steps_done == 1:  # as an interrupted mkfs.xfs leaves it
         cluster.exec(1, "xfs_db", "-x", "-c", "sb 0", "-c", "write -d inprogress 1", disk)
-    assert survey(session).find(disk).state is DeviceState.UNFINISHED
+    assert survey(session).require_device(disk).state is DeviceState.UNFINISHED
     run_plan(session, preparation_plan(session, disk))
     cluster.sh(1, "echo kept > /bricks/new/file && umount /bricks/new")
     assert [run_step(cluster, step).returncode for step in steps] == [0, 0, 0]
@@ -133,7 +133,7 @@ def test_foreign_file_system_is_not_adopted_after_an_interruption(cluster: Lab, 
     step = preparation_plan(session, disk).steps[0]
     assert run_step(cluster, step).returncode == 0
     cluster.exec(1, "mkfs.xfs", "-qf", disk)
-    assert survey(session).find(disk).state is DeviceState.HAS_DATA
+    assert survey(session).require_device(disk).state is DeviceState.HAS_DATA
     assert_refused(cluster, step, disk, "is not blank")
 
 
@@ -149,7 +149,7 @@ def test_disk_that_cannot_be_checked_is_unknown(cluster: Lab, session: Session, 
     path = disk if missing == "device" else "/usr/sbin/wipefs"
     cluster.exec(1, "mv", path, f"{path}.away")
     try:
-        assert survey(session).find(disk).state is DeviceState.UNKNOWN
+        assert survey(session).require_device(disk).state is DeviceState.UNKNOWN
         assert "Nothing was written" in run_step(cluster, step).stderr
     finally:
         cluster.exec(1, "mv", f"{path}.away", path)
@@ -160,7 +160,7 @@ def test_survey_ends_although_a_stand_in_for_cmp_hangs(cluster: Lab, session: Se
     script = '#!/bin/sh\nwhile [ -e "$0" ]; do sleep 1; done; exit 2\n'
     cluster.exec(1, "sh", "-c", "cat > $0 && chmod +x $0", "/usr/local/bin/cmp", text=script)
     try:
-        assert survey(session).find(disk).state is DeviceState.UNKNOWN
+        assert survey(session).require_device(disk).state is DeviceState.UNKNOWN
     finally:
         cluster.exec(1, "rm", "/usr/local/bin/cmp")
 
@@ -192,8 +192,8 @@ def test_command_line_prepares_a_disk_that_returns_at_boot_and_may_die(cluster: 
 def test_disks_tab_wipes_and_prepares(cluster: Lab, disk: str, app: App, output: Path) -> None:
     cluster.exec(1, "mkswap", disk)
     app.page("nodes")
-    app.workspace.nodes.run_action("nodes.disks:node1")
-    tab = app.workspace.nodes.node_page.machine_tabs["disks"]
+    app.workspace.nodes_page.run_action("nodes.disks:node1")
+    tab = app.workspace.nodes_page.node_page.machine_tabs["disks"]
     bar = tab.action_bar
     app.wait(lambda: tab.tree.select_key(f"disk/{disk}") and bar.wipe_button.isEnabled(), "the survey")
     assert "swap signature" in bar.status()
@@ -239,8 +239,8 @@ def test_volume_is_created_and_repaired_with_blank_disks(cluster: Lab, app: App,
     app.wait(lambda: any(disk.is_blank for disk in controller.disks), "the new disk", 120)
     app.wait_volume("data", lambda volume: volume.bricks[2].online is False, "its dead brick")
     assert cluster.sh(3, "ls -A /bricks/sdb").stdout == ""
-    repair = wizard.open_wizard(app, "data", VolumeAction.FAILED_DISK)
-    same_path = repair.remedy_choice.radios[BrickRemedy.SAME_PATH]
+    repair = wizard.open_wizard(app, "data", VolumeAction.REPLACE_FAILED_DISK)
+    same_path = repair.remedy_choice.radios[BrickRemedy.RESET_BRICK]
 
     def is_offered() -> bool:
         """Check again until the rebooted node is back in the pool."""

@@ -34,24 +34,24 @@ cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ; sleep 0.1; done 2>/dev/null | gre
 
 
 def read_state(session: Session) -> DockerState:
-    return session.require_manager(DOCKER).read(Job("read", quiet=True))
+    return session.require_manager(DOCKER).read(Job("read", unlisted=True))
 
 
 def run_plan(session: Session, planner: Callable[..., Plan], *args: object, job: Job | None = None) -> DockerState:
     plan = planner(read_state(session), *args, session.profile.name)
-    session.executor.run(plan, job or Job("run"), confirmed=required_confirmation(plan, session.profile))
+    session.executor.run(plan, job or Job("run"), typed_confirmation=required_confirmation(plan, session.profile))
     return read_state(session)
 
 
 def node_roles(state: DockerState) -> dict[str, str]:
     """Return the role and availability of each swarm node."""
-    return {each.name: f"{'manager' if each.manager else 'worker'} {each.availability}" for each in state.members}
+    return {each.name: f"{'manager' if each.is_manager else 'worker'} {each.availability}" for each in state.members}
 
 
 def test_node_without_docker_reports_reason(cluster: Lab, session: Session) -> None:
     def told(after: str) -> tuple[str, bool]:
         cluster.sh(3, after)
-        session.require_manager(DOCKER).expire()
+        session.require_manager(DOCKER).invalidate_cache()
         engine = read_state(session).engines[2]
         return engine.error, engine.docker_missing
 
@@ -78,7 +78,7 @@ def test_service_lifecycle(session: Session) -> None:
     state = run_plan(session, services.plan_create, web)
     assert state.services_by_name["web"].spec == web
     state = run_plan(session, services.plan_change, "web", with_flags(web, image="web:2", env="DB_PASSWORD=other"))
-    assert {task.image for task in state.services_by_name["web"].running} == {"web:2"}
+    assert {task.image for task in state.services_by_name["web"].running_tasks} == {"web:2"}
     # on a busy machine the task takes more than a second to fail
     broken = web.with_setting("image", "broken:1").with_setting("update-monitor", "10s")
     with pytest.raises(NasError, match="Exited with code 3"):
@@ -87,7 +87,7 @@ def test_service_lifecycle(session: Session) -> None:
     with pytest.raises(NasError, match="with code 3") as failed:
         run_plan(session, services.plan_change, "web", broken.with_setting("update-failure-action", "rollback"))
     assert "Docker rolled the change back automatically" in failed.value.hint
-    assert len(run_plan(session, services.plan_scale, "web", 3).services_by_name["web"].running) == 3
+    assert len(run_plan(session, services.plan_scale, "web", 3).services_by_name["web"].running_tasks) == 3
 
 
 class InterferingJob(Job):
@@ -98,8 +98,8 @@ class InterferingJob(Job):
         self._trigger = trigger
         self._action = action
 
-    def report(self, step: str, progress: float | None = None) -> None:
-        super().report(step, progress)
+    def report_progress(self, step: str, progress: float | None = None) -> None:
+        super().report_progress(step, progress)
         if step.startswith(self._trigger):
             self._trigger = "never again"
             self._action()
@@ -151,7 +151,9 @@ def test_exported_script_has_same_effect(cluster: Lab, session: Session, tmp_pat
 def test_drained_node_has_no_tasks(session: Session) -> None:
     state = run_plan(session, swarm.plan_availability, "node2", "drain")
     assert not [
-        task for task in state.services_by_name["web"].running if state.members_by_id[task.node_id].name == "node2"
+        task
+        for task in state.services_by_name["web"].running_tasks
+        if state.members_by_id[task.node_id].name == "node2"
     ]
     run_plan(session, swarm.plan_availability, "node2", "active")
     run_plan(session, services.plan_remove, "web")
@@ -159,7 +161,9 @@ def test_drained_node_has_no_tasks(session: Session) -> None:
 
 def test_container_is_converted_or_restored(cluster: Lab, session: Session) -> None:
     cluster.exec(2, "docker", "run", "--detach", "--name=app", "--publish=8081:80", "--volume=data:/data", "web:1")
-    service_spec, caveats = session.require_manager(DOCKER).read_container_spec("node2", "app", Job("read", quiet=True))
+    service_spec, caveats = session.require_manager(DOCKER).read_container_spec(
+        "node2", "app", Job("read", unlisted=True)
+    )
     assert (service_spec["publish"], service_spec["args"], caveats) == (("8081:80",), (), ())
     with pytest.raises(NasError, match="Exited with code"):
         run_plan(
@@ -169,16 +173,20 @@ def test_container_is_converted_or_restored(cluster: Lab, session: Session) -> N
     assert "app" not in state.services_by_name
     assert [each.state for each in state.engines[1].standalone_containers] == ["running"]
     state = run_plan(session, services.plan_convert_container, "node2", "app", service_spec)
-    assert [state.members_by_id[task.node_id].name for task in state.services_by_name["app"].running] == ["node2"]
+    assert [state.members_by_id[task.node_id].name for task in state.services_by_name["app"].running_tasks] == ["node2"]
     assert [each.state for each in state.engines[1].standalone_containers] == ["exited"]
 
 
 def test_new_cluster_is_forced_and_other_nodes_rejoin(cluster: Lab, session: Session) -> None:
     cluster.poweroff(2)
     cluster.poweroff(3)
-    assert wait_until(lambda: not read_state(session).quorum, 60, pause=0.5)
+    assert wait_until(lambda: not read_state(session).has_quorum, 60, pause=0.5)
     state = run_plan(session, swarm.plan_force_new_cluster, "node1")
-    assert (node_roles(state), state.quorum, [*state.services_by_name]) == ({"node1": "manager active"}, True, ["app"])
+    assert (node_roles(state), state.has_quorum, [*state.services_by_name]) == (
+        {"node1": "manager active"},
+        True,
+        ["app"],
+    )
     cluster.poweron(2)
     assert wait_until(lambda: read_state(session).engines[1].is_usable, 60, pause=0.5)
     assert run_plan(session, swarm.plan_join, ("node2",), False).manager_count == 1

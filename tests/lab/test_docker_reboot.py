@@ -61,7 +61,7 @@ def test_no_go_for_workloads_that_would_not_return(cluster: Lab, nas: CommandLin
     answer = expect_no_go(cluster, "node2")
     assert "A task of single would not be replaced" in answer
     assert "Service unpushed cannot start on another node" in answer
-    assert "It mounts /srv/photos, which is missing on the other nodes." in answer
+    assert "The service mounts /srv/photos, which is missing on the other nodes." in answer
     assert "It is unknown whether uploads finds its data on another node" in answer
     assert "Container manual on node2 would not restart after the reboot" in answer
     assert "Container brief on node2 would not restart after the reboot" in answer

@@ -44,7 +44,7 @@ def run(session: Session) -> Run:
     manager = DockerManager(session)
 
     def carry_out(make: Callable[..., Plan] | None = None, *wish: object) -> DockerState:
-        job = Job("test", quiet=True)
+        job = Job("test", unlisted=True)
         if make:
             for step in make(manager.read(job), *wish, "lab").steps:
                 check_result(step.node, step.command, session.nodes[step.node].run(step.command, job))
@@ -96,7 +96,7 @@ def test_change_affects_only_its_service_and_can_be_rolled_back(run: Run, cluste
 
 def run_command(lab: Lab, command: Command, n: int = 1) -> str:
     argv = (word.reveal() if isinstance(word, Secret) else word for word in command.argv)
-    return lab.exec(n, *argv, text=command.input().decode()).stdout
+    return lab.exec(n, *argv, text=command.stdin_with_secret().decode()).stdout
 
 
 def api_get(lab: Lab, path: str) -> Any:

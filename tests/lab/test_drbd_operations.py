@@ -38,10 +38,10 @@ class OperatorApp(DrbdApp):
 
         def is_offered() -> bool:
             buttons = table.applicable_buttons() if table.tree.select_key(row) else []
-            return any(table.row_actions[button].id == action and button.isEnabled() for button in buttons)
+            return any(table.actions_by_button[button].id == action and button.isEnabled() for button in buttons)
 
         self.wait(is_offered, f"{action} on {row}", WAIT_SECONDS)
-        table.press(action)
+        table.trigger_action(action)
         return table.dialog
 
     def wait_examined(self, form: Any) -> None:
@@ -193,11 +193,13 @@ def test_repair_from_a_primary_and_between_secondaries(lab: Lab, window: Operato
     correct = disk_checksum(lab, 1)
     for damaged, source in ((2, "node1"), (1, "node2")):
         lab.sh(damaged, "dd if=/dev/urandom of=/dev/vdb bs=64k seek=700 count=2 oflag=direct")
-        window.wait_resource(lambda resource: not resource.out_of_sync, "no known differences")
+        window.wait_resource(lambda resource: not resource.out_of_sync_bytes, "no known differences")
         window.perform("verify")
         assert command(lab, "wait", "r0")[0] == 1
         window.wait_resource(
-            lambda resource: all(each.out_of_sync and not each.replication.is_verify for each in resource.peer_volumes),
+            lambda resource: all(
+                each.out_of_sync_bytes and not each.replication.is_verifying for each in resource.peer_volumes
+            ),
             "the differences",
         )
         form = window.start("repair")

@@ -52,7 +52,7 @@ def run_json(cluster: Lab, *words: str):
 def test_split_brain_is_resolved_in_the_window(cluster: Lab) -> None:
     with DrbdApp.on(cluster) as app:
         app.wait_status("healthy")
-        assert app.resource().replica("node1").users == (MOUNT_POINT,)
+        assert app.resource().replica("node1").mounts_and_holders == (MOUNT_POINT,)
         cluster.sh(2, "drbdadm disconnect r0")
         app.wait_status("disconnected")
         cluster.sh(2, f"drbdadm primary r0 && mount -o noatime /dev/drbd0 {MOUNT_POINT}")
@@ -61,10 +61,11 @@ def test_split_brain_is_resolved_in_the_window(cluster: Lab) -> None:
         app.wait_status("split-brain")  # before DRBD itself knows
         cluster.sh(2, "drbdadm connect r0")
         app.wait_resource(
-            lambda resource: any(side.history.split_brain for side in resource.replicas), "DRBD's verdict"
+            lambda resource: any(side.kernel_log_history.split_brain for side in resource.replicas), "DRBD's verdict"
         )
         app.wait_resource(
-            lambda resource: all(side.peers[0].out_of_sync >= 1 << 20 for side in resource.replicas), "the changes"
+            lambda resource: all(side.peers[0].out_of_sync_bytes >= 1 << 20 for side in resource.replicas),
+            "the changes",
         )
         assert disk_checksum(cluster, 1) != disk_checksum(cluster, 2)
         assert "DRBD resource r0 is in split-brain" in [problem.title for problem in app.controller.problems]
@@ -72,8 +73,8 @@ def test_split_brain_is_resolved_in_the_window(cluster: Lab) -> None:
         app.workspace.run_action(app.drbd.banner.problem.action.command)
         dialog = app.drbd.table.dialog
         assert not dialog.review_button.isEnabled()
-        assert "MiB" in dialog.facts["node1"].shown()["Changed since the split"]
-        assert dialog.facts["node2"].shown()["Last primary"].startswith("now, since")
+        assert "MiB" in dialog.facts["node1"].values_by_name()["Changed since the split"]
+        assert dialog.facts["node2"].values_by_name()["Last time as primary"].startswith("still primary, since")
         app.click(dialog.choices["node2"])
         app.click(dialog.review_button)
         app.finish(app.agree(app.plan()), WAIT_SECONDS)
@@ -98,7 +99,8 @@ def test_wrong_secret_and_broken_file_are_noticed_and_recorded_without_the_secre
             for n in (1, 2):
                 cluster.sh(n, f"drbdadm {command} r0")
         app.wait_resource(
-            lambda resource: any(side.history.authentication_failed for side in resource.replicas), "the kernel log"
+            lambda resource: any(side.kernel_log_history.authentication_failed for side in resource.replicas),
+            "the kernel log",
         )
         cluster.sh(2, "echo 'resource bad {' >/etc/drbd.d/bad.res")
         app.wait(
@@ -107,7 +109,7 @@ def test_wrong_secret_and_broken_file_are_noticed_and_recorded_without_the_secre
         app.wait_status("wrong-secret")
     recorder.close(WAIT_SECONDS)
     with closing(RecordingFile(path)) as recording:
-        content = repr([answer.body for answer in recording.answers_between(*recording.span())])
+        content = repr([answer.body for answer in recording.answers_between(*recording.time_span())])
     assert "bad.res" in content
     assert "sesame" not in content
     assert b"sesame".hex() not in content
@@ -122,10 +124,13 @@ def test_cluster_managers_are_detected_from_sample_files_and_stand_in_processes(
     }
     for path, text in samples.items():
         cluster.exec(1, "install", "-D", "/dev/stdin", path, text=text)
-    assert session.require_manager(DRBD).read(Job("read")).resource("r0").managers == ()
+    assert session.require_manager(DRBD).read(Job("read")).resource("r0").external_managers == ()
     for name in ("pacemakerd", "drbd-reactor"):
         cluster.sh(1, f"cp /bin/sleep /root/{name} && systemd-run --service-type=exec /root/{name} 600")
-    assert session.require_manager(DRBD).read(Job("read")).resource("r0").managers == ("Pacemaker", "drbd-reactor")
+    assert session.require_manager(DRBD).read(Job("read")).resource("r0").external_managers == (
+        "Pacemaker",
+        "drbd-reactor",
+    )
 
 
 def test_maintenance_switches_over_reboots_and_waits_for_the_resync(cluster: Lab) -> None:

@@ -152,7 +152,7 @@ def test_leader_node_failure(workplace: Workplace, healthy: EtcdState, harm: Cal
 
 def write(client: EtcdClient, prefix: str, numbers: range) -> None:
     for n in numbers:
-        client.put(prefix + "key", str(n), seconds=20)
+        client.put(prefix + "key", str(n), timeout_seconds=20)
 
 
 def state_if(manager: EtcdManager, condition: Callable[[EtcdState], object]) -> EtcdState | None:

@@ -5,7 +5,7 @@ import pytest
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.machines.firewall.facts import read_firewall
-from nasclustergui.machines.firewall.model import FirewallKind, PortRule, Protocol
+from nasclustergui.machines.firewall.model import FirewallKind, IpProtocol, PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import install_packages
 from nasclustergui.session.session import Session
@@ -19,8 +19,8 @@ CLIENT = 4
 RULES = (
     PortRule(7000),
     PortRule(7001, 7002, sources=(storage_address(CLIENT), "10.9.0.0/16", "fd00::1")),
-    PortRule(7003, protocol=Protocol.UDP),
-    PortRule(protocol=Protocol.VRRP, sources=(node_address(CLIENT),)),
+    PortRule(7003, protocol=IpProtocol.UDP),
+    PortRule(protocol=IpProtocol.VRRP, sources=(node_address(CLIENT),)),
 )
 # Two tables, of which one is included and rejects in a chain that it jumps to. The file has no final line feed.
 NFTABLES = """cat > /etc/more.nft <<END
@@ -53,7 +53,7 @@ def listen(lab: Lab, n: int) -> None:
 
 def needed_steps(session: Session, n: int) -> tuple[Step, ...]:
     facts = read_firewall(session.nodes[f"node{n}"])
-    assert facts.problem == ""
+    assert facts.unsupported_reason == ""
     return firewall_steps(f"node{n}", facts, RULES)
 
 
@@ -78,7 +78,7 @@ def test_opens_exactly_the_given_ports_permanently(
     assert reachable_ports(cluster, node_address(n)) == {22}
     assert read_firewall(session.nodes[f"node{n}"]).kind is kind
 
-    plan = Plan("Open", session.profile.name, needed_steps(session, n), touches=(f"node/node{n}",))
+    plan = Plan("Open", session.profile.name, needed_steps(session, n), affected_resources=(f"node/node{n}",))
     session.executor.run(plan, Job("first"))
     ruleset = cluster.exec(n, "nft", "--stateless", "list", "ruleset").stdout
     session.executor.run(plan, Job("again"))

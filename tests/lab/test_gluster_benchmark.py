@@ -35,13 +35,13 @@ def section(app: App, cluster: Lab) -> Iterator[BenchmarkSection]:
     app.page("gluster")
     app.wait_volume("data", lambda volume: all(brick.online and brick.free for brick in volume.bricks), "the bricks")
     app.workspace.services["gluster"].run_action("gluster.benchmark:data")
-    yield app.workspace.services["gluster"].volume_page.section()
+    yield app.workspace.services["gluster"].volume_page.current_section()
     assert [cluster.sh(number, LEFTOVERS).stdout for number in (1, 2)] == ["", ""]
 
 
 def start(app: App, section: BenchmarkSection, seconds: int = 1) -> Job:
-    app.wait(lambda: section.stack.showing() in ("empty", "content"), "the saved runs")
-    app.click(section.run_button if section.stack.showing() == "content" else section.first_run_button)
+    app.wait(lambda: section.stack.current_view_name() in ("empty", "content"), "the saved runs")
+    app.click(section.run_button if section.stack.current_view_name() == "content" else section.first_run_button)
     section.dialog.mebibytes.setValue(16)
     section.dialog.seconds.setValue(seconds)
     app.click(section.dialog.review_button)

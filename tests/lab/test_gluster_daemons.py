@@ -9,7 +9,7 @@ import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.gluster import heal_daemon_watch
-from nasclustergui.subsystems.gluster.commands.node_sample import parse_node_sample, sample_node
+from nasclustergui.subsystems.gluster.commands.node_sample import node_sample_command, parse_node_sample
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
@@ -64,11 +64,11 @@ def separated(lab: Lab, first: int, second: int) -> Iterator[None]:
 @pytest.mark.parametrize("nodes", [(2, 3), pytest.param((4, 5), id="without bricks", marks=pytest.mark.long)])
 def test_two_peers_lose_each_other(app: MonitoredApp, cluster: Lab, nodes: tuple[int, int]) -> None:
     first, second = nodes
-    app.session.require_manager(GLUSTER).pool.client.prefer("node1")
+    app.session.require_manager(GLUSTER).pool.client.prefer_node("node1")
     with separated(cluster, first, second):
         app.wait_for_alert(f"Peer node{first} is disconnected from node{second}", TIMEOUT)
         wait_for_status(app, cluster, "gluster/peer")
-        command = sample_node([])
+        command = node_sample_command([])
         without_perl = [word.replace("$(perl -e", "$(missing-perl -e") for word in command.argv]
         output = cluster.exec(first, *without_perl).stdout
         assert len(parse_node_sample(GlusterResponse(command, Result(0, output))).disconnected_peers) == 1
@@ -80,7 +80,7 @@ def test_firewall_blocks_brick_ports_without_clients(app: MonitoredApp, cluster:
     volume = app.wait_volume("files", lambda volume: all(brick.port for brick in volume.bricks), "the ports")
     cluster.sh(node, f"iptables -A INPUT ! -i lo -p tcp --syn --dport 49152:60999 -j {target}")
     try:
-        app.session.expire()  # open ports are only tested every few minutes
+        app.session.invalidate_cache()  # open ports are only tested every few minutes
         app.wait_for_alert(f"Brick port {volume.bricks[node - 1].port} on node{node} is blocked", TIMEOUT)
         wait_for_status(app, cluster, f"gluster/brick-ports/node{node}")
     finally:

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -86,11 +86,13 @@ def test_postconditions_hold_after_changes(lab: Lab, area: str) -> None:
 
 
 def test_command_without_effect_fails_verification(lab: Lab, session: Session) -> None:
-    job = Job("stop", quiet=True)
+    job = Job("stop", unlisted=True)
     state = session.require_manager(GLUSTER).read_for_planning(job)
     plan = plan_stop(state.volumes[0], state, session.profile.name)
     (step,) = plan.steps
     at_once = tuple(replace(condition, timeout=0.0) for condition in step.postconditions)
-    harmless = replace(step, command=commands.volume_start("data", force=True), undo=None, postconditions=at_once)
-    with pytest.raises(NotInEffect, match="Volume data is still started"):
-        session.executor.run(replace(plan, steps=(harmless,), recipe=None), job)
+    harmless = replace(
+        step, command=commands.volume_start("data", force=True), undo_command=None, postconditions=at_once
+    )
+    with pytest.raises(PostconditionFailed, match="Volume data is still started"):
+        session.executor.run(replace(plan, steps=(harmless,), rebuild_recipe=None), job)

@@ -47,7 +47,7 @@ def brick_process(lab: Lab, node: int) -> tuple[str, str]:
 
 
 def not_recovered(session: Session, node: str) -> list[str]:
-    job = Job("test", quiet=True)
+    job = Job("test", unlisted=True)
     manager = session.require_manager(GLUSTER)
     return GLUSTER.pending_recovery(None, manager.read_for_planning(job), manager, session, node, job)
 
@@ -194,11 +194,11 @@ def test_unhealed_entries_get_no_even_without_client_quorum(lab: Lab) -> None:
 
 
 def run_remedy(session: Session) -> None:
-    job = Job("test", quiet=True)
+    job = Job("test", unlisted=True)
     manager = session.require_manager(GLUSTER)
     effects = GLUSTER.check_reboot(manager.read_for_planning(job), manager, session, frozenset({"node2"}), job)
-    (remedy,) = [effect.remedy for effect in effects if effect.remedy]
-    session.executor.run(remedy(), job, confirmed="node2")
+    (remedy,) = [effect.remedy_plan_factory for effect in effects if effect.remedy_plan_factory]
+    session.executor.run(remedy(), job, typed_confirmation="node2")
 
 
 @pytest.mark.long

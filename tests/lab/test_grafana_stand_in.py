@@ -28,7 +28,7 @@ from tests.lab.stand_in_packages import build_repository, copy_repository
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 2, "disks": 0, "etcd": False, "peer": False, "balancers": 1, "prometheus": 2}
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 PASSWORD = "pä$$ 'wörd' tr0ub4dor"
 # etcd's documentation includes a sample dashboard.
 LEFTOVERS = """find /etc /var/lib /var/cache /usr/share -maxdepth 4 -name '*grafana*' -o -name nascluster-packages |
@@ -78,7 +78,7 @@ def test_stand_in_is_set_up_opened_updated_and_removed(cluster: Lab, session: Se
 
     cluster.sh(1, "cd /etc/nascluster-grafana/dashboards && mv etcd.json obsolete.json")
     (drift,) = MONITORING.drifts(session.require_manager(MONITORING).read(JOB), None, session, JOB)
-    session.executor.run(drift.enforce(cluster.name), JOB)
+    session.executor.run(drift.enforce_plan_factory(cluster.name), JOB)
     assert find_running_grafana(session, JOB).is_up_to_date
     assert "obsolete" not in cluster.sh(1, "ls /etc/nascluster-grafana/dashboards").stdout
     remove(cluster)
@@ -104,5 +104,5 @@ def test_upload_is_larger_than_the_ssh_window(cluster: Lab, session: Session, tm
     content = random.Random(1).randbytes(60 << 20)
     (tmp_path / "large").write_bytes(content)
     step = upload_step("node2", LocalFile(str(tmp_path / "large"), hashlib.sha256(content).hexdigest()), "/srv/large")
-    session.executor.run(Plan("Upload", cluster.name, (step,), touches=("node",)), JOB)
+    session.executor.run(Plan("Upload", cluster.name, (step,), affected_resources=("node",)), JOB)
     assert cluster.sh(2, "stat -c %s /srv/large").stdout.strip() == str(len(content))

@@ -94,7 +94,7 @@ def draw_scenario() -> tuple[Collection[tuple[Nodes, str]], Collection[str]]:
 
 
 def read_cluster(session: Session) -> ClusterState:
-    return session.read_in_full(Job("look", quiet=True))
+    return session.read_all_with_details(Job("look", unlisted=True))
 
 
 def pool_of(seen: ClusterState) -> GlusterState:
@@ -106,7 +106,7 @@ def pool_of(seen: ClusterState) -> GlusterState:
 def predict(session: Session, questions: Iterable[Nodes]) -> Predictions:
     """Run the reboot check for each volume as if it were the only one, repeating it for a while if it says WAIT."""
     predictions: Predictions = {}
-    session.expire()
+    session.invalidate_cache()
     # GlusterFS can be slow.
     assert wait_until(lambda: not pool_of(read_cluster(session)).status_error, HEAL_TIMEOUT, PAUSE)
     for _look in range(MAX_CHECKS):
@@ -131,7 +131,7 @@ def wait_until_healed(session: Session, clients: Clients, unhealed: Collection[s
     """Wait until clients find all acknowledged writes, all bricks are online and only the `unhealed` volumes have
     pending heals.
     """
-    session.expire()
+    session.invalidate_cache()
     begun = wall_time()
     odd: list[str] = []
 
@@ -141,7 +141,7 @@ def wait_until_healed(session: Session, clients: Clients, unhealed: Collection[s
         odd[:] = [*(b.name for volume in pool.volumes for b in volume.bricks if not b.online), *(waits ^ {*unhealed})]
         for name in waits - {*unhealed}:  # The self-heal daemons check dispersed volumes only once a minute.
             clients.lab.exec(BRICK_NODES[0], "gluster", "volume", "heal", name, check=False)
-        told = not pool.status_error and pool.status_at > begun
+        told = not pool.status_error and pool.status_read_at > begun
         odd.extend([] if unhealed else clients.lost())  # The clients' lookups also heal what the daemons leave.
         return told and not odd
 

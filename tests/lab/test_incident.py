@@ -36,7 +36,7 @@ def test_incident_bundle_without_prior_recording(cluster: Lab, tmp_path: Path) -
     assert b"hunter2" not in texts
     assert b"10.77." not in texts
     with closing(Playback([target])) as playback:
-        playback.clock.set(playback.clock.last)
+        playback.clock.seek(playback.clock.end_time)
         clock.set_playback_clock(playback.clock.now)
         with closing(playback_session(playback)) as session:
             state = session.read_all(Job("look"))

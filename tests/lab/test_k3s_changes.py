@@ -12,7 +12,7 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.job import Job, JobState
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.local import profiles
 from nasclustergui.local.paths import audit_file
 from nasclustergui.recording.file import RecordingFile
@@ -146,7 +146,9 @@ def images_of(cluster: Lab, name: str) -> list[str]:
 
 def set_budget(app: OperatorApp, cluster: Lab, minimum: int) -> None:
     kubectl(cluster.spec, "patch", "-n", "office", "pdb/portal", "-p", json.dumps({"spec": {"minAvailable": minimum}}))
-    app.wait(lambda: [budget.disruptions_allowed for budget in app.state.budgets] == [2 - minimum], "the budget")
+    app.wait(
+        lambda: [budget.disruptions_allowed for budget in app.state.disruption_budgets] == [2 - minimum], "the budget"
+    )
 
 
 def test_workload_is_applied_scaled_updated_and_deleted(app: OperatorApp, cluster: Lab, output: Path) -> None:
@@ -263,7 +265,7 @@ def test_failed_rollout_says_why_and_is_rolled_back(
     form = app.start("image", PORTAL)
     app.type(form.image, image)
     error = app.failure_of(app.plan_of(form))
-    assert isinstance(error, NotInEffect)
+    assert isinstance(error, PostconditionFailed)
     assert reason in str(error)
     app.run(app.start("rollback", PORTAL))
     assert images_of(cluster, "portal") == ["web:1", "web:1"]
@@ -309,7 +311,7 @@ def test_drain_names_each_fate_and_respects_the_budget(app: OperatorApp, cluster
     kubectl(cluster.spec, "uncordon", "node3")
     set_budget(app, cluster, 2)
     form = app.start("drain", "Node//node2")
-    app.wait_refusal(form, "no owner")
+    app.wait_refusal(form, "no controller")
     form.force.setChecked(True)
     app.wait_refusal(form, "emptyDir")
     form.delete_emptydir_data.setChecked(True)

@@ -34,7 +34,7 @@ from nasclustergui.subsystems.k3s.logs import PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, ObjectRef
 from nasclustergui.subsystems.k3s.node_matching import NodeMatcher
 from nasclustergui.subsystems.k3s.page.page import K3sPage
-from nasclustergui.subsystems.k3s.read import COLLECTIONS
+from nasclustergui.subsystems.k3s.read import API_COLLECTIONS
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.terminal.page.controller import TerminalController
 from tests.lab.app import App, wait_for
@@ -67,7 +67,7 @@ def page(app: App) -> K3sPage:
 
 
 def row_text(page: K3sPage, key: str) -> str:
-    model = page.table.tree.rows
+    model = page.table.tree.tree_model
     row = model.row(model.find(key))
     return " ".join(f"{cell.text} {cell.tip}" for cell in row.cells) if row else ""
 
@@ -132,27 +132,27 @@ def test_shell_opens_in_the_pod(app: App, page: K3sPage) -> None:
 def test_recording_has_the_state_but_no_secret_and_no_key(session: Session, cluster: Lab, tmp_path: Path) -> None:
     path = tmp_path / "k3s.nasrec"
     file = RecordingFile.create(path, recording_metadata(session.profile))
-    session.record(Recorder(lambda _now: file))
+    session.start_recording(Recorder(lambda _now: file))
     job = Job("test")
     manager = session.require_manager(K3S)
-    manager.api(job).get(ObjectRef(Kind.SECRET, "office", "database").api_path, job)
+    manager.find_ready_client(job).get(ObjectRef(Kind.SECRET, "office", "database").api_path, job)
     read_logs(manager, PodLogQuery(ObjectRef.from_key(DATABASE_POD)), lambda _lines: None, job)
     live = manager.read(job)
     session.close()
     session.recorder.close()
 
     with closing(RecordingFile(path)) as recording:
-        start, end = recording.span()
+        start, end = recording.time_span()
         content = "".join(str(answer) for answer in recording.answers_between(start, end + 1))
     client_key = cluster.sh(1, "sed -n 's/.*client-key-data: //p' /etc/rancher/k3s/k3s.yaml").stdout.strip()
     assert "database-0" in content
     for text in (*SECRET_VALUES, client_key, "client-key-data", "serves port"):
         assert text not in content
     with closing(Playback([path])) as playback, closing(playback_session(playback)) as played:
-        playback.clock.set(end)
+        playback.clock.seek(end)
         assert replace(played.require_manager(K3S).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
         with pytest.raises(NotRecorded):
-            played.require_manager(K3S).api(job)
+            played.require_manager(K3S).find_ready_client(job)
 
 
 def test_expired_watch_lists_again(session: Session, cluster: Lab) -> None:
@@ -170,7 +170,7 @@ def test_expired_watch_lists_again(session: Session, cluster: Lab) -> None:
                 cluster.exec(1, "etcdctl", "--endpoints=http://127.0.0.1:2389", "compact", version)
             super().stream_lines(*args, **options)
 
-    watch = CollectionWatch(COLLECTIONS[Kind.NAMESPACE], LateClient(session.nodes["node1"]))
+    watch = CollectionWatch(API_COLLECTIONS[Kind.NAMESPACE], LateClient(session.nodes["node1"]))
     try:
         assert wait_until(lambda: any(item.name == "missed" for item in watch.snapshot(Job("test"))), TIMEOUT, 0.2)
     finally:
@@ -217,11 +217,11 @@ def test_nodes_are_matched_under_other_names_and_hosts(session: Session) -> None
     aliases = tuple(replace(node, host=f"alias-of-{node.name}") for node in session.profile.nodes)
     session.profile = replace(session.profile, nodes=aliases)
     job = Job("test")
-    members = COLLECTIONS[Kind.NODE].read(manager.api(job), job)
+    members = API_COLLECTIONS[Kind.NODE].read(manager.find_ready_client(job), job)
     renamed = [
         replace(node, ref=node.ref._replace(name=f"kube-{node.name}"), addresses=node.addresses[:1]) for node in members
     ]
-    matched = NodeMatcher(session).annotate(renamed, manager.api(job), job)
+    matched = NodeMatcher(session).annotate(renamed, manager.find_ready_client(job), job)
     assert [node.profile_node for node in matched] == ["node1", "node2"]
 
 
@@ -282,10 +282,10 @@ def test_pods_of_a_dead_node_are_not_shown_as_running(app: App, page: K3sPage, c
         return app.controller.state.state_of(K3S)
 
     wait_for_text(lambda: row_text(page, DATABASE_POD), "Node lost.*0/1")
-    assert state().node_on("node2").status == "Ready"
+    assert state().node_by_profile_name("node2").status == "Ready"
     cluster.sh(1, signal_controllers.format("CONT"))
-    app.wait(lambda: state().node_on("node2").status == "Unknown", "Kubernetes to notice", TIMEOUT)
-    assert state().require(DATABASE_POD).phase == "Running"
+    app.wait(lambda: state().node_by_profile_name("node2").status == "Unknown", "Kubernetes to notice", TIMEOUT)
+    assert state().require_object(DATABASE_POD).phase == "Running"
     assert "Node lost" in row_text(page, DATABASE_POD)
     assert "Unavailable" in row_text(page, "StatefulSet/office/database")
     lines = [json.loads(line) for line in CommandLine(cluster)("k3s logs indexer --json").splitlines()]

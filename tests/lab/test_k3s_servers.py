@@ -53,19 +53,19 @@ def test_watches_fail_over_and_a_lost_quorum_is_an_error(cluster: Lab, session: 
 
     def sees_namespace(name: str) -> bool:
         with suppress(ServiceDown):  # During an election
-            return any(item.name == name for item in manager.read_watched(job).namespaces)
+            return any(item.name == name for item in manager.read_state_from_watches(job).namespaces)
         return False
 
-    assert manager.read_watched(job).queried_server == "node1"
+    assert manager.read_state_from_watches(job).queried_server == "node1"
     cluster.poweroff(1)
     assert wait_until(lambda: sees_namespace("default"), TIMEOUT, pause=1)
     kubectl(cluster.spec, "create", "namespace", "later", server=3)
     assert wait_until(lambda: sees_namespace("later"), TIMEOUT, pause=1)
-    state = manager.read_watched(job)
-    assert [server.profile_node for server in state.servers if server.error] == ["node1"]
+    state = manager.read_state_from_watches(job)
+    assert [server.profile_node for server in state.api_servers if server.error] == ["node1"]
     assert "K3s servers would lose quorum" in CommandLine(cluster)("node may-reboot node2", Exit.FAILED)
 
     cluster.poweroff(3 if state.queried_server == "node2" else 2)  # The watches stay open.
     assert wait_until(lambda: not sees_namespace("default"), TIMEOUT, pause=1)
     with pytest.raises(ServiceDown, match="No K3s server is ready"):
-        manager.read_watched(job)
+        manager.read_state_from_watches(job)

@@ -58,7 +58,9 @@ def test_expired_certificates_of_the_stand_in_are_renewed_without_the_api(cluste
     reissue(cluster, 1, f"{TLS}/serving-kube-apiserver.crt", days=-1)
     before = run.data("k3s certificates")["nodes"]
     with on_hub(cluster.name), closing(FullWindow(cluster.profile_path)) as window:
-        window.wait(lambda: window.opener.workspace and "k3s" in window.controller.state.errors, "the failed reading")
+        window.wait(
+            lambda: window.opener.workspace and "k3s" in window.controller.state.read_errors, "the failed reading"
+        )
         window.frame.action_requested.emit("k3s.certificates")
         form = window.dialog(K3sCertificatesDialog)
         window.wait(form.review_button.isEnabled, "the certificates")
@@ -66,8 +68,8 @@ def test_expired_certificates_of_the_stand_in_are_renewed_without_the_api(cluste
         window.click(form.review_button)
         window.dialog(PlanDialog).accept()
         jobs = window.opener.workspace.jobs
-        window.wait(lambda: jobs.all and is_finished(jobs.all[0]), "the restarts", 400)
-        assert jobs.all[0].error is None
+        window.wait(lambda: jobs.listed_jobs and is_finished(jobs.listed_jobs[0]), "the restarts", 400)
+        assert jobs.listed_jobs[0].error is None
     for old, new in zip(before, run.data("k3s certificates")["nodes"], strict=True):
         assert new["expires_at"] - old["expires_at"] > 300 * 86400
     assert run.data("k3s renew-certificates --yes --ensure")["changed"] is False
@@ -95,7 +97,7 @@ def test_stand_in_is_installed_beside_etcd_and_haproxy(cluster: Lab, output: Pat
         window.click(form.review_button)
         plan = window.dialog(PlanDialog, 120)
         titles = {consequence.title for consequence in plan.plan.consequences}
-        assert {"Not run against K3s itself", "K3s stores its data in SQLite"} <= titles
+        assert {"Not tested with a real K3s installation", "K3s stores its data in SQLite"} <= titles
         plan.accept()
         window.wait(lambda: "k3s" in window.frame.pages, "the K3s page", 300)
     settings = yaml.safe_load(cluster.exec(1, "cat", "/etc/rancher/k3s/config.yaml").stdout)

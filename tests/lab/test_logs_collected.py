@@ -96,7 +96,7 @@ def test_logs_of_offline_node_are_read_from_collector(app: App, cluster: Lab) ->
     cluster.poweroff(3)
     try:
         logs = page(app)
-        logs.filters.nodes.select(["node3"])
+        logs.filters.node_selector.select(["node3"])
         app.wait(lambda: entries_with_text(logs, LAST), "its last words", 60)
         (last,) = entries_with_text(logs, LAST)
         assert (last.node, last.severity.name) == ("node3", "ERROR")
@@ -113,11 +113,13 @@ def test_logs_of_offline_node_are_read_from_collector(app: App, cluster: Lab) ->
         assert 'last "words"' in told.stdout
     finally:
         cluster.poweron(3)
-    app.wait(lambda: logs.session is not None and logs.session.status()[0].phase is LogPhase.LIVE, "node3", 60)
+    app.wait(
+        lambda: logs.session is not None and logs.session.node_statuses()[0].phase is LogPhase.FOLLOWING, "node3", 60
+    )
     app.wait(lambda: "collected" not in logs.problems.text(), "its own logs", 20)
     app.wait(lambda: entries_with_text(logs, LAST), "its last words, from itself", 60)
     assert len(entries_with_text(logs, LAST)) == 1
-    logs.filters.nodes.select([])
+    logs.filters.node_selector.select([])
 
 
 def test_stopping_collection_leaves_nothing_behind(app: App, cluster: Lab) -> None:

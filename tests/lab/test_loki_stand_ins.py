@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.membership.join.preflight import read_lifecycle_steps
+from nasclustergui.cluster.membership.lifecycle_steps import read_lifecycle_steps
 from nasclustergui.core.errors import AlreadyInEffect, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.package_file import PackageFile
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.machines import grafana_packages
 from nasclustergui.machines.packages import install_packages
 from nasclustergui.session.session import Session
@@ -20,14 +20,14 @@ from nasclustergui.subsystems.logs.loki_setup import steps
 from nasclustergui.subsystems.logs.loki_setup.model import LokiSpec
 from nasclustergui.subsystems.logs.loki_setup.plans import plan_set_up_loki
 from nasclustergui.subsystems.logs.loki_setup.read import read_loki_setup
-from nasclustergui.subsystems.logs.read.reader import read_logs
+from nasclustergui.subsystems.logs.read.reader import read_log_inventory
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_address
 from tests.lab.stand_in_packages import build_repository, copy_repository
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 2, "bare": True, "disks": 0}
-SPEC = LokiSpec("node1", node_address(1), storage="/srv/logs")
+SPEC = LokiSpec("node1", node_address(1), storage_directory="/srv/logs")
 LEFTOVERS = """find /etc /var/lib /usr/bin /srv/logs | grep -E 'loki|alloy|grafana|nascluster-packages'
 grep -E 'loki|alloy' /etc/passwd /etc/group; true"""
 NFTABLES = """echo 'table inet filter { chain input { type filter hook input priority 0; policy drop;
@@ -53,7 +53,7 @@ def repository(fingerprint: str, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def set_up(session: Session, spec: LokiSpec) -> None:
-    state = read_loki_setup(session.nodes, Job("read"), all_firewalls=True)
+    state = read_loki_setup(session.nodes, Job("read"), read_all_firewalls=True)
     session.executor.run(plan_set_up_loki(state, spec, session.profile.name), Job("set up"))
 
 
@@ -70,7 +70,7 @@ def test_refusals_leave_nothing_behind(cluster: Lab, session: Session, monkeypat
     monkeypatch.setattr(grafana_packages, "REPOSITORY_KEY", "A" * 40)
     wrong = PackageFile("/opt/loki.deb", "0" * 64)
     for cause, spec in {
-        "1 GiB": replace(SPEC, add_repository=True, storage="/srv/small"),
+        "1 GiB": replace(SPEC, add_repository=True, storage_directory="/srv/small"),
         "not signed": replace(SPEC, add_repository=True),
         "does not have the SHA-256": replace(SPEC, loki_file=wrong, alloy_file=wrong),
     }.items():
@@ -86,10 +86,10 @@ def test_stand_ins_from_the_repository_follow_the_membership(
     spec = replace(SPEC, add_repository=True)
     set_up(session, spec)
     assert cluster.sh(1, "systemctl is-active loki alloy", check=False).stdout.split() == ["inactive"] * 2
-    assert read_logs(session.nodes["node1"]).loki_address == spec.address
+    assert read_log_inventory(session.nodes["node1"]).loki_address == spec.address
     for event, is_member in ((LifecycleEvent.LEAVE, False), (LifecycleEvent.JOIN, True)):
         lifecycle = read_lifecycle_steps(session, "node2", event, Job("read"))
-        session.executor.run(Plan(event, cluster.name, lifecycle.steps, touches=("node",)), Job(event))
+        session.executor.run(Plan(event, cluster.name, lifecycle.steps, affected_resources=("node",)), Job(event))
         connection = cluster.sh(2, f"timeout 4 bash -c ': </dev/tcp/{spec.address}/3100'", check=False)
         assert (connection.returncode == 0) is is_member
         assert bool(cluster.sh(2, LEFTOVERS).stdout) is is_member
@@ -101,7 +101,7 @@ def test_stand_ins_from_the_repository_follow_the_membership(
     cluster.sh(2, "touch /run/stand-in-drops-lines")
     with monkeypatch.context() as patch:
         patch.setattr(steps, "DELIVERY_TIMEOUT", 3.0)
-        with pytest.raises(NotInEffect, match="test line"):
+        with pytest.raises(PostconditionFailed, match="test line"):
             set_up(session, spec)
     cluster.sh(2, "rm /run/stand-in-drops-lines")
     set_up(session, spec)
@@ -121,7 +121,7 @@ def test_stand_ins_from_the_repository_follow_the_membership(
 def test_stand_ins_from_files_behind_a_firewall(cluster: Lab, firewall: str, enable: str, disable: str) -> None:
     cluster.exec(1, *install_packages([firewall]).argv, timeout=300)
     cluster.sh(1, enable, timeout=180)
-    options = ["--storage", SPEC.storage]
+    options = ["--storage", SPEC.storage_directory]
     for name in ("loki", "alloy"):
         checksum, path = cluster.exec(1, "sha256sum", f"/opt/{name}.deb").stdout.split()
         options += [f"--{name}-file", path, f"--{name}-sha256", checksum.upper()]

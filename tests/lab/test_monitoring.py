@@ -14,7 +14,7 @@ from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.session.shared_settings import put
+from nasclustergui.session.shared_settings import put_step
 from nasclustergui.subsystems.monitoring.dashboards import all_dashboards
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 from nasclustergui.subsystems.monitoring.metrics import node_metrics
@@ -34,7 +34,7 @@ from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "peer": False, "prometheus": 2}
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def manager(session: Session) -> MonitoringManager:
 
 
 def read(manager: MonitoringManager) -> MonitoringState:
-    manager.expire()
+    manager.invalidate_cache()
     return manager.read(JOB)
 
 
@@ -82,7 +82,7 @@ def test_dashboard_queries_are_valid_and_return_data(manager: MonitoringManager)
     for board in all_dashboards():
         for chart in board.panels:
             found = manager.query_instant(chart.query.replace(RATE_INTERVAL, "1m").replace("$node", "node1|node3"), JOB)
-            assert found or board.requirement or "temp" in chart.query, chart.title
+            assert found or board.requirement_text or "temp" in chart.query, chart.title
             assert not board.has_node_selector or {curve.labels["node"] for curve in found} <= {"node1"}, chart.title
 
 
@@ -118,16 +118,16 @@ def test_shared_settings_are_read_from_etcd(manager: MonitoringManager, session:
     rule = AlertRule("Büro/CPU", "cpu_percent", threshold=80, clear_threshold=70)
     seen = Acknowledgement("monitoring/cpu/node1", "anna", 1.0)
     key = f"{KEY_PREFIX}rules/{rule.name}"
-    steps = put("Save the rule", key, rule), put("Take care", f"{KEY_PREFIX}seen/{seen.key}", seen)
-    session.executor.run(Plan("Two", session.profile.name, steps, touches=("monitoring",)), Job("run"))
+    steps = put_step("Save the rule", key, rule), put_step("Take care", f"{KEY_PREFIX}seen/{seen.problem_key}", seen)
+    session.executor.run(Plan("Two", session.profile.name, steps, affected_resources=("monitoring",)), Job("run"))
     state = read(manager)
     assert rule in state.rules
-    assert (state.acknowledgements, state.is_shared, state.invalid_keys) == ((seen,), True, ())
+    assert (state.acknowledgements, state.uses_shared_store, state.invalid_keys) == ((seen,), True, ())
     session.etcd_client().put(key, "{}")
     state = read(manager)
     assert rule not in state.rules
     assert state.invalid_keys == (key,)
-    session.executor.run(Plan("Failed node", session.profile.name, (put("Delete", key, None, rule),)), Job("run"))
+    session.executor.run(Plan("Failed node", session.profile.name, (put_step("Delete", key, None, rule),)), Job("run"))
     assert read(manager).invalid_keys == ()
 
 
@@ -142,11 +142,11 @@ def test_charts_combine_history_and_live_samples(app: App, cluster: Lab) -> None
         return times[~np.isnan(values)]
 
     app.wait(lambda: all(len(known(f"node{n}")) > 1 for n in (1, 2, 3)), "values of all nodes")
-    assert charts.totals.cards["memory"].detail.text().count("missing") == 0
+    assert charts.totals.cards["memory"].detail.text().count("excluding") == 0
     charts.range_buttons[900].click()
     cluster.unplug(3)
     app.wait(lambda: "node3 Last seen" in memory.accessibleName(), "node3 to be old")
-    app.wait(lambda: "1 node missing" in charts.totals.cards["memory"].detail.text(), "the total to say so")
+    app.wait(lambda: "excluding 1 node" in charts.totals.cards["memory"].detail.text(), "the total to say so")
     last = known("node3")[-1]
     pause(3000)
     assert known("node3")[-1] == last

@@ -13,7 +13,7 @@ import pytest
 
 from nasclustergui.core import clock
 from nasclustergui.core.job import Job
-from nasclustergui.core.state_cache import TIME_FIELDS
+from nasclustergui.core.state_cache import READ_TIME_FIELDS
 from nasclustergui.machines.model import Link, NodeState
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
@@ -69,7 +69,7 @@ def voters(state: ClusterState) -> int:
 
 def is_healthy(state: ClusterState) -> bool:
     found = bricks(state)
-    return len(found) == 3 and all(brick.online for brick in found) and not pending(state) and not state.errors
+    return len(found) == 3 and all(brick.online for brick in found) and not pending(state) and not state.read_errors
 
 
 def scenario(lab: Lab) -> Iterator[tuple[str, Callable[[ClusterState], bool]]]:
@@ -91,17 +91,22 @@ def scenario(lab: Lab) -> Iterator[tuple[str, Callable[[ClusterState], bool]]]:
         lambda state: ServerStatus.DOWN in server_states(state) and voters(state) == 3,
     )
     lab.poweroff(3)
-    yield "a node was switched off", lambda state: state.nodes.nodes[2].link is Link.LOST and voters(state) == 2
+    yield (
+        "a node was switched off",
+        lambda state: state.nodes.nodes[2].connection_state is Link.LOST and voters(state) == 2,
+    )
     lab.poweron(3)
     yield "it was switched on", lambda state: is_healthy(state) and state.nodes.nodes[2].online and voters(state) == 3
 
 
 def take_snapshot(session: Session, what: str = "") -> Snapshot:
-    job = Job("look", quiet=True)
-    state = replace(session.read_all(job), nodes=session.machines.read())
+    job = Job("look", unlisted=True)
+    state = replace(session.read_all(job), nodes=session.nodes_manager.current_state())
     client = session.require_manager(ETCD).store().client
     key = "/cluster/config/global/timezone"
-    return Snapshot(what, time.time(), state, client.get_prefix("/cluster/config/").items, client.replay(key).events)
+    return Snapshot(
+        what, time.time(), state, client.get_prefix("/cluster/config/").items, client.key_history(key).events
+    )
 
 
 def wait_for_snapshot(session: Session, what: str, condition: Callable[[ClusterState], bool]) -> Snapshot:
@@ -117,23 +122,24 @@ def wait_for_snapshot(session: Session, what: str, condition: Callable[[ClusterS
 def without_times(state: ClusterState) -> dict[str, Any]:
     """Return the states without timestamps, and the nodes without their samples."""
     states = {
-        name: replace(now, **{t: 0.0 for t in TIME_FIELDS if hasattr(now, t)}) for name, now in state.states.items()
+        name: replace(now, **{t: 0.0 for t in READ_TIME_FIELDS if hasattr(now, t)})
+        for name, now in state.states_by_subsystem.items()
     }
     return {
         **states,
         "nodes": tuple(map(without_sample, state.nodes.nodes)),
-        "errors": {k: str(e) for k, e in state.errors.items()},
+        "errors": {k: str(e) for k, e in state.read_errors.items()},
     }
 
 
 def without_sample(node: NodeState) -> NodeState:
-    return replace(node, seen_at=None, sample=None)
+    return replace(node, last_seen_at=None, last_sample=None)
 
 
 def test_playback_shows_same_states_as_live_cluster(cluster: Lab, session: Session, tmp_path: Path) -> None:
     path = tmp_path / "lab.nasrec"
     file = RecordingFile.create(path, recording_metadata(session.profile))
-    session.record(Recorder(lambda _now: file))
+    session.start_recording(Recorder(lambda _now: file))
     session.start(lambda _name, _sample: None)
     client = session.require_manager(ETCD).store().client
     snapshots = []
@@ -145,7 +151,7 @@ def test_playback_shows_same_states_as_live_cluster(cluster: Lab, session: Sessi
     session.close()
     session.recorder.close()
     with closing(RecordingFile(path, write=True)) as written:
-        written.add(fetched.answers, fetched.streams)
+        written.add(fetched.source_listings, fetched.streams)
 
     playback = Playback([path])
     clock.set_playback_clock(playback.clock.now)
@@ -153,12 +159,12 @@ def test_playback_shows_same_states_as_live_cluster(cluster: Lab, session: Sessi
     try:
         played.start(lambda _name, _sample: None)
         for snapshot in (*snapshots, *reversed(snapshots)):
-            playback.clock.set(snapshot.at)
+            playback.clock.seek(snapshot.at)
             shown = take_snapshot(played)
             assert without_times(shown.state) == without_times(snapshot.state), snapshot.what
             assert shown.keys == snapshot.keys, snapshot.what
             assert shown.history == snapshot.history[-len(shown.history) :], snapshot.what
-        playback.clock.set(snapshots[5].at)
+        playback.clock.seek(snapshots[5].at)
         logs = recorded_logs(playback, "node1")
         assert logs.source("glusterfs/bricks/bricks-d1-data.log") is not None
         assert any("node3" in entry.text for entry in logs.entries if entry.at / 1e6 > snapshots[4].at)

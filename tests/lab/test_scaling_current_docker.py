@@ -83,4 +83,4 @@ def test_failing_engine_reports_its_error(cluster: Lab, session: Session) -> Non
     state = read(session)
     assert state.engines[0].error.startswith("Docker: ")
     assert columns.policy_rows(state)[0].badge == ("warn", "Scaling engine failing")
-    assert [each.version for each in run(session, plans.plan_remove_engine, ()).engines] == [0]
+    assert [each.installed_version for each in run(session, plans.plan_remove_engine, ()).engines] == [0]

@@ -32,12 +32,12 @@ VISIT = "while :; do curl -s -m 2 -o /dev/null http://{host}:8081/cgi-bin/work |
 
 
 def read(session: Session) -> ScalingState:
-    return ScalingManager(session).read_or_raise(Job("read", quiet=True))
+    return ScalingManager(session).read_or_raise(Job("read", unlisted=True))
 
 
 def run(session: Session, make: Callable[..., Plan], *arguments: object) -> ScalingState:
     plan = make(read(session), *arguments, session.profile.name)
-    session.executor.run(plan, Job("run"), confirmed=required_confirmation(plan, session.profile))
+    session.executor.run(plan, Job("run"), typed_confirmation=required_confirmation(plan, session.profile))
     return read(session)
 
 
@@ -65,7 +65,7 @@ def test_engine_is_installed_and_elects_leader(cluster: Lab, session: Session) -
         cluster.sh(n, f"mkdir {DROP_IN}; printf '[Service]\nEnvironment=SCALING_SECONDS=3\n' > {DROP_IN}/lab.conf")
     assert run(session, plans.plan_install_engine, ("node3",)).leader == "node3"
     now = run(session, plans.plan_install_engine, NODES)
-    assert [(each.running, each.up_to_date, each.is_manager) for each in now.engines] == [(True, True, True)] * 3
+    assert [(each.running, each.up_to_date, each.is_swarm_manager) for each in now.engines] == [(True, True, True)] * 3
     assert now.leader == "node3"
 
 
@@ -82,7 +82,7 @@ def test_scaling_follows_load_despite_leader_failure(cluster: Lab, session: Sess
     assert wait_until(lambda: read(session).decisions[0].state == "done", 30, pause=0.5)
     decisions = read(session).decisions[::-1]
     assert [each.number for each in decisions] == list(range(1, len(decisions) + 1))
-    assert [each.before for each in decisions] == [1, *(each.after for each in decisions[:-1])], (
+    assert [each.replicas_before for each in decisions] == [1, *(each.replicas_after for each in decisions[:-1])], (
         "each begins where one ended"
     )
     assert {each.state for each in decisions} == {"done"}
@@ -95,15 +95,15 @@ def test_query_policy_uses_prometheus(session: Session) -> None:
     run(session, plans.plan_save_policy, policy)
     assert wait_until(lambda: read(session).decisions[0].state == "observed", 30, pause=0.5), read(session)
     assert read(session).decisions[0].reason.startswith("The query was at 80.0")
-    tried = partial(ScalingManager(session).preview_policy, policy, 7.0, Job("try", quiet=True))
+    tried = partial(ScalingManager(session).preview_policy, policy, 7.0, Job("try", unlisted=True))
     wait_until(lambda: len(tried().decisions) > 1, 130, pause=3.0)  # A week of history has one value per minute
-    assert [each.after for each in tried().decisions[:2]] == [2, 3], "what Prometheus knows of the last week"
+    assert [each.replicas_after for each in tried().decisions[:2]] == [2, 3], "what Prometheus knows of the last week"
     run(session, plans.plan_save_policy, ScalingPolicy("web", "query", "nothing"))
-    assert wait_until(lambda: any(each.fault for each in read(session).statuses), 30, pause=0.5), read(session)
+    assert wait_until(lambda: any(each.has_error for each in read(session).statuses), 30, pause=0.5), read(session)
 
 
 def test_removal_leaves_no_files(cluster: Lab, session: Session) -> None:
     now = run(session, plans.plan_remove_engine, NODES[:2])
-    assert [each.version for each in now.engines] == [0, 0, 0]
+    assert [each.installed_version for each in now.engines] == [0, 0, 0]
     left = "find /etc /usr/local /var/lib/systemd -name '*nascluster-scaling*'"
     assert cluster.sh(1, left).stdout.split() == [DROP_IN], "what the test itself wrote"

@@ -131,7 +131,7 @@ def holding_cluster_lock(admin: Admin, who: str, title: str) -> Iterator[None]:
     with on_hub(admin.lab.name):
         client = EtcdClient(admin.profile.etcd, None)
         try:
-            hold = ClusterLock(lambda: client, who).hold(Plan(title, "lab", ()), Job(title), TIMEOUT)
+            hold = ClusterLock(lambda: client, who).acquire(Plan(title, "lab", ()), Job(title), TIMEOUT)
             try:
                 yield
             finally:

@@ -18,6 +18,6 @@ class TestEtcd(FollowingScenarios):
         command(lab, "services register typo --port 8080 --path /missing --yes")
         result = run_cli(lab, "balancer", "follow", "web", "typo", "--yes")
         assert result.returncode != 0
-        assert "no server was taken out" in " ".join(result.stderr.split())
+        assert "no server has been taken out" in " ".join(result.stderr.split())
         lab.exec(1, "test", "!", "-e", "/etc/nascluster-follow/web.json")
         wait_for_servers(lab, "node1:8080", "node2:8080")

@@ -19,7 +19,7 @@ from nasclustergui.cluster.setup.description import (
     StorageDescription,
 )
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
-from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.events import Severity
@@ -71,7 +71,7 @@ def check(*, confirms: bool = True, password: str = "lab-root", **changes: Any) 
 
 
 def obstacles(report: CheckReport) -> set[str]:
-    return {f"{finding.node}: {finding.text}" for finding in report.obstacles}
+    return {f"{finding.node}: {finding.text}" for finding in report.blocking_findings}
 
 
 def test_fresh_machines_pass() -> None:
@@ -89,15 +89,15 @@ def test_only_the_described_host_key_is_trusted_without_asking(cluster: Lab) -> 
         MACHINES[2],
     )
     report = check(confirms=False, machines=machines)
-    wrong, unknown = report.obstacles
+    wrong, unknown = report.blocking_findings
     assert list(report.machines) == ["nas1"]
-    assert "not the one in the description" in wrong.text
+    assert "not the one in the cluster description" in wrong.text
     assert isinstance(unknown.error, HostKeyUnknown)
 
 
 def test_missing_sudo_names_the_remedy(cluster: Lab) -> None:
     with fault(cluster, 1, "mv /usr/bin/sudo /usr/bin/sudo.away", "mv /usr/bin/sudo.away /usr/bin/sudo"):
-        (finding,) = check(password="lab-admin", ssh=SshDefaults(user="admin"), machines=MACHINES[:2]).obstacles
+        (finding,) = check(password="lab-admin", ssh=SshDefaults(user="admin"), machines=MACHINES[:2]).blocking_findings
     assert "install sudo and add admin" in finding.remedy
 
 
@@ -110,10 +110,10 @@ def test_key_replaces_the_passwords_and_keeps_other_keys(cluster: Lab) -> None:
     cluster.sh(3, "echo admin:different | chpasswd")
     with closing(Session(description.ssh_profile, credentials)) as session:
         assert log_in(description, session.nodes, credentials, Job(""), lambda _key: True) == {}
-        plan = Plan("Install keys", "office", key_steps(session, credentials))
+        plan = Plan("Install keys", "office", prepare_ssh_key_steps(session, credentials))
         assert [step.command.argv[0] for step in plan.steps] == ["ssh-keygen", *["ssh-copy-id"] * 3]
         session.executor.run(plan, Job(""))
-        assert key_steps(session, credentials) == ()
+        assert prepare_ssh_key_steps(session, credentials) == ()
     key = (Path.home() / ".ssh/id_ed25519.pub").read_text().strip()
     assert cluster.sh(1, "cat ~admin/.ssh/authorized_keys").stdout == f"# no newline\n{key} nasclustergui\n"
 

@@ -225,7 +225,7 @@ def test_reboot_check_reads_the_files_of_the_next_start(cluster: Lab) -> None:
         _status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
     finally:
         cluster.sh(1, "cp -a /root/ctdb /etc")
-    for finding in ("smbd would not start", "in ctdb.conf", "in public_addresses", "nodes file differs"):
+    for finding in ("smbd would not start", "in ctdb.conf", "in public_addresses", "nodes file does not match"):
         assert finding in answer
 
 

@@ -78,8 +78,8 @@ def run_form(window: FullWindow, form: FormDialog) -> None:
     if dialog.confirm_field is not None:
         window.type(dialog.confirm_field, dialog.plan.confirmation_name or "office")
     window.click(dialog.run_button)
-    window.wait(lambda: any(job.title == title and is_finished(job) for job in jobs.all), title, TIMEOUT)
-    job = next(job for job in jobs.all if job.title == title)
+    window.wait(lambda: any(job.title == title and is_finished(job) for job in jobs.listed_jobs), title, TIMEOUT)
+    job = next(job for job in jobs.listed_jobs if job.title == title)
     assert job.state is JobState.DONE, f"{job.error!r}\n{job.output}"
 
 

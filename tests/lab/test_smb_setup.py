@@ -7,9 +7,9 @@ from contextlib import closing
 import pytest
 
 from nasclustergui.local.profiles import load_profile
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
-from nasclustergui.subsystems.share.setup.model import BACKUP, UNFINISHED_BACKUP
+from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, UNFINISHED_SETUP_BACKUP_DIR
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.window.services_dialog import ServicesDialog
 from tests.lab.cluster import Lab
@@ -105,7 +105,7 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
     for n in (1, 2, 3):
         assert smbclient(clustered, wait_for_floating_address(clustered, n), f"mkdir node{n}").returncode == 0
         assert clustered.exec(n, "testparm", "-s", "--parameter-name=workgroup").stdout == "OFFICE\n"
-        assert clustered.sh(n, OWN_ADDRESSES).stdout.split() == [clustered.address(n)]
+        assert clustered.sh(n, NODE_ADDRESSES_SCRIPT).stdout.split() == [clustered.address(n)]
     assert clustered.exec(1, "ls", f"{MOUNT_POINT}/team").stdout.split() == ["node1", "node2", "node3"]
     assert load_profile(clustered.profile_path).share.nodes == ("node1", "node2", "node3")
     assert "already set up" in run_app(clustered, *SETUP, "--yes", "--ensure")
@@ -115,7 +115,7 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
 def test_setup_without_its_last_step_is_repeated(clustered: Lab) -> None:
     before = clustered.exec(2, "cat", "/etc/samba/smb.conf").stdout
     for n in (1, 2, 3):
-        clustered.exec(n, "mv", BACKUP, UNFINISHED_BACKUP)
+        clustered.exec(n, "mv", SAMBA_BACKUP_DIR, UNFINISHED_SETUP_BACKUP_DIR)
     run_app(clustered, *SETUP, "--yes")
     assert clustered.exec(2, "cat", "/etc/samba/smb.conf").stdout == before
     assert_own_shares_work(clustered)

@@ -13,7 +13,7 @@ import pytest
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import Cancelled, CommandTimeout, HostKeyChanged, LoginRefused, SudoRefused, Unreachable
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.remote.sampler import Sampler, sample_once
@@ -97,7 +97,7 @@ def is_running(lab: Lab, word: str) -> bool:
 def test_root_login_with_key(connect: Callable[..., SshNodes]) -> None:
     nodes = connect()
     nodes.connect_all(wait=30)
-    assert [nodes.link(name).state for name in nodes] == [LinkState.ONLINE] * 2
+    assert [nodes.link_info(name).state for name in nodes] == [LinkState.ONLINE] * 2
     result = nodes["node1"].run(Command(("gluster", "volume", "info")))
     assert (result.status, result.stdout, result.stderr) == (0, "", "No volumes present\n")
     odd = "a b'c\"d;e\n\udcff$HOME"
@@ -114,7 +114,7 @@ def test_exit_status_signal_and_locale(connect: Callable[..., SshNodes]) -> None
 
 def test_admin_with_password_and_sudo(connect: Callable[..., SshNodes], two: Lab) -> None:
     node = connect("admin", key=False)["node1"]
-    assert node.run(Command(("id", "-un"), root=False)).stdout == "admin\n"
+    assert node.run(Command(("id", "-un"), needs_root=False)).stdout == "admin\n"
     for _again in range(2):
         result = node.run(Command(("sh", "-c", "id -un; cat"), stdin=b"input"))
         assert (result.status, result.stdout, result.stderr) == (0, "root\ninput", "")
@@ -127,7 +127,7 @@ def test_wrong_sudo_password(connect: Callable[..., SshNodes]) -> None:
     node = connect("admin", sudo="falsch")["node1"]
     with pytest.raises(SudoRefused, match="sudo password for admin was rejected"):
         node.run(Command(("true",)))
-    assert node.run(Command(("true",), root=False)).status == 0
+    assert node.run(Command(("true",), needs_root=False)).status == 0
 
 
 def test_user_not_in_sudoers(connect: Callable[..., SshNodes], two: Lab) -> None:
@@ -152,7 +152,7 @@ def test_wrong_login_password(connect: Callable[..., SshNodes]) -> None:
     nodes = connect("admin", key=False, password="falsch")
     with pytest.raises(LoginRefused, match="the password for admin was rejected"):
         nodes["node1"].run(Command(("true",)))
-    assert nodes.link("node1").retry_at is None
+    assert nodes.link_info("node1").retry_at is None
 
 
 def test_changed_host_key(connect: Callable[..., SshNodes], two: Lab, tmp_path: Path) -> None:
@@ -209,7 +209,7 @@ class SamplerProbe:
         self.wait_for_samples("node1")
         self.wait_for_samples("node2")
 
-    def _on_sample(self, name: str, _sample: Sample) -> None:
+    def _on_sample(self, name: str, _sample: NodeMetricsSample) -> None:
         self.counts[name] += 1
 
     def wait_for_samples(self, name: str) -> None:
@@ -217,7 +217,7 @@ class SamplerProbe:
         wait_for(lambda: self.counts[name] >= start + 2, f"samples of {name}")
 
     def wait_for_state(self, name: str, state: LinkState) -> None:
-        wait_for(lambda: self.nodes.link(name).state is state, f"{name} {state}")
+        wait_for(lambda: self.nodes.link_info(name).state is state, f"{name} {state}")
 
 
 @pytest.fixture

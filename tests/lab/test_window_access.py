@@ -131,7 +131,7 @@ def test_login_is_requested_and_wrong_password_is_reported(app: App, cluster: La
     section.select("certificates")
     app.wait(lambda: section.tls is not None, "the certificates")
     assert section.tls is not None
-    assert all(one.encrypted and one.requires_client_cert and not one.fault for one in section.tls.endpoints)
+    assert all(one.encrypted and one.requires_client_cert and not one.read_error for one in section.tls.endpoints)
     app.shot(output, "lab-access-certificates")
     app.click(section.header.logout_button)
     app.wait(lambda: section.access is not None and section.access.admin_user == "", "nobody")
@@ -139,8 +139,8 @@ def test_login_is_requested_and_wrong_password_is_reported(app: App, cluster: La
 
 def test_denied_plan_offers_login_and_then_succeeds(app: App, cluster: Lab) -> None:
     section = open_access_tab(app)
-    app.wait(lambda: section.view.state is not None, "the members")
-    state = section.view.state
+    app.wait(lambda: section.poll_result.state is not None, "the members")
+    state = section.poll_result.state
     assert state is not None
     (member, *_others) = state.members
     upkeep = plan_defragment(state, "fra-storage", (member,))

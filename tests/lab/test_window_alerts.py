@@ -45,7 +45,7 @@ def counted_alerts(app: App) -> list[AlertGroup]:
 
 
 def wait_until_healthy(app: App) -> None:
-    app.wait(lambda: app.controller.verdict.state == "ok", "the cluster to be healthy", 180)
+    app.wait(lambda: app.controller.verdict.display_state == "ok", "the cluster to be healthy", 180)
 
 
 def save_screenshot(app: App, page: str, path: Path) -> None:
@@ -70,7 +70,7 @@ def test_power_cut_is_one_alert_and_one_incident_that_survives_a_restart(cluster
     with App.on(cluster) as app:
         app.page("timeline")
         app.wait(lambda: "loading" not in app.workspace.timeline.subtitle, "the past")
-        rows = app.workspace.timeline.tree.rows
+        rows = app.workspace.timeline.tree.tree_model
         top_rows = [rows.row(rows.index(position, 0)) for position in range(rows.rowCount())]
         (outage,) = [row for row in top_rows if row is not None and row.data.severity is Severity.CRITICAL]
         titles = {row.cells[0].text for row in outage.children}
@@ -91,7 +91,13 @@ def test_planned_reboot_is_maintenance_for_both_administrators(cluster: Lab, out
         def observe() -> bool:
             if not is_finished(job):
                 verdict = app.controller.verdict
-                verdicts.add((verdict.state, verdict.problem.todo if verdict.problem else (), verdict.alert_count))
+                verdicts.add(
+                    (
+                        verdict.display_state,
+                        verdict.most_urgent_problem.advice if verdict.most_urgent_problem else (),
+                        verdict.alert_count,
+                    )
+                )
             return is_finished(job)
 
         app.wait(lambda: observe() or app.controller.verdict.related_problems, "the expected problems")
@@ -190,4 +196,4 @@ def test_search_finds_the_last_key_and_opens_plans_without_running_them(cluster:
         assert app.workspace.plan_dialog is not None
         assert "node3" in app.workspace.plan_dialog.plan.title
         assert not app.workspace.plan_dialog.run_button.isEnabled()
-        assert app.jobs.all == []
+        assert app.jobs.listed_jobs == []

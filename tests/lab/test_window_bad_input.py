@@ -100,7 +100,7 @@ def assert_rejected(app: MonitoredApp, dialog: CreateVolumeDialog, text: str) ->
     app.qt.processEvents()
     assert not dialog.review_button.isEnabled(), repr(text)
     assert dialog.hint.text(), repr(text)
-    assert dialog.hint.text() == dialog.missing_input(), repr(text)
+    assert dialog.hint.text() == dialog.missing_input_text(), repr(text)
     QTest.keyClick(dialog, Qt.Key.Key_Return, Qt.KeyboardModifier.ControlModifier)
     assert dialog.isVisible()
     assert app.workspace.plan_dialog is None
@@ -236,9 +236,9 @@ def test_profile_dialog_rejects_invalid_hosts(cluster: Lab, output: Path) -> Non
         window.wait(lambda: window.opener.welcome is not None, "the welcome page")
         window.opener.new_cluster()
         dialog = window.dialog(ProfileDialog)
-        window.type(dialog.form.cluster.name, "typed")
-        window.click(dialog.form.nodes.add_button)
-        table = dialog.form.nodes.table
+        window.type(dialog.form.cluster_form.name, "typed")
+        window.click(dialog.form.nodes_form.add_button)
+        table = dialog.form.nodes_form.table
         for host in (f"10.77.0.11; touch {CANARY}", "a b", "it's", '"', "$(id)", "-oProxyCommand=x", "x" * 300):
             model = table.model()
             table.select_cell(0, "host")

@@ -85,7 +85,7 @@ def test_balancer_is_created_confirmed_deleted_and_rolled_back(app: App, output:
     confirm_pending(app, shown)
     app.wait(lambda: len(state(app).balancer("smb").serving_servers) == 3, "the servers of smb")  # type: ignore[union-attr]
     assert shown.select_row("smb")
-    choose(app, shown.body.delete)
+    choose(app, shown.body.delete_button)
     app.wait(lambda: state(app).balancer("smb") is None, "smb to be gone")
     app.frame.grab().save(str(output / "balancer-lab.png"))
     press(app, shown.banner._rollback_button)
@@ -95,7 +95,7 @@ def test_balancer_is_created_confirmed_deleted_and_rolled_back(app: App, output:
 def test_server_is_removed_and_added_again(app: App) -> None:
     shown = page(app)
     assert shown.select_row("web/node3")
-    choose(app, shown.body.delete)
+    choose(app, shown.body.delete_button)
     confirm_pending(app, shown)
     app.wait(lambda: len(state(app).balancers[0].servers) == 2, "node3 to be gone")
     assert shown.select_row("web")
@@ -127,7 +127,7 @@ def test_manually_edited_file_is_overwritten_from_other_node(app: App, cluster: 
     app.workspace.run_action("alerts.drift")
     app.wait(lambda: app.workspace.drift.tree.select_key("balancer/file/node2"), "the difference")
     assert {"edit", "adopt"} <= {
-        app.workspace.drift.row_actions[one].id for one in app.workspace.drift.applicable_buttons()
+        app.workspace.drift.actions_by_button[one].id for one in app.workspace.drift.applicable_buttons()
     }
     app.page("balancer")
     app.click(shown.banner._action_button)
@@ -135,7 +135,7 @@ def test_manually_edited_file_is_overwritten_from_other_node(app: App, cluster: 
     app.click(shown.body.dialog.review_button)
     app.finish(app.agree(app.plan()))
     confirm_pending(app, shown)
-    assert not state(app).differing_hosts
+    assert not state(app).hosts_with_config_drift
 
 
 def test_vip_is_created_and_moved(app: App, output: Path) -> None:
@@ -168,5 +168,5 @@ def test_statistics_chart_client_requests(app: App, cluster: Lab, output: Path) 
         return float((series.values[1:] * np.diff(series.times)).sum())
 
     app.wait(lambda: round(charted()) == 100, "the requests in the chart")
-    assert "connections" in shown.detail.hosts_card.shown()["node1"]
+    assert "connections" in shown.detail.hosts_card.values_by_name()["node1"]
     app.frame.grab().save(str(output / "balancer-lab-statistics.png"))

@@ -47,7 +47,7 @@ def section(app: App) -> BitrotSection:
     storage.run_action("gluster.bitrot:data")
     out = storage.findChild(BitrotSection)
     assert isinstance(out, BitrotSection)
-    app.wait(lambda: out.stack.showing() in ("empty", "content"), "the scrubbers")
+    app.wait(lambda: out.stack.current_view_name() in ("empty", "content"), "the scrubbers")
     again = QTimer(out)  # the section only refreshes on request, so simulate a user who refreshes regularly
     again.timeout.connect(out.reading.refresh)
     again.start(10_000)
@@ -141,7 +141,7 @@ def run_scrub(app: App, cluster: Lab, section: BitrotSection) -> None:
 
 
 def test_enable_configure_pause_and_resume(app: App, cluster: Lab, section: BitrotSection, output: Path) -> None:
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     app.shot(output, "lab-bitrot-off")
     section.enable_button.click()
     app.finish(app.agree(app.plan()))
@@ -183,22 +183,22 @@ def test_corruption_is_detected_and_healed_only_from_good_copies(
         corrupt(cluster, 2, path)
     corrupt(cluster, 2, "/dir/e")
     run_scrub(app, cluster, section)
-    found = lambda: {file.path for file in section.reading.value.corrupted} if section.reading.value else set()  # noqa: E731
+    found = lambda: {file.path for file in section.reading.value.corrupted_files} if section.reading.value else set()  # noqa: E731
     app.wait(lambda: len(found()) >= 4, "four corrupted files", 90)
     assert section.reading.value is not None
     assert set(FILES[:3]) <= found()
     assert found() - set(FILES[:3]) <= {"/dir/e", "/dir/e2"}
-    assert {file.brick for file in section.reading.value.corrupted} == {f"node2:{BRICK}"}
-    file = next(c for c in section.reading.value.corrupted if c.path == "/dir/a")
+    assert {file.brick for file in section.reading.value.corrupted_files} == {f"node2:{BRICK}"}
+    file = next(c for c in section.reading.value.corrupted_files if c.path == "/dir/a")
     section.tree.select_key(f"f/{file.gfid}/{file.brick}")
     app.wait(lambda: file.key in section.copies, "its replicas")
     assert section.card.buttons["heal"].isEnabled()
     app.shot(output, "lab-bitrot")
     # The other copies become corrupted while the plan is under review, so it must not run.
-    assert section.view is not None
+    assert section.section_data is not None
     volume = app.volume("data")
     assert volume is not None
-    outdated_plan = plan_heal_corrupted(volume, [file], section.copies, section.view.state, cluster.name)
+    outdated_plan = plan_heal_corrupted(volume, [file], section.copies, section.section_data.state, cluster.name)
     for n in (1, 3):
         corrupt(cluster, n, "/dir/a")
     assert isinstance(run_failing_plan(app, outdated_plan).error, PlanOutdated)
@@ -208,7 +208,7 @@ def test_corruption_is_detected_and_healed_only_from_good_copies(
     app.shot(output, "lab-bitrot-refused")
     assert cluster.exec(2, "test", "-f", f"{BRICK}/dir/a", check=False).returncode == 0
     # The remaining files can be healed.
-    others = [c for c in section.reading.value.corrupted if c.path != "/dir/a"]
+    others = [c for c in section.reading.value.corrupted_files if c.path != "/dir/a"]
     heal(app, section, others)
     for path in FILES[1:]:
         assert [checksum(cluster, n, path) for n in (1, 2, 3)] == [good[path]] * 3, path
@@ -230,8 +230,8 @@ def heal(app: App, section: BitrotSection, found: list[CorruptedFile]) -> None:
     assert message_box is not None
     message_box.close()
     app.wait(lambda: all(file.key in section.copies for file in found), "the replicas")
-    assert section.view is not None
-    plan = plan_heal_corrupted(volume, found, section.copies, section.view.state, app.session.profile.name)
+    assert section.section_data is not None
+    plan = plan_heal_corrupted(volume, found, section.copies, section.section_data.state, app.session.profile.name)
     app.workspace.show_plan(plan)
     app.finish(app.agree(app.plan()))
 
@@ -265,10 +265,10 @@ def test_command_line_and_disabling(app: App, cluster: Lab, section: BitrotSecti
     theme.apply_theme("light")
     volume = app.volume("data")
     assert volume is not None
-    assert section.view is not None
-    outdated_plan = plans.plan_disable(volume, section.view.state, cluster.name)
+    assert section.section_data is not None
+    outdated_plan = plans.plan_disable(volume, section.section_data.state, cluster.name)
     code, _out, err = cli(cluster, "disable", "--yes")
     assert code == 0, err
     error = run_failing_plan(app, outdated_plan).error
     assert isinstance(error, PlanOutdated | CommandFailed)
-    app.wait(lambda: section.stack.showing() == "empty", "detection to be off")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "detection to be off")

@@ -132,7 +132,7 @@ def wait_for_migration(app: App, job: Job, volume: str) -> None:
 
     def begun() -> bool:
         found = app.volume(volume)
-        return bool(found and any(sum(n.files for n in t.nodes) for t in found.tasks)) or is_finished(job)
+        return bool(found and any(sum(n.files for n in t.node_progress) for t in found.tasks)) or is_finished(job)
 
     app.wait(begun, "the first files to move", 60)
     assert not is_finished(job), (job.state, job.error, job.output)
@@ -258,7 +258,7 @@ def test_replicas_are_added_healed_and_removed_again(app: App, cluster: Lab, out
         app.wait(dialog.isVisible, "the dialog", 10)
         assert dialog.selected_spec() == ReplicaSpec(3)
         app.assign(dialog, ["node3:/bricks/d4", "node1:/bricks/d4"])
-        app.wait(dialog.review_button.isEnabled, dialog.missing_input(), 20)
+        app.wait(dialog.review_button.isEnabled, dialog.missing_input_text(), 20)
         app.shot(output, "lab-more-copies", dialog)
         app.finish(app.agree(app.review(dialog)), 180)
         app.wait_volume("pairs", lambda v: v.replica == 3 and v.heal_pending == 0, "three healed copies")
@@ -340,7 +340,7 @@ def test_node_is_powered_off_during_removal(app: App, cluster: Lab, output: Path
             job = start_removal(app, "deep", brick(3, 5, "deep"))
             wait_for_migration(app, job, "deep")
             cluster.poweroff(3)
-        app.wait(lambda: "paused" in job.step or is_finished(job), "the job to see it", 60)
+        app.wait(lambda: "paused" in job.activity_text or is_finished(job), "the job to see it", 60)
         assert not is_finished(job), (job.error, job.output)
         assert len(bricks_of(cluster, "deep")) == 3
         assert job.progress is None or job.progress < 1
@@ -382,7 +382,7 @@ def test_lack_of_space_blocks_commit_until_space_is_freed(app: App, cluster: Lab
         assert contents(cluster) == before
         ended = TaskState.COMPLETED
         app.wait_volume(
-            "full", lambda v: any(n.failures for t in v.tasks for n in t.nodes if t.state is ended), "its end"
+            "full", lambda v: any(n.failures for t in v.tasks for n in t.node_progress if t.state is ended), "its end"
         )
         assert describe_sets(app.workspace.services["gluster"], "full").count("Removing") == 1
         app.shot(output, "lab-remove-bricks-failures")
@@ -417,7 +417,7 @@ def test_forced_removal_leaves_files_and_requires_typed_confirmation(app: App, c
         plan = app.plan()
         assert plan.plan.risk is Risk.DESTRUCTIVE
         assert "disappear from the volume" in plan.plan.consequences[0].title
-        assert any("will not migrate files" in prompt for prompt in plan.plan.prompts)
+        assert any("will not migrate files" in prompt for prompt in plan.plan.auto_confirmed_prompts)
         stays = files_on_brick(cluster, 2, 7, "leave")
         app.finish(app.agree(plan))
         assert bricks_of(cluster, "leave") == [brick(1, 7, "leave")]

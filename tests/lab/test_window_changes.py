@@ -75,14 +75,14 @@ def fill(other: EtcdClient, prefix: str, count: int, value: str = "v") -> None:
 
 def feed_rows(section: ChangeViews) -> list[tuple[str, ...]]:
     """Return (kind, key, values) for each row of the live feed, newest first."""
-    model = section.live.tree.rows
+    model = section.live.tree.tree_model
     rows = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
     return [tuple(cell.text.replace("\u00a0", " ") for cell in row.cells[1:4]) for row in rows if row is not None]
 
 
 def take_screenshots(app: App, output: Path, name: str) -> None:
     """Take screenshots in two window sizes and in the dark theme."""
-    for toast in app.frame.toasts.shown:
+    for toast in app.frame.toasts.visible_toasts:
         toast.close_toast()
     app.workspace.dock.hide()
     for size in ((1280, 800), (1440, 900)):
@@ -117,13 +117,13 @@ def test_live_feed_pauses_and_hides_heartbeats(app: App, other: EtcdClient, sect
     live.tree.select_key(next(row.key for row in _rows(section) if row.cells[2].text.endswith("nginx")))
     assert '~   "image": "nginx:1.25"' in diff_text(live.diff)
     take_screenshots(app, output, "changes-live")
-    app.workspace.services["etcd"].tabs.filter.setText("workgroup")
+    app.workspace.services["etcd"].tabs.filter_field.setText("workgroup")
     assert len(feed_rows(section)) == 2
-    app.workspace.services["etcd"].tabs.filter.clear()
+    app.workspace.services["etcd"].tabs.filter_field.clear()
 
 
 def _rows(section: ChangeViews) -> list:
-    model = section.live.tree.rows
+    model = section.live.tree.tree_model
     return [row for n in range(model.rowCount()) if (row := model.row(model.index(n, 0))) is not None]
 
 
@@ -140,7 +140,7 @@ def test_lost_connection_is_shown_and_feed_resumes(
     finally:
         for n in cluster.spec.etcd_numbers:
             cluster.sh(n, "systemctl kill -s CONT etcd.service")
-    other.put("/cluster/config/one", "2", seconds=60)
+    other.put("/cluster/config/one", "2", timeout_seconds=60)
     app.wait(lambda: feed_rows(section)[0] == ("Changed", "/cluster/config/one", "1 → 2"), "the change after it")
     other.txn([], [Delete("/cluster/config/one")])
 
@@ -243,7 +243,7 @@ def test_compacted_history_is_reported(app: App, cluster: Lab, other: EtcdClient
     assert [v.value for v in view.history.versions] == [b"3", b"2"]
     assert "compacted" in view.status_label.text()
     section.show_comparison(b"/cluster/config/", 2)
-    app.wait(lambda: section.compare.stack.showing() == "failed", "the refusal")
+    app.wait(lambda: section.compare.stack.current_view_name() == "failed", "the refusal")
 
 
 def test_export_delete_and_import_a_large_prefix(
@@ -274,14 +274,14 @@ def test_export_delete_and_import_a_large_prefix(
     app.wait(lambda: job.progress is not None and job.progress > 0.02, "the first keys to go")
     job.cancel()
     app.wait(lambda: is_finished(job), "the end")
-    left = other.count(prefix)[0]
+    left = other.count_and_revision(prefix)[0]
     assert 0 < left < LARGE_KEY_COUNT
     told = [line for _at, _node, line in job.output if "keys deleted" in line]
     gone = f"{LARGE_KEY_COUNT + 1 - left:,} of {LARGE_KEY_COUNT + 1:,} keys deleted."
     assert any(gone in line for line in told), (gone, told)
     view.delete_button.click()
     app.finish(app.agree(app.plan()))
-    assert other.count(prefix)[0] == 0
+    assert other.count_and_revision(prefix)[0] == 0
     assert "20,001 keys" in audit_file().read_text()
     backups = sorted((tmp_path / "backups").iterdir())
     assert len(backups) == 2
@@ -294,7 +294,7 @@ def test_export_delete_and_import_a_large_prefix(
     job.cancel()
     app.wait(lambda: is_finished(job), "the end")
     app.wait(lambda: _pending_imports(section) < LARGE_KEY_COUNT, "what is left")
-    assert _pending_imports(section) == LARGE_KEY_COUNT + 1 - other.count(prefix)[0]
+    assert _pending_imports(section) == LARGE_KEY_COUNT + 1 - other.count_and_revision(prefix)[0]
     app.click(view.import_view.review_button)
     job = app.agree(app.plan())
     app.wait(lambda: is_finished(job), "the end", 120)
@@ -305,12 +305,12 @@ def test_export_delete_and_import_a_large_prefix(
     restored = other.get(f"{prefix}binary")
     assert restored is not None
     assert restored.value == b"\xff\xfe"
-    assert other.count(prefix)[0] == LARGE_KEY_COUNT + 1
+    assert other.count_and_revision(prefix)[0] == LARGE_KEY_COUNT + 1
 
 
 def _pending_imports(section: ChangeViews) -> int:
     preview = section.prefixes.import_view.preview
-    return len(preview.entries) if preview is not None else 0
+    return len(preview.differences) if preview is not None else 0
 
 
 def test_import_rejects_invalid_values_and_deletes_extra_keys(
@@ -362,7 +362,7 @@ def test_keys_changed_after_the_backup_are_kept(
     app.wait(lambda: is_finished(job), "the end")
     assert isinstance(job.error, PlanOutdated)
     assert "299 of 300 keys deleted. 1 has changed since the backup and is kept: /cluster/stays/00007" in str(job.error)
-    assert other.count(prefix)[0] == 1
+    assert other.count_and_revision(prefix)[0] == 1
 
 
 def test_leader_fails_during_a_deletion(
@@ -384,7 +384,7 @@ def test_leader_fails_during_a_deletion(
     app.finish(job)
     assert any("6,000 of 6,000 keys deleted." in line for _at, _node, line in job.output), job.output
     cluster.sh(n, "systemctl reset-failed etcd.service; systemctl start etcd.service", timeout=60)
-    assert other.count(prefix)[0] == 0
+    assert other.count_and_revision(prefix)[0] == 0
     pause(10)
 
 

@@ -89,7 +89,7 @@ def test_mounts_are_separated_from_daemons_and_named_in_plans(
     app: App, cluster: Lab, profile: Path, output: Path
 ) -> None:
     section = open_section(app, ClientsSection, "clients")
-    app.wait(lambda: section.stack.showing() == "empty", "the empty place: only daemons are connected")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "the empty place: only daemons are connected")
     with Mount(cluster, "data", 2) as near, ExternalMount(cluster, "data"):
         near.write_many(20, 262_144)
         section.read()
@@ -97,9 +97,9 @@ def test_mounts_are_separated_from_daemons_and_named_in_plans(
         assert section.listing is not None
         internal, external = sorted(section.listing.without_daemons, key=lambda client: client.host)
         assert (internal.host, internal.kind, internal.mount_point) == ("node2", ClientKind.MOUNT, POINT)
-        assert (external.host, external.kind, external.processes) == ("node4", ClientKind.OUTSIDE, 1)
+        assert (external.host, external.kind, external.min_process_count) == ("node4", ClientKind.EXTERNAL_HOST, 1)
         assert len(internal.bricks) == len(external.bricks) == 3
-        assert internal.sent > 3 * 20 * 262_144 > 20 * internal.received  # three replicas
+        assert internal.bytes_sent > 3 * 20 * 262_144 > 20 * internal.bytes_received  # three replicas
         daemons = [client for client in section.listing.clients if client.kind is ClientKind.DAEMON]
         assert {(client.host, client.name) for client in daemons} == {
             (f"node{n}", "Self-heal daemon") for n in (1, 2, 3)
@@ -164,7 +164,7 @@ def test_plan_says_clients_are_unknown_after_the_timeout(app: App, cluster: Lab,
 
 def test_profiling_starts_on_request_and_reports_traffic(app: App, cluster: Lab, profile: Path, output: Path) -> None:
     section = open_section(app, PerformanceSection, "performance")
-    app.wait(lambda: section.stack.showing() == "empty", "the offer to start")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "the offer to start")
     app.shot(output, "lab-performance-off")
     app.click(section.start)
     app.finish(app.agree(app.plan()))
@@ -173,22 +173,25 @@ def test_profiling_starts_on_request_and_reports_traffic(app: App, cluster: Lab,
         mount.write_many(30, 8192, prefix="p")
         cluster.sh(4, f"cat {POINT}/p* > /dev/null")
         app.wait(lambda: _calls(section, "WRITE") >= 90, "30 writes on each of three bricks", 60)
-        app.wait(lambda: section.stack.showing() == "content", "the table")
+        app.wait(lambda: section.stack.current_view_name() == "content", "the table")
         shown = section.profile_panel.selected_profile()
         assert shown is not None
         assert shown.written >= 3 * 30 * 8192
         assert any(block.writes for block in shown.blocks if block.size == 8192)
         app.shot(output, "lab-performance")
+        code, _out, err = cli(cluster, profile, "volume", "profile", "data", "info", "--brick", "node9:/typo")
+        assert code != 0
+        assert "no statistics for a brick “node9:/typo”" in err
         code, out, _err = cli(cluster, profile, "volume", "profile", "data", "info", "--json")
         assert code == 0
         assert sum(f["calls"] for brick in json.loads(out) for f in brick["fops"] if f["name"] == "WRITE") >= 90
         section.view_selector.setCurrentIndex(1)
         section.top_panel.metric_combo.setCurrentIndex(section.top_panel.metric_combo.findData(TopMetric.WRITE.value))
         app.click(section.top_panel.read_button)
-        app.wait(lambda: section.top_panel.stack.showing() in ("content", "empty"), "the first list")
+        app.wait(lambda: section.top_panel.stack.current_view_name() in ("content", "empty"), "the first list")
         mount.write_many(10, 4096, prefix="q")
         app.click(section.top_panel.read_button)
-        app.wait(lambda: section.top_panel.stack.showing() == "content", "the files")
+        app.wait(lambda: section.top_panel.stack.current_view_name() == "content", "the files")
         app.shot(output, "lab-performance-top")
         code, out, _err = cli(cluster, profile, "volume", "top", "data", "write", "--json")
         assert code == 0
@@ -203,7 +206,7 @@ def test_profiling_starts_on_request_and_reports_traffic(app: App, cluster: Lab,
     section.view_selector.setCurrentIndex(0)
     app.click(section.stop)
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: section.stack.showing() == "empty", "profiling to be off")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "profiling to be off")
     assert "diagnostics.latency-measurement: on" not in cluster.sh(1, f"{CLI} volume info data").stdout
     code, _out, err = cli(cluster, profile, "volume", "profile", "data", "info")
     assert (code, "profiling is not enabled for volume data" in err) == (1, True)
@@ -218,7 +221,7 @@ def test_stopped_volume_has_no_clients(app: App, cluster: Lab, profile: Path) ->
     app.do(VolumeAction.STOP, "data")
     app.wait_volume("data", lambda v: v.status is VolumeStatus.STOPPED, "stopped")
     section = open_section(app, ClientsSection, "clients")
-    app.wait(lambda: section.stack.showing() == "empty", "the empty place")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "the empty place")
     code, _out, err = cli(cluster, profile, "volume", "clients", "data")
     assert (code, "not started" in err) == (2, True)
     app.workspace.services["gluster"].show_table()

@@ -97,14 +97,15 @@ def open_tab(app: App, what: str) -> CoordinationSection:
     section = app.workspace.services["etcd"].section("coordination")
     assert isinstance(section, CoordinationSection)
     app.wait(
-        lambda: section.coordination is not None and section.stack.showing() == "content", "the section to be read"
+        lambda: section.coordination is not None and section.stack.current_view_name() == "content",
+        "the section to be read",
     )
     return section
 
 
 def texts(view: TablePane, key: str) -> list[str]:
     """Return the cell texts of a row, or [] if it does not exist."""
-    row = view.tree.rows.row(view.tree.rows.find(key))
+    row = view.tree.tree_model.row(view.tree.tree_model.find(key))
     return [cell.text for cell in row.cells] if row is not None else []
 
 
@@ -152,7 +153,7 @@ def test_lock_interoperates_with_etcdctl(app: App, cluster: Lab, output: Path) -
         assert read_line(other).startswith(f"{LOCK}/")  # etcdctl now holds the lock
         app.wait(lambda: texts(section.queues, f"queue:{LOCK}")[2:4] == ["Held", "0"], "etcdctl's lock")
         job = acquire(app, section)
-        app.wait(lambda: "1 ahead in the queue" in job.waits_for, "our job to wait")
+        app.wait(lambda: "1 ahead in the queue" in job.waiting_for_text, "our job to wait")
         app.shot(output, "lab-coordination-waits")
         assert not is_finished(job)
     app.finish(job)
@@ -165,7 +166,7 @@ def test_force_release_requires_typing_the_name(app: App, cluster: Lab, output: 
     with etcdctl(cluster, "lock", LOCK) as other:
         assert read_line(other).startswith(LOCK)
         waiting = acquire(app, section)
-        app.wait(lambda: waiting.waits_for, "our job to wait")
+        app.wait(lambda: waiting.waiting_for_text, "our job to wait")
         choose(app, section.queues, f"queue:{LOCK}")
         assert section.release_button.text() == "Force release…"
         assert section.release_button.isEnabled()
@@ -187,7 +188,7 @@ def test_cancelled_wait_leaves_no_queue_entry(app: App, cluster: Lab) -> None:
     with etcdctl(cluster, "lock", LOCK) as other:
         assert read_line(other).startswith(LOCK)
         job = acquire(app, section)
-        app.wait(lambda: job.waits_for, "our job to wait")
+        app.wait(lambda: job.waiting_for_text, "our job to wait")
         job.cancel()
         app.wait(lambda: is_finished(job), "its end")
         assert job.state is JobState.CANCELLED
@@ -200,7 +201,7 @@ def test_lost_lock_is_reported(app: App, cluster: Lab, output: Path) -> None:
     lease = keys(cluster, LOCK)[0].rpartition("/")[2]
     etcd.etcdctl(cluster.spec, "lease", "revoke", lease)
     app.wait(lambda: texts(section.queues, f"lost:{lease}")[2:3] == ["Lost"], "the loss in the table")
-    app.wait(lambda: any("no longer holds" in toast.text for toast in app.frame.toasts.shown), "the toast", 40)
+    app.wait(lambda: any("no longer holds" in toast.text for toast in app.frame.toasts.visible_toasts), "the toast", 40)
     app.shot(output, "lab-coordination-lost")
 
 
@@ -238,7 +239,7 @@ def test_leases(app: App, cluster: Lab, output: Path) -> None:
     app.click(section.grant_button)
     job = app.finish(run_dialog_plan(app, fill(app, section)))
     number = next(text.split()[1] for _at, _node, text in job.output if text.startswith("lease "))
-    nodes = [section.leases.tree.rows.row(section.leases.tree.rows.index(i, 0)) for i in range(3)]
+    nodes = [section.leases.tree.tree_model.row(section.leases.tree.tree_model.index(i, 0)) for i in range(3)]
     assert any("Heartbeat of node" in row.cells[4].text for row in nodes if row is not None)
     choose(app, section.leases, f"lease:{number}")
     app.click(section.keep_button)

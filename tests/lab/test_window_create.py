@@ -9,7 +9,7 @@ from PySide6.QtTest import QTest
 
 from nasclustergui.core.errors import OutcomeUnknown
 from nasclustergui.core.job import JobState
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
@@ -59,11 +59,13 @@ def test_first_volume_can_be_mounted_with_shown_instructions(app: App, cluster: 
     app.fill_volume_form(dialog, "my-files", VolumeType.REPLICATE, replicas=3)
     app.assign(dialog, disks(3))
     plan = app.review(dialog)
-    assert f"{size(dialog.draft.usable_bytes())} usable" in [
+    assert f"{format_size(dialog.draft.usable_bytes())} usable" in [
         consequence.title for consequence in plan.plan.consequences
     ]
     app.finish(app.agree(plan))
-    app.wait(lambda: any("my-files is ready" in toast.text for toast in app.frame.toasts.shown), "the message", 10)
+    app.wait(
+        lambda: any("my-files is ready" in toast.text for toast in app.frame.toasts.visible_toasts), "the message", 10
+    )
     app.workspace.run_action("gluster.mount:my-files")
     (mounting,) = (
         widget for widget in app.qt.topLevelWidgets() if isinstance(widget, MountDialog) and widget.isVisible()
@@ -174,14 +176,14 @@ def test_volume_can_be_created_by_keyboard_only(app: App, cluster: Lab) -> None:
                 break
             QTest.keyClick(dialog.disks, Qt.Key.Key_Down)
         QTest.keyClick(dialog.disks, Qt.Key.Key_Return)
-    app.wait(dialog.review_button.isEnabled, f"a complete volume; {dialog.missing_input()}", 20)
+    app.wait(dialog.review_button.isEnabled, f"a complete volume; {dialog.missing_input_text()}", 20)
     QTest.keyClick(dialog, Qt.Key.Key_Return, CTRL)
     plan = app.plan()
-    before = {job.number for job in app.jobs.all}
+    before = {job.number for job in app.jobs.listed_jobs}
     assert plan.focusWidget() is plan.run_button
     QTest.keyClick(plan.run_button, Qt.Key.Key_Space)
-    app.wait(lambda: {job.number for job in app.jobs.all} - before, "the job", 10)
-    app.finish(app.jobs.all[0])
+    app.wait(lambda: {job.number for job in app.jobs.listed_jobs} - before, "the job", 10)
+    app.finish(app.jobs.listed_jobs[0])
     volume = app.wait_volume("keys", lambda v: all(b.online for b in v.bricks), "created and started")
     assert [brick.node for brick in volume.bricks] == ["node1", "node2", "node3"]
     assert [brick.host for brick in volume.bricks] == ["store1", "store2", "store3"]

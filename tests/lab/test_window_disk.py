@@ -92,7 +92,7 @@ def open_wizard(app: App, name: str, action: VolumeAction, brick: str = "") -> D
         assert row is not None
         menu = app.workspace.services["gluster"]._context_menu(row)
         assert menu is not None
-        words = {VolumeAction.FAILED_DISK: "Replace failed disk…", VolumeAction.REPLACE_BRICK: "Replace brick…"}
+        words = {VolumeAction.REPLACE_FAILED_DISK: "Replace failed disk…", VolumeAction.REPLACE_BRICK: "Replace brick…"}
         text = words.get(action, "Reset brick…")
         entries = [entry for submenu in (menu, *menu.findChildren(QMenu)) for entry in submenu.actions()]
         next(entry for entry in entries if entry.text() == text).trigger()
@@ -121,16 +121,16 @@ def selected_fault(dialog: DiskWizard) -> BrickFault:
 
 def select_destination(app: App, dialog: DiskWizard, key: str) -> None:
     """Select a disk such as "node4:/bricks/d1" as the destination, using the keyboard."""
-    if not dialog.remedy_choice.radios[BrickRemedy.ELSEWHERE].isChecked():
-        app.click(dialog.remedy_choice.radios[BrickRemedy.ELSEWHERE])
+    if not dialog.remedy_choice.radios[BrickRemedy.REPLACE_BRICK].isChecked():
+        app.click(dialog.remedy_choice.radios[BrickRemedy.REPLACE_BRICK])
     app.wait(lambda: dialog.remedy_choice.disks.select_key(key), f"the disk {key}", 30)
     QTest.keyClick(dialog.remedy_choice.disks, Qt.Key.Key_Return)
     assert dialog.remedy_choice.disk_slot.disk is not None
-    app.wait(lambda: "Checking" not in dialog.missing_input(), "what lies there", 20)
+    app.wait(lambda: "Checking" not in dialog.missing_input_text(), "what lies there", 20)
 
 
 def review(app: App, dialog: DiskWizard) -> PlanDialog:
-    app.wait(dialog.review_button.isEnabled, f"a plan; {dialog.missing_input()}", 20)
+    app.wait(dialog.review_button.isEnabled, f"a plan; {dialog.missing_input_text()}", 20)
     app.click(dialog.review_button)
     return app.plan()
 
@@ -157,7 +157,7 @@ def test_dead_disk_is_replaced_at_same_path(app: App, cluster: Lab, output: Path
         assert selected_fault(dialog) is BrickFault.DISK_ERRORS
         # GlusterFS still reports it as online
         assert any("may be failing" in line.text() for line in dialog.diagnosis_panel.message_labels)
-        assert not dialog.remedy_choice.radios[BrickRemedy.SAME_PATH].isEnabled()
+        assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
         app.shot(output, "lab-disk-may-be-failing", dialog)
         dialog.reject()
 
@@ -178,7 +178,7 @@ def test_dead_disk_is_replaced_at_same_path(app: App, cluster: Lab, output: Path
         cluster.exec(3, "umount", "/bricks/d1")
         refresh_diagnosis(app, dialog)
         assert selected_fault(dialog) is BrickFault.NOT_MOUNTED
-        assert not dialog.remedy_choice.radios[BrickRemedy.SAME_PATH].isEnabled()
+        assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
         result = cli(cluster, "failed-disk", "data", "--brick", brick, "--yes")
         assert result.returncode == 2
         assert "would fill the system disk" in result.stderr
@@ -187,14 +187,14 @@ def test_dead_disk_is_replaced_at_same_path(app: App, cluster: Lab, output: Path
         mount.write_many(10, 4096, prefix="late")
         refresh_diagnosis(app, dialog)
         assert selected_fault(dialog) is BrickFault.DIRECTORY_MISSING
-        app.click(dialog.remedy_choice.radios[BrickRemedy.SAME_PATH])
+        app.click(dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK])
         app.shot(output, "lab-disk-same-place", dialog)
         plan = review(app, dialog)
         assert plan.plan.risk is Risk.CAUTION
         plan.resize(1000, 780)
         app.shot(output, "lab-disk-plan", plan)
         job = app.agree(plan)
-        app.wait(lambda: is_finished(job) or job.step.startswith("Healing node3"), "the heal")
+        app.wait(lambda: is_finished(job) or job.activity_text.startswith("Healing node3"), "the heal")
         app.shot(output, "lab-disk-heal")
         app.finish(job)
         assert "is complete" in str(job.output)
@@ -215,16 +215,16 @@ def test_brick_that_fails_again_during_heal_is_recovered(app: App, cluster: Lab)
         cluster.sh(2, "rm -rf /bricks/d2/gone")
         kill_brick(cluster, 2, "/bricks/d2/gone")  # its health check would otherwise take up to 50 s
         app.wait_volume("gone", lambda v: v.bricks[1].online is False, "its dead brick")
-        dialog = open_wizard(app, "gone", VolumeAction.FAILED_DISK)
+        dialog = open_wizard(app, "gone", VolumeAction.REPLACE_FAILED_DISK)
         assert (dialog.brick, selected_fault(dialog)) == ("node2:/bricks/d2/gone", BrickFault.DIRECTORY_MISSING)
         job = app.agree(review(app, dialog))
-        app.wait(lambda: is_finished(job) or job.step.startswith("Healing node2"), "the heal")
+        app.wait(lambda: is_finished(job) or job.activity_text.startswith("Healing node2"), "the heal")
         kill_brick(cluster, 2, "/bricks/d2/gone")
         assert "went offline during the heal" in wait_for_failure(app, job)
 
         app.wait_volume("gone", lambda v: v.bricks[1].online is False, "its dead brick")
         # the reopened wizard continues from the current state
-        dialog = open_wizard(app, "gone", VolumeAction.FAILED_DISK)
+        dialog = open_wizard(app, "gone", VolumeAction.REPLACE_FAILED_DISK)
         assert selected_fault(dialog) is BrickFault.PROCESS_DOWN
         assert dialog.remedy_choice.remedy() is BrickRemedy.RESTART
         app.finish(app.agree(review(app, dialog)))
@@ -251,7 +251,7 @@ def test_brick_moves_to_another_node_and_resumes_after_cancel(app: App, cluster:
         dialog.resize(1120, 780)
         app.shot(output, "lab-disk-elsewhere", dialog)
         job = app.agree(review(app, dialog))
-        app.wait(lambda: is_finished(job) or job.step.startswith("Healing node4"), "the heal")
+        app.wait(lambda: is_finished(job) or job.activity_text.startswith("Healing node4"), "the heal")
         job.cancel()
         app.wait(lambda: is_finished(job), "the end")
         assert job.state is JobState.CANCELLED
@@ -297,7 +297,7 @@ def test_only_good_copy_is_kept_unless_loss_is_confirmed(app: App, cluster: Lab,
         app.wait(lambda: app.workspace.plan_dialog is None, "the plan to be closed", 10)
 
         # node2's disk is healthy, so its brick is only restarted
-        dialog = open_wizard(app, "pair", VolumeAction.FAILED_DISK)
+        dialog = open_wizard(app, "pair", VolumeAction.REPLACE_FAILED_DISK)
         assert (dialog.brick, dialog.remedy_choice.remedy()) == ("node2:/bricks/d4/pair", BrickRemedy.RESTART)
         app.finish(app.agree(review(app, dialog)))
         assert checksums(cluster, 2, "/bricks/d4/pair") == checksums(cluster, 1, POINT)
@@ -314,7 +314,7 @@ def test_full_disk_is_not_failed_and_bad_destinations_are_refused(app: App, clus
         cluster.sh(4, "fallocate -l $(($(df -B1 --output=avail /bricks/d1 | tail -1) - 30000000)) /bricks/d1/fat")
         kill_brick(cluster, 3, "/bricks/d2/full")
         app.wait_volume("full", lambda v: v.bricks[2].online is False, "its dead brick")
-        dialog = open_wizard(app, "full", VolumeAction.FAILED_DISK)
+        dialog = open_wizard(app, "full", VolumeAction.REPLACE_FAILED_DISK)
         assert selected_fault(dialog) is BrickFault.FULL
         assert any("has not failed" in line.text() for line in dialog.diagnosis_panel.message_labels)
         dialog.reject()
@@ -347,16 +347,16 @@ def test_disk_unmounted_after_review_does_not_fill_system_disk(app: App, cluster
     cluster.sh(4, "rm -rf /bricks/d3/late")
     kill_brick(cluster, 4, "/bricks/d3/late")
     app.wait_volume("late", lambda v: v.bricks[2].online is False, "its dead brick")
-    dialog = open_wizard(app, "late", VolumeAction.FAILED_DISK)
+    dialog = open_wizard(app, "late", VolumeAction.REPLACE_FAILED_DISK)
     plan = review(app, dialog)
     cluster.exec(4, "umount", "/bricks/d3")
     assert "no longer a disk mounted at /bricks/d3 on node4" in wait_for_failure(app, app.agree(plan))
     assert cluster.sh(4, "ls -A /bricks/d3").stdout == ""
-    dialog = open_wizard(app, "late", VolumeAction.FAILED_DISK)
+    dialog = open_wizard(app, "late", VolumeAction.REPLACE_FAILED_DISK)
     assert selected_fault(dialog) is BrickFault.NOT_MOUNTED
     fresh_disk(cluster, 4, 3)
     refresh_diagnosis(app, dialog)
-    app.click(dialog.remedy_choice.radios[BrickRemedy.SAME_PATH])
+    app.click(dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK])
     app.finish(app.agree(review(app, dialog)))
     delete_volume(cluster, app, "late")
 

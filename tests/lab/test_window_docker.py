@@ -59,12 +59,12 @@ def _no_dialog_is_left(app: SwarmApp) -> Iterator[None]:
 def test_nodes_form_swarm(app: SwarmApp) -> None:
     assert not app.state.swarm_id
     app.finish(app.agree(app.review(app.form(action="docker.init"))))
-    app.wait(lambda: app.state.quorum and app.state.manager_count == 1, "a Swarm of one manager")
+    app.wait(lambda: app.state.has_quorum and app.state.manager_count == 1, "a Swarm of one manager")
     app.finish(app.agree(app.fill(app.form(action="docker.join:node2"), manager=True)))
     app.wait(lambda: app.state.manager_count == 2, "the second manager")
     app.finish(app.agree(app.fill(app.form(action="docker.join"), manager=False)))
     app.wait(lambda: [each.name for each in app.state.members if each.ready] == ALL, "three nodes")
-    assert [each.manager for each in app.state.members] == [True, True, False]
+    assert [each.is_manager for each in app.state.members] == [True, True, False]
 
 
 def test_service_is_created_scaled_changed_and_rolled_back(app: SwarmApp, cluster: Lab, output: Path) -> None:
@@ -142,7 +142,7 @@ def test_node_changes_role_and_leaves(app: SwarmApp, cluster: Lab) -> None:
     assert "***" in str(job.output)
     assert "SWMTKN" not in str(job.output)
     app.finish(app.agree(app.act(NODES, "node3", "promote")))
-    app.wait(lambda: app.state.manager_count == app.state.reachable_managers == 3, "three managers")
+    app.wait(lambda: app.state.manager_count == app.state.reachable_manager_count == 3, "three managers")
     app.finish(app.agree(app.act(NODES, "node1", "demote")))  # the current leader
     app.wait(lambda: app.state.leader is not None and app.state.leader.name != "node1", "another one to lead")
     app.finish(app.agree(app.act(NODES, "node1", "remove")))
@@ -187,15 +187,15 @@ def test_logs_show_all_tasks_with_their_nodes(app: SwarmApp, cluster: Lab, outpu
     assert app.docker.run_action("docker.logs:web")
     detail = app.docker.detail
     assert detail is not None
-    said = detail.logs.panel.console.toPlainText
+    said = detail.logs_tab.panel.console.toPlainText
     app.wait(lambda: all(f"{node} web." in said() for node in ("node2", "node3")), "lines of both nodes")
     assert "web 1 serves port 80" in said()
-    detail.tabs.filter.setText("hello")
+    detail.tabs.filter_field.setText("hello")
     cluster.exec(
         2, "docker", "exec", container_id_of(app, "node2", "web"), "sh", "-c", "echo Hello there >/proc/1/fd/1"
     )
     app.wait(lambda: said().endswith("Hello there") and "web 1" not in said(), "the new line alone")
-    detail.tabs.filter.clear()
+    detail.tabs.filter_field.clear()
     app.frame.grab().save(str(output / "docker-lab-logs.png"))
     there = [each for engine in app.state.engines for each in engine.containers if each.service == "web"]
     assert all(None not in (each.memory, each.cpu) for each in there if each.state == "running"), there

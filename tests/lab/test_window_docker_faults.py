@@ -33,7 +33,7 @@ def has_problem(app: SwarmApp, key: str) -> bool:
 
 def test_powered_off_node_is_reported_and_its_tasks_move(app: SwarmApp, cluster: Lab, output: Path) -> None:
     cluster.poweroff(3)
-    rows = app.docker.body.tree.rows
+    rows = app.docker.body.tree.tree_model
     app.wait(lambda: rows.row(rows.find("web")).cells[1].state == "unknown", "its task to be not known")  # type: ignore[union-attr]
     assert app.member("node3").ready, "the Swarm misses it later"
     readings: set[float] = set()
@@ -48,7 +48,7 @@ def test_powered_off_node_is_reported_and_its_tasks_move(app: SwarmApp, cluster:
     assert not app.dialogs()
     app.shot(output, "docker-lab-node-off")
     cluster.poweron(3)
-    app.wait(lambda: app.member("node3").ready and app.state.reachable_managers == 3, "node3 to be back")
+    app.wait(lambda: app.member("node3").ready and app.state.reachable_manager_count == 3, "node3 to be back")
 
 
 def test_hung_daemon_does_not_block_readings(app: SwarmApp, cluster: Lab) -> None:
@@ -61,7 +61,9 @@ def test_hung_daemon_does_not_block_readings(app: SwarmApp, cluster: Lab) -> Non
         assert app.state.queried_manager
     finally:
         cluster.exec(2, *daemon, "--signal=CONT")
-    app.wait(lambda: not app.state.engine("node2").error and app.state.reachable_managers == 3, "it to answer again")  # type: ignore[union-attr]
+    app.wait(
+        lambda: not app.state.engine("node2").error and app.state.reachable_manager_count == 3, "it to answer again"
+    )  # type: ignore[union-attr]
 
 
 def test_leader_fails_over_and_last_manager_forces_new_cluster(app: SwarmApp, cluster: Lab, output: Path) -> None:
@@ -69,19 +71,19 @@ def test_leader_fails_over_and_last_manager_forces_new_cluster(app: SwarmApp, cl
     assert leader is not None
     first = int(leader.name[-1])
     cluster.poweroff(first)
-    app.wait(lambda: app.state.leader not in (None, leader) and app.state.quorum, "another leader")
+    app.wait(lambda: app.state.leader not in (None, leader) and app.state.has_quorum, "another leader")
     assert not app.dialogs()
 
     second, last = (n for n in (1, 2, 3) if n != first)
     cluster.poweroff(second)
-    app.wait(lambda: not app.state.quorum and has_problem(app, "docker/swarm"), "the lost majority")
+    app.wait(lambda: not app.state.has_quorum and has_problem(app, "docker/swarm"), "the lost majority")
     app.shot(output, "docker-lab-quorum")
     assert app.docker.banner.isVisible()
     app.click(app.docker.banner._action_button)
     plan = app.plan()
     app.shot(output, "docker-lab-force-new-cluster", plan)
     app.finish(app.agree(plan))
-    app.wait(lambda: app.state.quorum and app.state.manager_count == 1, "a Swarm of one manager")
+    app.wait(lambda: app.state.has_quorum and app.state.manager_count == 1, "a Swarm of one manager")
     app.wait(lambda: app.nodes_of("web") == [f"node{last}"] * 3, "all tasks there")
 
     cluster.poweron(first)
@@ -93,6 +95,6 @@ def test_leader_fails_over_and_last_manager_forces_new_cluster(app: SwarmApp, cl
         assert not node.isChecked()
         app.click(node)
     app.finish(app.agree(app.fill(dialog, manager=True)))
-    app.wait(lambda: app.state.reachable_managers == app.state.manager_count == 3, "three managers")
+    app.wait(lambda: app.state.reachable_manager_count == app.state.manager_count == 3, "three managers")
     app.press(SERVICES, "web", "spread")
     app.finish(app.agree(app.plan()))

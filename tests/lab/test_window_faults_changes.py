@@ -49,7 +49,7 @@ def wait_for_failure(app: MonitoredApp, job: Job, seconds: float = 120) -> str:
     assert job.state is JobState.FAILED, (job.state, job.output)
 
     def toasts() -> list[str]:
-        return [toast.text for toast in app.frame.toasts.shown if toast.state == "critical"]
+        return [toast.text for toast in app.frame.toasts.visible_toasts if toast.state == "critical"]
 
     app.wait(lambda: str(job.error) in toasts(), "a toast that says why", 10)
     assert app.workspace.dock.isVisible()
@@ -81,7 +81,7 @@ def test_held_lock_fails_change_with_explanation(app: MonitoredApp, cluster: Lab
     texts = wait_for_failure(app, job)
     assert isinstance(job.error, LockBusy)
     assert "another GlusterFS operation is holding the glusterd lock" in texts
-    assert "Wait until it has finished" in job.error.hint
+    assert "Wait until the process has finished" in job.error.hint
     app.shot(output, "fault-locked")
     cluster.exec(4, "kill", "-CONT", brick)
     app.wait_healthy()

@@ -54,10 +54,10 @@ def test_node_without_power(program: WindowProcess, app: MonitoredApp, cluster: 
     off = "Check the node's power and network connection, then its SSH server."
     app.wait(lambda: off in app.alert("node4 is not responding"), "what is to be done")
     node = app.alert("node4 is not responding")
-    assert "Without it, some files of dist are inaccessible." in node
+    assert "Without this node, some files of dist are inaccessible." in node
     assert "Do not reboot other nodes until node4 is back online." in node
     assert "Last seen " in node
-    assert "Partly live" in app.status_text()
+    assert "Partly stale" in app.status_text()
     assert "node4 is not responding" in app.status_text()
     app.assert_node_is_stale("node4")
     down = app.row(app.workspace.services["gluster"].tree, "dist/node4:/bricks/d2/dist")
@@ -141,7 +141,7 @@ def test_hanging_node(program: WindowProcess, app: MonitoredApp, cluster: Lab, o
 
 def test_all_nodes_hang(app: MonitoredApp, cluster: Lab, output: Path) -> None:
     def tiles() -> set[str]:
-        return {tile.state for tile in overview_tiles(app.controller.state)}
+        return {tile.display_state for tile in overview_tiles(app.controller.state)}
 
     app.page("overview")
     app.run_in_background(lambda: [cluster.freeze(n) for n in cluster.spec.numbers])
@@ -150,7 +150,7 @@ def test_all_nodes_hang(app: MonitoredApp, cluster: Lab, output: Path) -> None:
         result = time.monotonic()
         app.wait(lambda: "ok" not in tiles(), "no tile to be green")
         print(f"tiles were green for {time.monotonic() - result:.1f} s beside the headline")
-        assert "Partly live" not in app.status_text()
+        assert "Partly stale" not in app.status_text()
         assert app.row(app.workspace.services["gluster"].tree, "rep").cells[2].text.startswith("Last seen ")
         app.shot(output, "fault-all-hang-overview")
     finally:

@@ -152,7 +152,7 @@ def wait_replicated(app: App, section: GeoReplicationSection, condition: Callabl
 def test_session_is_created_replicates_pauses_stops_and_is_deleted(
     app: App, cluster: Lab, section: GeoReplicationSection, output: Path
 ) -> None:
-    assert section.content_stack.showing() == "empty"
+    assert section.content_stack.current_view_name() == "empty"
     app.shot(output, "lab-geo-replication-none")
     section.empty_state_button.click()
     dialog = section.dialog
@@ -160,12 +160,12 @@ def test_session_is_created_replicates_pauses_stops_and_is_deleted(
     # Start with typical errors: an invalid host and a failed login.
     app.type(dialog.host, "nobody::there")
     app.click(dialog.review_button)
-    assert "not a valid host name" in dialog.fields["host"].reason
+    assert "not a valid host name" in dialog.fields["host"].error_text
     app.type(dialog.host, "node3")
     app.type(dialog.user, "nobody")
     app.click(dialog.review_button)
-    app.wait(lambda: dialog.fields["host"].reason, "the login to be refused")
-    assert "ssh-copy-id nobody@node3" in dialog.fields["host"].reason
+    app.wait(lambda: dialog.fields["host"].error_text, "the login to be refused")
+    assert "ssh-copy-id nobody@node3" in dialog.fields["host"].error_text
     app.shot(output, "lab-geo-replication-no-login", dialog)
     app.type(dialog.user, "root")
     app.type(dialog.volume, "copy")
@@ -223,7 +223,7 @@ def test_unusable_secondary_is_rejected_and_leaves_no_session(
     code, _out, err = cli(cluster, "nowhere::copy", "create", "--yes")
     assert code == 2, err
     assert "ssh-copy-id" in err
-    assert section.view is not None
+    assert section.section_data is not None
     volume = app.volume("data")
     assert volume is not None
     code, out, err = cli(cluster, "status", "--json")
@@ -265,7 +265,7 @@ def test_stopped_secondary_is_faulty_and_missing_gsyncd_is_reported(
         cluster.sh(n, "mv /usr/lib/x86_64-linux-gnu/glusterfs/gsyncd /var/lib/gsyncd-away")
     section.reading.refresh()
     app.wait(
-        lambda: section.content_stack.showing() == "empty" and not section.empty_state_button.isEnabled(),
+        lambda: section.content_stack.current_view_name() == "empty" and not section.empty_state_button.isEnabled(),
         "gsyncd to be missed",
     )
     app.shot(output, "lab-geo-replication-not-installed")

@@ -92,7 +92,7 @@ def open_heal_section(app: App, volume: str) -> HealSection:
         f"the section of {volume}",
         30,
     )
-    section = app.workspace.services["gluster"].volume_page.section()
+    section = app.workspace.services["gluster"].volume_page.current_section()
     assert isinstance(section, HealSection)
     return section
 
@@ -174,9 +174,9 @@ def test_brick_killed_again_during_its_heal(app: App, cluster: Lab, output: Path
     volume = app.volume("care")
     assert volume is not None
     history = app.workspace.services["gluster"].context.heal_history.for_volume(volume)
-    rising = history.bricks["node1:/bricks/d1/care"].values
+    rising = history.backlog_by_brick["node1:/bricks/d1/care"].values
     assert max(rising) >= PENDING > min(rising) == 0
-    assert math.isnan(history.bricks["node2:/bricks/d1/care"].last)  # unreadable: a gap, not a number
+    assert math.isnan(history.backlog_by_brick["node2:/bricks/d1/care"].last_value)  # unreadable: a gap
     assert section.bricks.select_key("node2:/bricks/d1/care")
     down = section.bricks.current_row()
     assert down is not None
@@ -198,11 +198,11 @@ def check_pending_entries(app: App, cluster: Lab, section: HealSection, output: 
     assert by_name["/photos"].kind is EntryKind.DIRECTORY
     assert "/link" not in by_name
     assert by_name["/photos/p7"].bricks == ("node1:/bricks/d1/care", "node3:/bricks/d1/care")
-    assert listed.counts["node2:/bricks/d1/care"] is None
+    assert listed.counts_by_brick["node2:/bricks/d1/care"] is None
     app.shot(output, "lab-heal-files")
-    QTest.keyClicks(app.workspace.services["gluster"].volume_page.tabs.filter, "lat")
-    app.wait(lambda: section.entries.tree.rows.rowCount() == 1, "the filter", 10)
-    app.workspace.services["gluster"].volume_page.tabs.filter.clear()
+    QTest.keyClicks(app.workspace.services["gluster"].volume_page.tabs.filter_field, "lat")
+    app.wait(lambda: section.entries.tree.tree_model.rowCount() == 1, "the filter", 10)
+    app.workspace.services["gluster"].volume_page.tabs.filter_field.clear()
     answer = nasclustergui(cluster, "heal", "care", "info")
     assert len(answer["entries"]) == PENDING
     assert {"/photos/lat\udce9n", f"/photos/p{PHOTOS}"} <= {entry["path"] for entry in answer["entries"]}
@@ -230,7 +230,7 @@ def heal_with_another_failure(app: App, cluster: Lab, section: HealSection, outp
     assert bricks_match(cluster, "care", "d1")
     section.view_selector.setCurrentIndex(CRAWLS_VIEW)
     app.click(section.crawls.load_button)
-    app.wait(lambda: section.crawls.stack.showing() == "content", "the crawls", 20)
+    app.wait(lambda: section.crawls.stack.current_view_name() == "content", "the crawls", 20)
     healed = gluster(cluster, "volume", "heal", "care", "statistics")
     assert "No. of entries healed" in healed
     app.shot(output, "lab-heal-crawls")
@@ -263,7 +263,7 @@ def test_killed_suspended_and_disabled_daemons(app: App, cluster: Lab, output: P
     finding = wait_for_finding(app, section, HealCause.DAEMON_DISABLED)
     assert finding.title == "The self-heal daemon is disabled for care"
     app.shot(output, "lab-heal-switched-off")
-    run_finding_action(app, section, HealAction.ENABLE)
+    run_finding_action(app, section, HealAction.ENABLE_SELF_HEAL)
     assert "cluster.self-heal-daemon: enable" in gluster(cluster, "volume", "info", "care")
     wait_healed(app, "care")
     assert bricks_match(cluster, "care", "d1")
@@ -332,7 +332,9 @@ def test_powered_off_node_and_hung_glusterd(app: App, cluster: Lab) -> None:
     try:
         finding = wait_for_finding(app, section, HealCause.GLUSTERD_HANGS, 90)
         assert finding.title == "GlusterFS is waiting for node3"
-        assert section.summary.backlog.text().endswith(section.view.stale if section.view else "?")
+        assert section.summary.backlog.text().endswith(
+            section.section_data.stale_label if section.section_data else "?"
+        )
     finally:
         cluster.sh(3, "kill -CONT $(pidof glusterd)")
     wait_for_finding(app, section, HealCause.HEALTHY, 90)
@@ -398,6 +400,6 @@ def test_remaining_entry_is_in_split_brain(app: App, cluster: Lab) -> None:
     finding = wait_for_finding(app, section, HealCause.SPLIT_BRAIN, 120)
     assert finding.title == "1 entry is in split-brain"
     sent: list[str] = []
-    section.command.connect(sent.append)
+    section.command_requested.connect(sent.append)
     section.run_action(HealAction.SPLIT_BRAIN)
     assert sent == ["gluster.split-brain:pair"]

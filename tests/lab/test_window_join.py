@@ -73,7 +73,7 @@ def test_machine_is_checked_before_it_is_added(cluster: Lab, output: Path) -> No
     with open_window(cluster) as window:
         dialog = open_add(window)
         fill_form(window, dialog, "10.77.0.12", "node5")
-        assert "Two nodes use the host" in dialog.form.fields["host"].reason
+        assert "Two nodes use the host" in dialog.form.fields["host"].error_text
         assert not dialog.check_button.isEnabled()
         fill_form(window, dialog, "10.77.0.15", "node5", "admin")
         window.shot(output, "lab-join-add-empty", dialog)
@@ -96,8 +96,8 @@ def test_machine_is_checked_before_it_is_added(cluster: Lab, output: Path) -> No
         window.click(dialog.check_button)  # prompts again
         answer_until(window, "lab-admin", again)
         assert check_text(dialog, JoinCheck.SUDO).startswith("Passed")
-        assert "adds the missing names to /etc/hosts" in check_text(dialog, JoinCheck.NAMES)
-        assert check_text(dialog, JoinCheck.NAMES).startswith("Fixed by join")
+        assert "adds the missing names to /etc/hosts" in check_text(dialog, JoinCheck.NAME_RESOLUTION)
+        assert check_text(dialog, JoinCheck.NAME_RESOLUTION).startswith("Fixed by join")
         assert dialog.add_button.isEnabled()
         dialog.reject()
         assert "node5" not in cluster.profile_path.read_text()
@@ -135,7 +135,9 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
         window.shot(output, "lab-join-obstacles", dialog)
         assert "120.0 s ahead of the other nodes" in check_text(dialog, JoinCheck.CLOCK)
         assert check_text(dialog, JoinCheck.CLOCK).startswith("Blocking")
-        assert "node4 resolves node5 to 10.77.0.99 instead of 10.77.0.15" in check_text(dialog, JoinCheck.NAMES)
+        assert "node4 resolves node5 to 10.77.0.99 instead of 10.77.0.15" in check_text(
+            dialog, JoinCheck.NAME_RESOLUTION
+        )
         leftovers = check_text(dialog, JoinCheck.LEFTOVERS)
         assert "same UUID as node2: the machine was cloned" in leftovers
         assert "/var/lib/etcd/default contains old etcd data" in leftovers
@@ -147,20 +149,20 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
         again = rechecked(dialog)
         window.click(dialog.check_button)
         window.wait(again, "the second look")
-        assert not dialog.report.obstacles  # type: ignore[union-attr]
+        assert not dialog.report.blocking_findings  # type: ignore[union-attr]
         assert "No blocking problems" in visible_texts(dialog)
         window.click(dialog.add_button)
         join = window.dialog(JoinDialog)  # opens after the cluster has been reopened
         assert "# the first three\n[etcd]" in cluster.profile_path.read_text()
         window.wait(lambda: join.report is not None, "the look at the node of the profile")
         assert "Missing: not in the pool, no heartbeat" in visible_texts(join)
-        assert "etcd requires a user" in check_text(join, JoinCheck.ETCD)
+        assert "etcd requires a user" in check_text(join, JoinCheck.CLUSTER_STORE)
         window.type(join.login_form.user, "nasadmin")
         assert "Enter the password" in join.validation_error()
         window.type(join.login_form.password, "wrong")
         window.click(join.review_button)
-        window.wait(lambda: join.login_form.user_field.reason, "etcd's refusal")
-        assert "invalid user ID or password" in join.login_form.user_field.reason
+        window.wait(lambda: join.login_form.user_field.error_text, "etcd's refusal")
+        assert "invalid user ID or password" in join.login_form.user_field.error_text
         window.shot(output, "lab-join-join", join)
         window.type(join.login_form.password, "lab-nasadmin")
         window.click(join.review_button)
@@ -179,7 +181,7 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
             "Add node5 to the pool",
         ]
         job = confirm_plan(window, dialog_of_plan)
-        window.wait(lambda: job.step == steps[6], "glusterd to be set aside")
+        window.wait(lambda: job.activity_text == steps[6], "glusterd to be set aside")
         cluster.unplug(5)
         window.wait(lambda: is_finished(job), "the end of the cut plan", 120)
         assert job.state is JobState.FAILED
@@ -318,28 +320,28 @@ def test_heartbeat_service_is_shown_updated_removed_and_reinstalled(cluster: Lab
     with open_window(cluster) as window:
         run_action(window, "node.heartbeat:node5")
         dialog = window.dialog(HeartbeatDialog)
-        window.wait(lambda: dialog.stack.showing() == "content", "the service")
+        window.wait(lambda: dialog.stack.current_view_name() == "content", "the service")
         assert not dialog.install_button.isEnabled()
         assert "is newer (100)" in dialog.install_button.toolTip()
         dialog.reject()
         cluster.sh(5, f"sed -i 's/^# nascluster-heartbeat 100/# nascluster-heartbeat 0/' {script}")
         run_action(window, "node.heartbeat:node5")
         dialog = window.dialog(HeartbeatDialog)
-        window.wait(lambda: dialog.stack.showing() == "content", "the service")
+        window.wait(lambda: dialog.stack.current_view_name() == "content", "the service")
         assert dialog.badge.label == "Running, but outdated"
         assert "registered as node5" in dialog.log_view.toPlainText()
-        assert dialog.facts.shown()["Registered as"] == "10.77.0.15 · worker · online"
+        assert dialog.facts.values_by_name()["Registered as"] == "10.77.0.15 · worker · online"
         window.shot(output, "lab-join-heartbeat", dialog)
         window.click(dialog.install_button)  # the existing password is kept
         shown = plan_dialog(window)
         assert step_titles(shown.plan)[0] == "Install the heartbeat script"
-        assert "# nascluster-heartbeat 1" in shown.plan.steps[0].line
-        assert "ETCDCTL_USER=nasadmin" in shown.plan.steps[2].line
+        assert "# nascluster-heartbeat 1" in shown.plan.steps[0].command_text
+        assert "ETCDCTL_USER=nasadmin" in shown.plan.steps[2].command_text
         wait_for_success(window, confirm_plan(window, shown))
         assert "ETCDCTL_PASSWORD=lab-nasadmin" in cluster.sh(5, "cat /etc/nascluster/heartbeat.env").stdout
         run_action(window, "node.heartbeat:node5")
         dialog = window.dialog(HeartbeatDialog)
-        window.wait(lambda: dialog.stack.showing() == "content", "the service")
+        window.wait(lambda: dialog.stack.current_view_name() == "content", "the service")
         assert dialog.badge.label == "Running"
         window.click(dialog.remove_button)
         wait_for_success(window, confirm_plan(window, plan_dialog(window)))
@@ -390,7 +392,7 @@ def test_join_is_undone_and_a_second_join_is_cancelled(cluster: Lab, output: Pat
         window.click(join.review_button)
         cluster.sh(5, "systemctl kill -s STOP glusterd")  # makes the peer probe slow enough to cancel
         job = confirm_plan(window, plan_dialog(window))
-        window.wait(lambda: job.step == "Add node5 to the pool", "the probe")
+        window.wait(lambda: job.activity_text == "Add node5 to the pool", "the probe")
         pause(1500)
         job.cancel()
         cluster.sh(5, "systemctl kill -s CONT glusterd")

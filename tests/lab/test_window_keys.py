@@ -14,14 +14,14 @@ from PySide6.QtTest import QTest
 from nasclustergui.core.command import Secret
 from nasclustergui.keyvalue.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
 from nasclustergui.keyvalue.keys.values import MergeSide, ValueFormat
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import audit_file
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.theme import manager as theme
@@ -319,9 +319,11 @@ def test_watch_updates_rows_and_keeps_the_selection(app: App, keys: KeysSection,
     put(cluster, f"{TREE}a-new", "1")
     put(cluster, f"{TREE}k1", "1")
     etcdctl(cluster.spec, "del", f"{TREE}k0")
-    wanted = {"a-new": ItemMark.ADDED, "k1": ItemMark.CHANGED, "k0": ItemMark.DELETED}
+    wanted = {"a-new": ItemHighlight.ADDED, "k1": ItemHighlight.CHANGED, "k0": ItemHighlight.DELETED}
     for name, mark in wanted.items():
-        app.wait(lambda n=name, m=mark: (e := row(keys, TREE + n)) is not None and e.mark is m, f"{name} {mark}", 10)
+        app.wait(
+            lambda n=name, m=mark: (e := row(keys, TREE + n)) is not None and e.highlight is m, f"{name} {mark}", 10
+        )
     app.shot(output, "keys-live")
     assert keys.table.current() is chosen
     app.wait(lambda: row(keys, f"{TREE}k0") is None, "the deleted row to go", 15)
@@ -370,14 +372,14 @@ def test_no_change_is_missed_when_the_leader_fails(app: App, keys: KeysSection, 
 def test_search_by_name_and_by_value(app: App, keys: KeysSection, cluster: Lab, output: Path, tmp_path: Path) -> None:
     put(cluster, f"{CONFIG}app/deep/er/needle-key", "plain")
     put(cluster, f"{CONFIG}app/other", "has a Needle inside")
-    field = app.workspace.services["etcd"].tabs.filter
+    field = app.workspace.services["etcd"].tabs.filter_field
     app.type(field, "needle")
     app.wait(lambda: keys.search.progress.done and keys.search.progress.hits, "hits")
     assert [hit.kv.key for hit in keys.search.progress.hits] == [f"{CONFIG}app/deep/er/needle-key".encode()]
     keys.search.values_box.setChecked(True)
     app.wait(lambda: keys.search.progress.done and len(keys.search.progress.hits) == 2, "hits in values")
     app.shot(output, "keys-search")
-    keys.search.tree.setCurrentIndex(keys.search.tree.rows.index(1, 0))
+    keys.search.tree.setCurrentIndex(keys.search.tree.tree_model.index(1, 0))
     app.wait(lambda: keys.key_editor.key == f"{CONFIG}app/other".encode(), "the chosen hit")
     field.clear()
     app.wait(lambda: keys.left_pane.currentWidget() is keys.table, "the tree")
@@ -432,7 +434,7 @@ def test_cli_reads_writes_and_deletes(app: App, keys: KeysSection, cluster: Lab,
     assert f'put -- "{key}" "v1"' in out
     assert cli(cluster, tmp_path, "put", key, "v1", "--yes")[0] == 0
     assert cli(cluster, tmp_path, "get", key)[1] == "v1"
-    app.wait(lambda: keys.model.tree.find(key.encode()) is not None, "the tree to hear of it")
+    app.wait(lambda: keys.model.tree.find_nearest(key.encode()) is not None, "the tree to hear of it")
     assert cli(cluster, tmp_path, "put", key, "-", "--yes", text="from the input")[0] == 0
     assert stored_value(cluster, key) == b"from the input"
     listed = json.loads(cli(cluster, tmp_path, "list", f"{CONFIG}app/c", "--values", "--json")[1])
@@ -450,7 +452,7 @@ def test_full_database_gives_a_clear_error(app: App, keys: KeysSection, cluster:
     select_key(app, keys, f"{CONFIG}smb/workgroup")
     type_value(app, keys, "FULL")
     before = stored_value(cluster, f"{CONFIG}smb/workgroup")
-    root._call("Maintenance.Alarm", messages().AlarmRequest(action=1, memberID=member, alarm=1))
+    root._call("Maintenance.Alarm", etcd_protos().AlarmRequest(action=1, memberID=member, alarm=1))
     try:
         app.click(keys.panel.save_button)
         job = app.agree(app.plan())
@@ -458,5 +460,5 @@ def test_full_database_gives_a_clear_error(app: App, keys: KeysSection, cluster:
         assert "database is full" in str(job.error)
         assert exact_text(keys.panel.value_editor.text_area) == "FULL"  # the draft is kept
     finally:
-        root._call("Maintenance.Alarm", messages().AlarmRequest(action=2, memberID=member, alarm=1))
+        root._call("Maintenance.Alarm", etcd_protos().AlarmRequest(action=2, memberID=member, alarm=1))
     assert stored_value(cluster, f"{CONFIG}smb/workgroup") == before

@@ -84,7 +84,7 @@ def open_remove_dialog(window: FullWindow, node: str) -> RemoveNodeDialog:
 
 
 def wait_for_check(window: FullWindow, dialog: RemoveNodeDialog | DrainNodeDialog) -> None:
-    window.wait(lambda: dialog.findings.showing() == "content", "what was found out", 90)
+    window.wait(lambda: dialog.findings.current_view_name() == "content", "what was found out", 90)
 
 
 def review(window: FullWindow, dialog: RemoveNodeDialog | DrainNodeDialog | PromoteDialog | DemoteDialog) -> list[str]:
@@ -102,7 +102,9 @@ def change_role(window: FullWindow, words: str, kind: type[PromoteDialog] | type
     run_action(window, words)
     dialog = window.dialog(kind)
     window.wait(
-        lambda: dialog.candidate is not None and dialog.findings.showing() == "content", "what was found out", 90
+        lambda: dialog.candidate is not None and dialog.findings.current_view_name() == "content",
+        "what was found out",
+        90,
     )
     review(window, dialog)
     run(window)
@@ -252,7 +254,9 @@ def interrupt_removal(window: FullWindow, cluster: Lab, output: Path) -> None:
     healed = "ls /bricks/d1/data | wc -l"
     with suspended_brick(cluster, "node4:/bricks/d1/data", f"[ $({healed}) -ge {FILES // 4} ]"):
         job = confirm_plan(window, plan_dialog(window))
-        window.wait(lambda: job.step.startswith(("Run a full heal", "Healing")) or is_finished(job), "the heal")
+        window.wait(
+            lambda: job.activity_text.startswith(("Run a full heal", "Healing")) or is_finished(job), "the heal"
+        )
         assert not is_finished(job), job.error
         cluster.poweroff(5)
         job.cancel()

@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.local import profiles
 from nasclustergui.subsystems.logs.commands.pages import journal_page_command
 from nasclustergui.subsystems.logs.manager import LogPhase, NodeLogStatus
-from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogQuery, LogSeverity
+from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LogEntry, LogQuery, LogSeverity
 from nasclustergui.subsystems.logs.page.filter_bar import CUSTOM_RANGE
 from nasclustergui.subsystems.logs.page.page import LogsPage
 from nasclustergui.subsystems.logs.read.journal import parse_journal
@@ -34,16 +34,16 @@ class LogsApp(App):
     def wait_live(self) -> None:
         """Wait until all nodes are live."""
         self.wait(
-            lambda: self.logs.session is not None and all(s.phase is LogPhase.LIVE for s in self.status()), "live"
+            lambda: self.logs.session is not None and all(s.phase is LogPhase.FOLLOWING for s in self.status()), "live"
         )
 
     def status(self) -> tuple[NodeLogStatus, ...]:
         assert self.logs.session is not None
-        return self.logs.session.status()
+        return self.logs.session.node_statuses()
 
     def find(self, text: str) -> list[LogEntry]:
         """Return the visible entries that contain the text."""
-        return [entry for entry in self.logs.model.rows if text in entry.text]
+        return [entry for entry in self.logs.model.visible_entries if text in entry.text]
 
     def wait_for_entries(self, text: str, n: int = 1) -> list[LogEntry]:
         """Wait until at least `n` entries contain the text, and return them."""
@@ -81,8 +81,8 @@ def test_entries_of_three_nodes_are_merged_in_order(app: LogsApp, cluster: Lab, 
     found = app.wait_for_entries("order of", 3)
     assert [entry.node for entry in found] == ["node2", "node1", "node3"]
     assert {entry.severity for entry in found} == {LogSeverity.ERROR}
-    assert app.logs.state.text().startswith("Live · 3 of 3 nodes")
-    app.logs.table.selectRow(app.logs.model.rows.index(found[0]))
+    assert app.logs.status_label.text().startswith("Live · 3 of 3 nodes")
+    app.logs.table.selectRow(app.logs.model.visible_entries.index(found[0]))
     app.wait(lambda: "_HOSTNAME" in app.logs.detail.text.toPlainText(), "all fields", 20)
     assert "node2" in app.logs.detail.text.toPlainText()
     app.shot(output, "lab-logs-page")
@@ -109,7 +109,7 @@ def test_severity_and_text_filters_find_glusterd_error(app: LogsApp, cluster: La
     app.wait_live()
     (own, *_others) = app.wait_for_entries("Failed to set extended attribute")
     assert (own.source, own.unit, own.message_id) == (GLUSTERD, "0-management", "106053")
-    assert all(entry.severity >= LogSeverity.ERROR for entry in app.logs.model.rows)
+    assert all(entry.severity >= LogSeverity.ERROR for entry in app.logs.model.visible_entries)
     gluster(cluster, 1, "worse than that", level="C")
     gluster(cluster, 1, "not so bad", level="I")
     log(cluster, 2, "a followed error", "user.err")
@@ -117,7 +117,7 @@ def test_severity_and_text_filters_find_glusterd_error(app: LogsApp, cluster: La
     app.wait_for_entries("a followed error")
     assert not app.find("not so bad")
     app.type(app.logs.filters.search_field, "extended attr")
-    app.wait(lambda: {e.source for e in app.logs.model.rows} == {GLUSTERD}, "the filter")
+    app.wait(lambda: {e.source for e in app.logs.model.visible_entries} == {GLUSTERD}, "the filter")
     app.logs.filters.regex.setChecked(True)
     app.type(app.logs.filters.search_field, "(")
     app.wait(lambda: not app.logs.filters.error_label.isHidden(), "the sentence about the expression")
@@ -165,9 +165,9 @@ def test_disconnected_node_resumes_without_loss_or_duplicates(app: LogsApp, clus
     gluster(cluster, 3, *(f"pull {n}" for n in range(21, 31)))
     cluster.exec(3, "sh", "-c", "cd /var/log/glusterfs && mv glusterd.log glusterd.log.1 && : > glusterd.log")
     gluster(cluster, 3, *(f"pull {n}" for n in range(31, 41)))
-    app.wait(lambda: app.status()[2].phase is LogPhase.LOST, "the loss", 40)
-    app.wait(lambda: "node3: no connection since" in app.logs.state.text(), "the state line", 10)
-    assert "2 of 3 nodes" in app.logs.state.text()
+    app.wait(lambda: app.status()[2].phase is LogPhase.UNREACHABLE, "the loss", 40)
+    app.wait(lambda: "node3: no connection since" in app.logs.status_label.text(), "the state line", 10)
+    assert "2 of 3 nodes" in app.logs.status_label.text()
     log(cluster, 1, "meanwhile elsewhere")
     app.wait_for_entries("meanwhile elsewhere")
     assert len(app.find("pull ")) == 1
@@ -186,25 +186,25 @@ def test_long_messages_are_not_truncated(app: LogsApp, cluster: Lab) -> None:
     text = "long " + "ä" * 5000 + " end"
     cluster.exec(3, "logger", "--size", "20000", "-t", "test", text)
     assert [entry.text for entry in app.wait_for_entries("long ä")] == [text]
-    command = journal_page_command(LogQuery(("node3",)), None, 50, root=True)
+    command = journal_page_command(LogQuery(("node3",)), None, 50, as_root=True)
     said = cluster.exec(3, *command.argv).stdout.split("\n")
     assert text in [entry.text for line in said if (entry := parse_journal("node3", line)) is not None]
 
 
 def test_flood_is_bounded_and_reported(app: LogsApp, cluster: Lab) -> None:
     """Shown and skipped lines add up to those written, the GUI stays responsive, and errors get through."""
-    before = sum(status.dropped for status in app.status())
+    before = sum(status.dropped_count for status in app.status())
     flood = "seq -f 'flood %.0f' 20000 | logger -t flood; logger -t flood -p user.err 'needle in flood'"
     cluster.exec(1, "sh", "-c", flood)
     app.wait_for_entries("needle in flood")
     pause(1500)
     log(cluster, 1, "after the flood")
     app.wait_for_entries("after the flood")
-    app.wait(lambda: "skipped" in app.logs.state.text(), "the state line", 10)
+    app.wait(lambda: "skipped" in app.logs.status_label.text(), "the state line", 10)
     shown = [entry for entry in app.find("flood ") if entry.unit == "flood"]
-    left_out = sum(status.dropped for status in app.status()) - before
+    left_out = sum(status.dropped_count for status in app.status()) - before
     # The journal's rate limit is per unit, and logger's lines belong to none in the lab.
-    dropped = [entry for entry in app.logs.model.rows if "Suppressed" in entry.text]
+    dropped = [entry for entry in app.logs.model.visible_entries if "Suppressed" in entry.text]
     assert dropped or 20_000 <= len(shown) + left_out <= 20_200
     assert 0 < len(shown) < 10_000
     assert len({entry.position for entry in shown}) == len(shown)
@@ -213,7 +213,7 @@ def test_flood_is_bounded_and_reported(app: LogsApp, cluster: Lab) -> None:
         f"t=$(date -u '+%Y-%m-%d %H:%M:%S.%6N'); i=0; while [ $i -lt 20000 ]; do i=$((i+1)); {wave}; done > /tmp/wave"
     )
     cluster.exec(2, "sh", "-c", f"{script}; cat /tmp/wave >> /var/log/glusterfs/glusterd.log")
-    app.wait(lambda: app.status()[1].dropped > 0, "left out lines of a file", 20)
+    app.wait(lambda: app.status()[1].dropped_count > 0, "left out lines of a file", 20)
     app.wait_for_entries("wave 20000")
 
 
@@ -229,7 +229,7 @@ def test_older_entries_load_without_gaps_or_duplicates(app: LogsApp, cluster: La
     cluster.exec(1, "sh", "-c", script)
     app.logs.restart()
     app.wait_live()
-    app.logs.filters.nodes.select(["node1"])
+    app.logs.filters.node_selector.select(["node1"])
     app.logs.filters.sources.select(["glusterfs/age.log"])
     app.wait_live()
     app.wait_for_entries("age 3000")
@@ -241,17 +241,17 @@ def test_older_entries_load_without_gaps_or_duplicates(app: LogsApp, cluster: La
         app.wait(lambda: not app.logs._rounds_left, "the older page", 20)
     assert [int(e.text.split()[1]) for e in app.find("age ")] == list(range(1, 3001))
     app.logs.filters.time_range.setCurrentIndex(CUSTOM_RANGE)
-    app.wait(lambda: app.logs.state.text().startswith("As of"), "the range to be read", 20)
+    app.wait(lambda: app.logs.status_label.text().startswith("As of"), "the range to be read", 20)
     assert not app.find("age ")
     app.logs.filters.time_range.setCurrentIndex(0)
     app.logs.filters.sources.select([])
-    app.logs.filters.nodes.select([])
+    app.logs.filters.node_selector.select([])
     app.wait_live()
 
 
 def test_pause_holds_entries_until_resumed(app: LogsApp, cluster: Lab) -> None:
     app.click(app.logs.pause_button)
-    assert app.logs.state.text().startswith("Paused since")
+    assert app.logs.status_label.text().startswith("Paused since")
     for n in range(5):
         log(cluster, 1, f"paused {n}")
     pause(1500)
@@ -264,22 +264,26 @@ def test_save_writes_visible_entries(app: LogsApp, cluster: Lab, tmp_path: Path)
     log(cluster, 1, "to be saved")
     app.wait_for_entries("to be saved")
     app.type(app.logs.filters.search_field, "to be saved")
-    app.wait(lambda: len(app.logs.model.rows) == 1, "the filter")
+    app.wait(lambda: len(app.logs.model.visible_entries) == 1, "the filter")
     app.logs.save_to(tmp_path / "out.txt")
     app.wait((tmp_path / "out.txt").exists, "the file", 10)
     assert (tmp_path / "out.txt").read_text().endswith("]: to be saved\n")
     app.logs.filters.search_field.clear()
-    app.wait(lambda: len(app.logs.model.rows) > 1, "the filter to go")
+    app.wait(lambda: len(app.logs.model.visible_entries) > 1, "the filter to go")
 
 
 def test_nodes_page_links_to_logs(app: LogsApp) -> None:
     """The Logs button on the Nodes page shows only that node."""
     app.page("nodes")
-    app.wait(lambda: app.workspace.nodes.tree.select_key("node2"), "a row of node2")
-    app.click(app.workspace.nodes.buttons["logs.show"])
+    app.wait(lambda: app.workspace.nodes_page.tree.select_key("node2"), "a row of node2")
+    app.click(app.workspace.nodes_page.buttons["logs.show"])
     assert app.frame.current_page() is app.logs
-    app.wait(lambda: app.logs.model.rows and {e.node for e in app.logs.model.rows} == {"node2"}, "node2 alone", 20)
-    app.logs.filters.nodes.select([])
+    app.wait(
+        lambda: app.logs.model.visible_entries and {e.node for e in app.logs.model.visible_entries} == {"node2"},
+        "node2 alone",
+        20,
+    )
+    app.logs.filters.node_selector.select([])
     app.wait_live()
 
 
@@ -297,7 +301,7 @@ def test_missing_permissions_are_reported_per_source(cluster: Lab, tmp_path: Pat
         window = LogsApp(profile)
         try:
             window.page("logs")
-            window.logs.filters.nodes.select(["node1"])
+            window.logs.filters.node_selector.select(["node1"])
             window.wait(
                 lambda: window.logs.session is not None and window.logs.session.first_pages_loaded, "an answer", 40
             )
@@ -345,7 +349,7 @@ def test_cli_shows_same_logs(cluster: Lab) -> None:
     assert {entry["source"] for entry in data["entries"]} == {GLUSTERD}
     assert "There is no node" in run("node9", expect=2)
     assert "is not a valid time" in run("node1", "--since", "soon", expect=2)
-    assert JOURNAL in run("node1", "--unit", "ssh", "-n", "1")
+    assert JOURNAL_SOURCE_ID in run("node1", "--unit", "ssh", "-n", "1")
     cluster.unplug(3)
     try:
         said = run("node1", "node3", "--grep", "^shell", "-n", "1", expect=1)

@@ -35,11 +35,11 @@ class MachineTabsApp(App):
     @property
     def tab(self) -> MachineTab:
         """The open tab of the node's page."""
-        page = self.workspace.nodes.node_page
+        page = self.workspace.nodes_page.node_page
         return page.machine_tabs[page.tabs.current_id]
 
     def view(self, tab_id: str) -> Any:
-        return self.workspace.nodes.node_page.machine_tabs[tab_id].view
+        return self.workspace.nodes_page.node_page.machine_tabs[tab_id].view
 
     def open_tab(self, node: str, tab: str) -> None:
         """Select a node and tab, and wait for a new reading, pressing Refresh if the tab was already open."""
@@ -47,14 +47,14 @@ class MachineTabsApp(App):
         self.page("nodes")
         self.wait(lambda: not watch.is_reading(node), f"{node} to be read")
         since = time.time()
-        self.wait(lambda: self.workspace.nodes.open_node(node, tab), f"the page of {node}")
+        self.wait(lambda: self.workspace.nodes_page.open_node(node, tab), f"the page of {node}")
         pause(50)
         if not watch.is_reading(node):
             self.wait(self.tab.refresh_button.isEnabled, "the Refresh button")
             self.click(self.tab.refresh_button)
 
         def read() -> bool:
-            reading = self.controller.state.machines.get(node)
+            reading = self.controller.state.machine_details.get(node)
             at = (reading.smart_at if tab == "disks" else reading.clock_at) if reading is not None else None
             return at is not None and at > since and not (tab == "disks" and watch.is_reading(node))
 
@@ -63,7 +63,7 @@ class MachineTabsApp(App):
 
     def row(self, tree: Tree, key: str) -> Row:
         """Return the row with this key."""
-        found = tree.rows.row(tree.rows.find(key))
+        found = tree.tree_model.row(tree.tree_model.find(key))
         assert found is not None, f"no row {key}"
         return found
 
@@ -114,7 +114,7 @@ def install_script(lab: Lab, n: int, path: str, text: str) -> None:
 
 def test_tabs_show_what_the_node_reports(app: MachineTabsApp, cluster: Lab, output: Path) -> None:
     app.open_tab("node1", "hardware")
-    processor = app.view("hardware").processor_card.shown()
+    processor = app.view("hardware").processor_card.values_by_name()
     model = cluster.sh(1, "sed -n 's/^model name.*: //p' /proc/cpuinfo | head -n 1").stdout.strip()
     assert processor["CPU model"] == (model or "—")
     app.open_tab("node1", "disks")
@@ -132,11 +132,11 @@ def test_tabs_show_what_the_node_reports(app: MachineTabsApp, cluster: Lab, outp
     gluster = app.row(app.view("software").tree, "version/glusterfs-server")
     version = cluster.sh(1, "dpkg-query -W -f '${Version}' glusterfs-server").stdout
     assert [cell.text for cell in gluster.cells[1:3]] == [version, "Same on all 2"]
-    card = app.view("software").card.shown()
+    card = app.view("software").card.values_by_name()
     assert card["Kernel"] == cluster.sh(1, "uname -r").stdout.strip()
     assert card["Failed units"] == "None"
     assert "±" in card["Clock"]
-    app.wait(lambda: app.view("software").card.shown()["Updates"] != "—", "apt's answer", 90)
+    app.wait(lambda: app.view("software").card.values_by_name()["Updates"] != "—", "apt's answer", 90)
     app.shot(output, "lab-machine-software")
 
 
@@ -147,7 +147,9 @@ def test_read_only_brick_failed_unit_and_mtu_mismatch_are_shown(app: MachineTabs
         app.open_tab("node2", "network")
         app.wait(lambda: "1400: node2 eth0; 1500: node1 eth0" in app.view("network").note.text(), "the MTUs")
         app.open_tab("node2", "software")
-        app.wait(lambda: "broken-thing" in app.view("software").card.shown()["Failed units"], "the failed unit")
+        app.wait(
+            lambda: "broken-thing" in app.view("software").card.values_by_name()["Failed units"], "the failed unit"
+        )
         app.open_tab("node2", "disks")
         assert app.row(app.view("disks").tree, "mount//bricks/d1").cells[1].text == "Read-only"
     finally:
@@ -265,12 +267,12 @@ def test_time_zone_drift_is_ignored_and_then_enforced(
 
     assert app.workspace.run_action("alerts.drift")
     app.wait(choose, "the difference")
-    assert "it is in Tokyo" in shown.facts.shown()["Explanation"]
+    assert "it is in Tokyo" in shown.facts.values_by_name()["Explanation"]
     app.shot(output, "lab-differences")
-    shown.press("unignore")
+    shown.trigger_action("unignore")
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: choose() and shown.tree.current_row().data.ignored is None, "it to count again")
-    shown.press("edit")
+    app.wait(lambda: choose() and shown.tree.current_row().data.ignore_entry is None, "it to count again")
+    shown.trigger_action("edit")
     app.finish(app.agree(app.plan()))
     app.wait(lambda: not choose(), "the time zone to be the same")
     assert cluster.sh(2, "readlink /etc/localtime; cat /etc/timezone").stdout.count("Europe/Berlin") == 2
@@ -294,6 +296,6 @@ def test_powered_off_node_keeps_its_values_as_stale(
     assert code == 1
     assert "node2" in err
     cluster.poweron(2)
-    app.workspace.nodes.reconnect_requested.emit("node2")
+    app.workspace.nodes_page.reconnect_requested.emit("node2")
     app.wait(lambda: "Not responding" not in app.tab.read_at.text() and app.tab.read_at.text() != read, "newer values")
     assert not app.row(app.view("network").tree, "interface/eth0").cells[0].stale

@@ -72,19 +72,19 @@ def open_members_tab(app: App) -> MembersSection:
     assert app.workspace.run_action("config.members:") is not False
     section = app.workspace.services["etcd"].current()
     assert isinstance(section, MembersSection)
-    app.wait(lambda: section.view.state is not None, "the members")
+    app.wait(lambda: section.poll_result.state is not None, "the members")
     return section
 
 
 def statuses(section: MembersSection) -> dict[str, str]:
-    model = section.tree.rows
-    rows = [model.row(model.index(i, 0)) for i in range(model.shown_count())]
+    model = section.tree.tree_model
+    rows = [model.row(model.index(i, 0)) for i in range(model.visible_row_count())]
     return {row.cells[0].text: row.cells[1].text for row in rows if row is not None}
 
 
 def state(section: MembersSection) -> EtcdState:
-    assert section.view.state is not None
-    return section.view.state
+    assert section.poll_result.state is not None
+    return section.poll_result.state
 
 
 def select_member(app: App, section: MembersSection, name: str) -> None:
@@ -119,7 +119,7 @@ def finish(app: App, job: Job, seconds: float = 150) -> Job:
 def test_members_are_visible_but_only_root_may_administer(app: App, cluster: Lab, profile: Path, output: Path) -> None:
     section = open_members_tab(app)
     app.wait(lambda: sorted(statuses(section).values()) == ["Follower", "Follower", "Leader"], "three members")
-    assert all(m.revision and m.seconds and m.db_in_use for m in state(section).members)
+    assert all(m.revision and m.response_seconds and m.db_size_in_use for m in state(section).members)
     app.shot(output, "lab-members")
     nobody = certificate_profile(cluster, profile.parent, "nasadmin")
     code, out, err = cli(cluster, nobody, "members")
@@ -192,13 +192,13 @@ def test_compact_defragment_and_snapshot(
     dialog.keep_spin_box.setValue(2)
     app.click(dialog.review_button)
     finish(app, app.agree(app.plan()))
-    app.wait(lambda: all((m.db_size or 0) > 2 * (m.db_in_use or 0) for m in state(section).members), "the gaps")
+    app.wait(lambda: all((m.db_size or 0) > 2 * (m.db_size_in_use or 0) for m in state(section).members), "the gaps")
     before = {m.label: m.db_size or 0 for m in state(section).members}
     section.defragment_button.click()
     plan = app.plan()
     leader = state(section).leader
     assert leader is not None
-    assert [step.args["label"] for step in plan.plan.steps][-1] == leader.label
+    assert [step.driver_args["label"] for step in plan.plan.steps][-1] == leader.label
     app.shot(output, "lab-members-defragment", plan)
     finish(app, app.agree(plan))
     app.wait(lambda: all((m.db_size or 0) < before[m.label] for m in state(section).members), "smaller files")
@@ -325,7 +325,7 @@ def test_a_majority_that_is_gone_for_good(app: App, cluster: Lab, by_certificate
     destroy_member(cluster, 2)
     destroy_member(cluster, 3)
     app.wait(lambda: section.banner.isVisible() and "no leader" in section.banner.title(), "the banner")
-    app.wait(lambda: section.view.error is None, "a reading")
+    app.wait(lambda: section.poll_result.error is None, "a reading")
     assert "1 of 3 voting members is online, 2 are required" in section.banner.title()
     code, out, _err = cli(cluster, by_certificate, "members")
     assert (code, "no quorum" in out) == (1, True)

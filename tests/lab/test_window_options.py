@@ -65,7 +65,7 @@ def open_options(app: App, volume: str) -> OptionsSection:
     app.page("gluster")
     app.wait_volume(volume, lambda v: True, "volume name")
     app.workspace.services["gluster"].run_action(f"gluster.options:{volume}")
-    out = app.workspace.services["gluster"].volume_page.section()
+    out = app.workspace.services["gluster"].volume_page.current_section()
     assert isinstance(out, OptionsSection)
     app.wait(lambda: out.latest_reading is not None, "the options")
     return out
@@ -135,7 +135,7 @@ def test_options_are_set_and_reset(app: App, cluster: Lab, section: OptionsSecti
     app.wait(lambda: "performance.cache-size" not in section.explicit_values(), "the window to know")
     app.click(section.reset_all_button)
     plan = app.plan()
-    assert [step.args["option"] for step in plan.plan.steps] == ["network.ping-timeout"]
+    assert [step.driver_args["option"] for step in plan.plan.steps] == ["network.ping-timeout"]
     app.finish(app.agree(plan))
     assert explicit_options(cluster)["cluster.granular-entry-heal"] == "on"  # set by gluster, so it is kept
     assert "network.ping-timeout" not in explicit_options(cluster)
@@ -182,7 +182,7 @@ def test_rejected_value_reports_gluster_error_and_rolls_back(
     error = wait_for_failure(app, review(app, section))
     assert "Possible values: none, auto, fixed" in getattr(error, "hint", "")
     app.click(section.discard_button)
-    app.type(app.workspace.services["gluster"].volume_page.tabs.filter, "features.no-such-thing")
+    app.type(app.workspace.services["gluster"].volume_page.tabs.filter_field, "features.no-such-thing")
     app.click(section._custom_button)
     stage_change(app, section, "features.no-such-thing", "on")
     assert "the option does not exist" in str(wait_for_failure(app, review(app, section)))

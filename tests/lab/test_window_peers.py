@@ -135,7 +135,7 @@ def test_only_peer_without_bricks_can_be_removed(app: App, cluster: Lab) -> None
     select_peer(app, section, "node4")
     click_card_button(app, section, "detach")
     dialog = app.plan()
-    assert any("remounted" in prompt for prompt in dialog.plan.prompts)
+    assert any("remounted" in prompt for prompt in dialog.plan.auto_confirmed_prompts)
     app.finish(app.agree(dialog))
     assert "node4" not in members(cluster, 1)
     assert members(cluster, 4) == {}
@@ -170,12 +170,12 @@ def test_unsuitable_hosts_are_refused_before_probing(app: App, cluster: Lab, out
         app.wait(lambda: dialog.preflight is not None, f"what is known about {host}", 30)
         assert dialog.preflight is not None
         if host == "node2":
-            assert dialog.preflight.member is not None
+            assert dialog.preflight.existing_peer is not None
             continue
         assert why in dialog.validation_error()
         assert not dialog.review_button.isEnabled()
     app.type(dialog.host, "-rf")
-    app.wait(lambda: "not a valid host name" in dialog.field.reason, "the refusal of a senseless name", 30)
+    app.wait(lambda: "not a valid host name" in dialog.field.error_text, "the refusal of a senseless name", 30)
     cluster.sh(4, f"{CLI} volume create own node4:/bricks/d2/own")
     app.type(dialog.host, "node4")
     app.wait(lambda: "its own volumes: own" in dialog.validation_error(), "the volume of its own", 30)
@@ -249,12 +249,12 @@ def make_rejected(cluster: Lab, node: int) -> None:
 def test_rejected_peer_is_diagnosed_and_repaired(app: App, cluster: Lab, output: Path) -> None:
     make_rejected(cluster, 3)
     section = open_peers_section(app)
-    app.wait(lambda: section.diagnosis.rejected == ("node3",), "node3 to be rejected")
+    app.wait(lambda: section.diagnosis.rejected_nodes == ("node3",), "node3 to be rejected")
     app.wait(lambda: peer_status_text(section, "node3") == "Rejected", "its row to say so")
     assert section.diagnosis.has_majority
-    (volume,) = section.diagnosis.volumes
-    assert (volume.volume, volume.nodes) == ("data", ("node3",))
-    assert {line.key: dict(line.values) for line in volume.settings} == {
+    (volume,) = section.diagnosis.volume_differences
+    assert (volume.volume, volume.differing_nodes) == ("data", ("node3",))
+    assert {line.key: dict(line.nodes_by_value) for line in volume.settings} == {
         "performance.cache-size": {"64MB": ("node1", "node2"), "48MB": ("node3",)}
     }
     select_peer(app, section, "node3")
@@ -276,7 +276,8 @@ def test_rejected_peer_is_diagnosed_and_repaired(app: App, cluster: Lab, output:
     assert len(copies) == 1
     assert "48MB" in cluster.sh(3, f"cat {copies[0]}/vols/data/info").stdout
     app.wait(
-        lambda: not section.diagnosis.rejected and not section.diagnosis.differing_nodes, "the doctor to be content"
+        lambda: not section.diagnosis.rejected_nodes and not section.diagnosis.differing_nodes,
+        "the doctor to be content",
     )
     app.wait_volume("data", lambda v: all(b.online for b in v.bricks), "all bricks online")
 
@@ -293,7 +294,9 @@ def test_repair_is_refused_without_majority(app: App, cluster: Lab) -> None:
     assert (code, "No majority" in err) == (2, True), err
     cluster.poweron(2)
     app.wait(
-        lambda: section.diagnosis.rejected == ("node3",) and section.diagnosis.has_majority, "a majority again", 90
+        lambda: section.diagnosis.rejected_nodes == ("node3",) and section.diagnosis.has_majority,
+        "a majority again",
+        90,
     )
     code, out, err = cli(cluster, "peer", "repair", "node3", "--yes", "--confirm", "node3")
     assert code == 0, out + err

@@ -69,9 +69,9 @@ def _readings_until_alert(app: MonitoredApp, cluster: Lab, page: str) -> int:
     app.run_in_background(lambda: cluster.exec(2, "kill", "-9", str(brick.pid)))
     died = time.monotonic()
     count = readings.append
-    app.controller.pollers["gluster"].state.connect(count)
+    app.controller.pollers["gluster"].result_ready.connect(count)
     app.wait(lambda: any(p.key.startswith("gluster/rep") for p in app.controller.problems), "the alert")
-    app.controller.pollers["gluster"].state.disconnect(count)
+    app.controller.pollers["gluster"].result_ready.disconnect(count)
     print(f"{page}: told after {time.monotonic() - died:.1f} s")
     app.run_in_background(lambda: cluster.exec(1, "gluster", "--mode=script", "volume", "start", "rep", "force"))
     app.wait_healthy()
@@ -81,7 +81,7 @@ def _readings_until_alert(app: MonitoredApp, cluster: Lab, page: str) -> int:
 def test_polling_never_blocks_200_commands_of_another_client(app: MonitoredApp, cluster: Lab) -> None:
     app.page("gluster")
     app.workspace.services["gluster"].open_volume("dist", "rebalancing")
-    section = app.workspace.services["gluster"].volume_page.section()
+    section = app.workspace.services["gluster"].volume_page.current_section()
     assert isinstance(section, RebalanceSection)
     app.wait(lambda: section.findings_view.findings, "the section")
     outputs: list[str] = []
@@ -95,9 +95,9 @@ def test_polling_never_blocks_200_commands_of_another_client(app: MonitoredApp, 
         app.wait(lambda: True, "the window to live")
         app.run_in_background(lambda: time.sleep(0.2))
         state = app.controller.state.state_of(GLUSTER)
-        if state is not None and state.status_at != last:
+        if state is not None and state.status_read_at != last:
             polls = polls + 1
-            last = state.status_at
+            last = state.status_read_at
             if polls == POLLS:
                 cluster.exec(3, "touch", STOP_FILE)
     lines = [line for line in outputs[0].splitlines() if line.startswith(("took", "refused"))]

@@ -25,8 +25,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.remote.procfs import ProcReading, parse_reading, to_sample
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_save_rule, plan_silence
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_silence
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
 from nasclustergui.subsystems.monitoring.dialogs.rules import RuleDialog
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
@@ -63,7 +64,7 @@ from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 4, "disks": 1, "disk_mb": 300, "etcd": False}
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 ALL = {"node1", "node2", "node3", "node4"}
 # Names, types, owners and contents, excluding what dpkg or a unit restart rewrites anyway.
 TRACES = r"""cd / && { find etc var/lib/prometheus lib/systemd run/systemd/system -printf '%p %y %m %u %l\n'
@@ -81,19 +82,19 @@ OFTEN = "sed -i s/15s/1s/g /etc/prometheus/nascluster-prometheus/config.yml && s
 PROC = """for f in uptime loadavg stat; do head -n 1 /proc/$f; done; cat /proc/net/dev /proc/diskstats /proc/meminfo
 echo @df; df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs"""
 SENDS = 'sum by (node) (rate(node_network_transmit_bytes_total{device!="lo"}[10s]))'
-# Seconds; a node's second alert waits for the one-minute group interval in `receivers_file`
+# Seconds; a node's second alert waits for the one-minute group interval in `render_alertmanager_config`
 NOTIFICATION_TIMEOUT = 150.0
 LOAD = Command(("sh", "-c", "while ! [ -e /run/enough ]; do head -c 200000 /dev/zero; sleep 0.1; done"), timeout=300)
 
 
 def read(manager: MonitoringManager) -> MonitoringState:
-    manager.expire()
+    manager.invalidate_cache()
     return manager.read(JOB)
 
 
 def run(session: Session, *steps: Step) -> None:
-    plan = Plan("Prometheus", session.profile.name, steps, touches=("monitoring",))
-    session.executor.run(plan, Job("run"), confirmed=session.profile.name)
+    plan = Plan("Prometheus", session.profile.name, steps, affected_resources=("monitoring",))
+    session.executor.run(plan, Job("run"), typed_confirmation=session.profile.name)
 
 
 # ---- Failed and cancelled setups
@@ -134,7 +135,7 @@ def test_cancelled_setup_keeps_only_completed_steps(cluster: Lab, session: Sessi
     threading.Timer(0.5, job.cancel).start()
     with pytest.raises(Cancelled):
         session.executor.run(plan_setup(read(manager), "node1", 30, name), job)
-    left = [program for station in read(manager).nodes for program in station.components if program.managed]
+    left = [program for station in read(manager).nodes for program in station.components if program.is_managed_by_app]
     assert all(program.running and " " in program.setup_marker for program in left)
     if left:
         run(session, *plan_remove_prometheus(read(manager), name).steps)
@@ -149,7 +150,9 @@ def test_cancel_before_unit_is_marked_leaves_nothing(cluster: Lab, session: Sess
     step = next(step for step in plan.steps if step.node == "node3")
     cluster.sh(3, SLOW_DF)
     with ThreadPoolExecutor() as threads:
-        running = threads.submit(session.executor.run, Plan("Prometheus", name, (step,), touches=plan.touches), job)
+        running = threads.submit(
+            session.executor.run, Plan("Prometheus", name, (step,), affected_resources=plan.affected_resources), job
+        )
         try:
             assert wait_until(lambda: "laid" in cluster.sh(3, "ls /run").stdout.split(), 60)
         finally:
@@ -227,12 +230,12 @@ def test_setup_alerting_and_removal_end_to_end(cluster: Lab, output: Path) -> No
         check_query_and_failing_target(window, cluster)
         check_notifications(window, cluster, output)
         check_node_removal_and_join(window, cluster, before[4])
-        assert page_of(window).components.press("uninstall")
+        assert page_of(window).components.trigger_action("uninstall")
         run_shown_plan(window)
         running = [
             each.node
             for each in read(session_of(window).require_manager(MONITORING)).nodes
-            if each.component(PROMETHEUS_SERVER).managed
+            if each.component(PROMETHEUS_SERVER).is_managed_by_app
         ]
         assert not running
     for n, traces in before.items():
@@ -254,7 +257,7 @@ def set_up(window: FullWindow, cluster: Lab) -> None:
     wait_with_refresh(window, lambda: len(state_of(window).targets) == 7, "all targets")
     state = state_of(window)
     assert (state.central_node, state.retention_days) == ("node1", 15)
-    running = [[one.name for one in each.components if one.running and one.managed] for each in state.nodes]
+    running = [[one.name for one in each.components if one.running and one.is_managed_by_app] for each in state.nodes]
     assert running == [[NODE_EXPORTER, PROMETHEUS_SERVER, ALERTMANAGER], *[[NODE_EXPORTER, PROMETHEUS_SERVER]] * 3]
     assert cluster.sh(1, OPEN).stdout.split() == ["127.0.0.1:9090", "127.0.0.1:9093", "127.0.0.1:9100"]
     assert cluster.sh(2, OPEN).stdout.split() == ["*:9090", "127.0.0.1:9100"]
@@ -314,13 +317,13 @@ def check_query_and_failing_target(window: FullWindow, cluster: Lab) -> None:
     page.tabs.show_tab("query")
     page.query.query_field.setText('node_load1{job="node"}')
     window.click(page.query.run_button)
-    window.wait(lambda: page.query.tree.rows.rowCount() == 4, "an answer")
+    window.wait(lambda: page.query.tree.tree_model.rowCount() == 4, "an answer")
     assert "node_load1" in page.query.query_field.metric_names.stringList()
     cluster.sh(2, "systemctl stop prometheus-node-exporter")
     key = "monitoring/target/node2/"
     wait_with_refresh(window, lambda: any(each.key.startswith(key) for each in window.controller.problems), "a problem")
     page.run_action("monitoring.targets")
-    assert page.targets.tree.rows.key(page.targets.tree.rows.index(0, 0)).startswith("node2 127.0.0.1:9100")
+    assert page.targets.tree.tree_model.key(page.targets.tree.tree_model.index(0, 0)).startswith("node2 127.0.0.1:9100")
     cluster.sh(2, "systemctl start prometheus-node-exporter")
 
 
@@ -330,7 +333,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     manager = session_of(window).require_manager(MONITORING)
     name = session_of(window).profile.name
     page.tabs.show_tab("rules")
-    page.rules.press("receivers")
+    page.rules.trigger_action("receivers")
     people = window.dialog(ReceiversDialog)
     people.recipients.set_lines(["anna@example.org"])
     people.webhook_urls.set_lines(["http://127.0.0.1:9999/"])
@@ -342,12 +345,12 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     run_shown_plan(window)
     assert cluster.exec(1, "stat", "-c", "%U %a", SMTP_PASSWORD_FILE).stdout == "prometheus 600\n"
     window.wait(lambda: state_of(window).receivers.webhooks, "them to be read")
-    page.rules.press("test")
+    page.rules.trigger_action("test")
     job = confirm_plan(window, plan_dialog(window))
     window.wait(lambda: is_finished(job), "the end of the test", 120)
     assert "connection refused" in str(job.error), job.error  # Nothing is listening yet
     start_notification_servers(cluster, 1)
-    page.rules.press("test")
+    page.rules.trigger_action("test")
     run_shown_plan(window)
     assert "This is a test. No action is needed." in cluster.sh(1, "cat /run/called").stdout
 
@@ -355,7 +358,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     with pytest.raises(CommandFailed):
         session_of(window).executor.run(wrong, Job("wrong"))
     assert "wrong" not in cluster.sh(1, f"cat {RULES_FILE}").stdout
-    page.rules.press("new")
+    page.rules.trigger_action("new")
     form = window.dialog(RuleDialog)
     form.metric_combo.setCurrentIndex(form.metric_combo.findData(""))
     for field, text in (

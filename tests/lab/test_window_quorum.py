@@ -46,7 +46,7 @@ def open_quorum(app: App, volume: str) -> QuorumSection:
 
 def loss(section: QuorumSection, what: str) -> SimulatedLoss:
     assert section.status is not None
-    return next(found for found in section.status.losses if found.name == what)
+    return next(found for found in section.status.simulated_losses if found.name == what)
 
 
 def trigger_menu_entry(app: App, menu: QMenu, text: str) -> None:
@@ -82,7 +82,7 @@ def cli(cluster: Lab, *words: str) -> tuple[int, str, str]:
 
 def test_replica_3_survives_one_failure_but_not_two_as_predicted(app: App, cluster: Lab, output: Path) -> None:
     section = open_quorum(app, "three")
-    assert {found.name: found.impact.availability for found in section.status.losses} == {  # type: ignore[union-attr]
+    assert {found.name: found.impact.availability for found in section.status.simulated_losses} == {  # type: ignore[union-attr]
         f"node{n}": Availability.FULL for n in (1, 2, 3)
     }
     app.shot(output, "lab-quorum-held")
@@ -136,9 +136,9 @@ def test_server_quorum_counts_every_peer_and_stops_bricks(app: App, cluster: Lab
     section = open_quorum(app, "judge")
     trigger_menu_entry(app, section.server_card.menu, "Enable for this volume…")
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: section.status is not None and section.status.server.enforced, "server quorum")
+    app.wait(lambda: section.status is not None and section.status.server_quorum.enforced, "server quorum")
     assert section.status is not None
-    assert (section.status.server.peers, section.status.server.needed) == (4, 3)
+    assert (section.status.server_quorum.peer_count, section.status.server_quorum.needed) == (4, 3)
     assert loss(section, "node4").impact.availability is Availability.FULL  # a peer without bricks counts too
     cluster.poweroff(4)
     app.wait(lambda: section.server_card.badge.state == "warn", "no peer to spare")
@@ -155,7 +155,7 @@ def test_server_quorum_counts_every_peer_and_stops_bricks(app: App, cluster: Lab
     app.wait_volume("judge", lambda v: all(b.online for b in v.bricks), "its bricks again", 120)
     code, _out, err = cli(cluster, "volume", "quorum", "judge", "server", "off", "--yes")
     assert code == 0, err
-    app.wait(lambda: section.status is not None and not section.status.server.enforced, "no server quorum")
+    app.wait(lambda: section.status is not None and not section.status.server_quorum.enforced, "no server quorum")
 
 
 def _brick_processes(cluster: Lab, volume: str) -> int:
@@ -189,7 +189,7 @@ def test_weaker_rules_need_confirmation_and_invalid_ones_are_rejected(app: App, 
         (("three", "fixed", "9"), "must be between 1 and 3"),
         (("parity", "auto"), "determined by the number of data bricks"),
         (("three", "ratio", "101"), "between 1 and 100"),
-        (("three", "sometimes"), "is not a quorum rule"),
+        (("three", "sometimes"), "is not a valid quorum setting"),
     ):
         code, _out, err = cli(cluster, "volume", "quorum", *words, "--yes")
         assert (code, why in err) == (2, True), err

@@ -52,13 +52,15 @@ def section(app: App) -> QuotaSection:
     app.page("gluster")
     app.wait_volume("data", lambda v: True, "volume name")
     app.workspace.services["gluster"].run_action("gluster.quota:data")
-    out = app.workspace.services["gluster"].volume_page.section()
+    out = app.workspace.services["gluster"].volume_page.current_section()
     assert isinstance(out, QuotaSection)
 
     def condition() -> bool:
-        if out.stack.showing() == "failed":  # a node that has just come back may still delay gluster's response
-            out.stack.retry.emit()
-        return out.stack.showing() in ("content", "empty")
+        if (
+            out.stack.current_view_name() == "failed"
+        ):  # a node that has just come back may still delay gluster's response
+            out.stack.retry_requested.emit()
+        return out.stack.current_view_name() in ("content", "empty")
 
     app.wait(condition, "the quotas")
     return out
@@ -74,7 +76,7 @@ def fill_limit_dialog(
     app: App, section: QuotaSection, path: str, amount: str, percent: str = "", files: bool = False
 ) -> None:
     """Fill in the limit dialog and request the plan."""
-    button = section.limit_button if section.list_stack.showing() == "content" else section.first_limit_button
+    button = section.limit_button if section.list_stack.current_view_name() == "content" else section.first_limit_button
     app.click(button)
     dialog = section.dialog
     assert isinstance(dialog, QuotaLimitDialog)
@@ -126,11 +128,14 @@ def cli(cluster: Lab, *words: str) -> tuple[int, str, str]:
 
 
 def test_quotas_are_enabled_and_enforced(app: App, cluster: Lab, section: QuotaSection, output: Path) -> None:
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     app.shot(output, "lab-quota-off")
     app.click(section.enable_button)
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: section.list_stack.showing() == "empty" and section.stack.showing() == "content", "no limits")
+    app.wait(
+        lambda: section.list_stack.current_view_name() == "empty" and section.stack.current_view_name() == "content",
+        "no limits",
+    )
     assert "features.quota=on" in cluster.sh(1, "cat /var/lib/glusterd/vols/data/info").stdout
     for setting in ("hard-timeout", "soft-timeout"):
         run_as_other_admin(cluster, f"{setting} 0")
@@ -141,18 +146,18 @@ def test_quotas_are_enabled_and_enforced(app: App, cluster: Lab, section: QuotaS
     section.reading.refresh()
     app.wait(lambda: displayed_quota(app, section, "/home/anna").status is LimitStatus.FULL, "a full directory")
     app.wait(lambda: section.banner.title() == "1 directory is full", "the banner", 20)
-    quota = displayed_quota(app, section, "/home/anna").size
+    quota = displayed_quota(app, section, "/home/anna").size_limit
     assert quota is not None
-    assert (quota.hard, quota.percent) == (4 * MB, 50)
+    assert (quota.hard, quota.soft_percent) == (4 * MB, 50)
     assert quota.used > 2 * MB
 
 
 def test_limits_on_unusual_paths_and_file_counts(app: App, cluster: Lab, section: QuotaSection, output: Path) -> None:
     for path in ("/", "/home", "/home/ben", "/we <ird> & x", "/sp  ace"):
         app.finish(set_limit(app, section, path, {"/": "300MB", "/home": "100MB"}.get(path, "3500KB")))
-        assert displayed_quota(app, section, path).size is not None
+        assert displayed_quota(app, section, path).size_limit is not None
     app.finish(set_limit(app, section, "/vm", "3", files=True))
-    assert displayed_quota(app, section, "/vm").objects is not None
+    assert displayed_quota(app, section, "/vm").object_limit is not None
     result = cluster.sh(1, f"touch {POINT}/vm/a {POINT}/vm/b {POINT}/vm/c {POINT}/vm/d", check=False)
     assert "Disk quota exceeded" in result.stderr
     app.wait(
@@ -161,7 +166,7 @@ def test_limits_on_unusual_paths_and_file_counts(app: App, cluster: Lab, section
         ),
         "counted files",
     )
-    for toast in app.frame.toasts.shown:  # they would stay open because the pointer rests on them
+    for toast in app.frame.toasts.visible_toasts:  # they would stay open because the pointer rests on them
         toast.close_toast()
     app.workspace.dock.hide()
     for size in ((1280, 800), (1440, 900)):
@@ -225,7 +230,7 @@ def test_lock_held_by_another_client(app: App, cluster: Lab, section: QuotaSecti
             "old values to be told",
             40,
         )
-        row = section.tree.rows.row(section.tree.rows.find("/home"))
+        row = section.tree.tree_model.row(section.tree.tree_model.find("/home"))
         assert row is not None
         assert row.cells[2].stale
         fill_limit_dialog(app, section, "/home", "90MB")
@@ -245,7 +250,9 @@ def test_dead_quota_daemon_is_reported_and_restarted(
     """Full directories take priority in the banner, so their limits are raised first."""
     app.finish(set_limit(app, section, "/home/anna", "50MB"))
     app.finish(set_limit(app, section, "/vm", "100", files=True))
-    app.session.require_manager(GLUSTER).pool.client.prefer("node2")  # this node cannot list limits without its daemon
+    app.session.require_manager(GLUSTER).pool.client.prefer_node(
+        "node2"
+    )  # this node cannot list limits without its daemon
     cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
     app.wait(
         lambda: "quota daemon is not running on node2" in section.banner.title() or section.reading.refresh(),
@@ -290,22 +297,26 @@ def test_limits_can_be_changed_while_a_node_is_offline(app: App, cluster: Lab, s
     try:
         app.wait(lambda: is_node_offline(app), "the window to know")
         app.finish(set_limit(app, section, "/home", "120MB"))
-        app.wait(lambda: displayed_quota(app, section, "/home").size.hard == 120 * MB, "the limit")  # type: ignore[union-attr]
+        app.wait(lambda: displayed_quota(app, section, "/home").size_limit.hard == 120 * MB, "the limit")  # type: ignore[union-attr]
         assert "120.0MB" in gluster_list(cluster)
     finally:
         cluster.poweron(3)
     app.wait(lambda: "120.0MB" in cluster.sh(3, f"{CLI} volume quota data list /home 2>&1", check=False).stdout, "it")
     back = time.time()
-    app.wait(lambda: section.reading.at > back or section.reading.refresh(), "gluster to tell the limits again", 120)
+    app.wait(
+        lambda: section.reading.read_at > back or section.reading.refresh(), "gluster to tell the limits again", 120
+    )
 
 
 def test_disable_quotas_and_stop_the_volume(app: App, cluster: Lab, section: QuotaSection) -> None:
-    app.wait(lambda: section.stack.showing() == "content", "the limits")
+    app.wait(lambda: section.stack.current_view_name() == "content", "the limits")
     section.disable_button.click()
     dialog = app.plan()
-    assert dialog.plan.prompts == ("Disabling quota will delete all the quota configuration. Do you want to continue?",)
+    assert dialog.plan.auto_confirmed_prompts == (
+        "Disabling quota will delete all the quota configuration. Do you want to continue?",
+    )
     app.finish(app.agree(dialog))
-    app.wait(lambda: section.stack.showing() == "empty", "quotas to be off")
+    app.wait(lambda: section.stack.current_view_name() == "empty", "quotas to be off")
     assert "Quota is disabled" in gluster_list(cluster)
     app.workspace.services["gluster"].show_table()
     app.do(VolumeAction.STOP, "data")

@@ -119,7 +119,7 @@ def open_section(app: MonitoredApp) -> RebalanceSection:
     """Open the rebalance section, as the menu would."""
     app.page("gluster")
     app.workspace.services["gluster"].open_volume(NAME, "rebalancing")
-    found = app.workspace.services["gluster"].volume_page.section()
+    found = app.workspace.services["gluster"].volume_page.current_section()
     assert isinstance(found, RebalanceSection)
     app.wait(found.isVisible, "the section", 10)
     return found
@@ -143,7 +143,7 @@ def is_audited(command: str) -> bool:
 
 def is_migrating(volume: Volume) -> bool:
     task = running_rebalance(volume)
-    return task is not None and sum(node.files for node in task.nodes) > 0
+    return task is not None and sum(node.files for node in task.node_progress) > 0
 
 
 def test_rebalance_shows_progress_per_node_until_done(app: MonitoredApp, cluster: Lab, output: Path) -> None:
@@ -155,7 +155,7 @@ def test_rebalance_shows_progress_per_node_until_done(app: MonitoredApp, cluster
 
     def look() -> bool:
         task = running_rebalance(app.volume(NAME))  # type: ignore[arg-type]
-        for node in task.nodes if task is not None else ():
+        for node in task.node_progress if task is not None else ():
             seen.setdefault(node.host_uuid, []).append(node.files)
         estimates.append(section.summary.time_left.text())
         return is_finished(job)

@@ -69,12 +69,12 @@ def app(cluster: Lab, profile: Path, lend: Lend) -> Iterator[App]:
 def trigger_node_action(app: App, title: str, node: str) -> None:
     """Trigger an entry of a node's menu on the Nodes page."""
     app.page("nodes")
-    tree = app.workspace.nodes.tree
+    tree = app.workspace.nodes_page.tree
     app.wait(lambda: tree.select_key(node), node)
 
     def entry() -> bool:
         row = tree.current_row()
-        menu = build_menu(app.workspace.nodes.menu_groups()) if row is not None else None
+        menu = build_menu(app.workspace.nodes_page.menu_groups()) if row is not None else None
         assert menu is not None
         found = next(action for action in menu.findChildren(QAction) if action.text() == title)
         if found.isEnabled():
@@ -102,7 +102,9 @@ def open_demote_dialog(app: App, node: str, title: str = "Demote to worker…") 
 
 
 def wait_for_checks(app: App, dialog: PromoteDialog | DemoteDialog) -> None:
-    app.wait(lambda: dialog.candidate is not None and dialog.findings.showing() == "content", "what was found out")
+    app.wait(
+        lambda: dialog.candidate is not None and dialog.findings.current_view_name() == "content", "what was found out"
+    )
 
 
 def findings_text(dialog: PromoteDialog) -> str:
@@ -322,7 +324,7 @@ def test_promotion_resumes_after_a_network_outage(app: App, cluster: Lab) -> Non
         cluster.plug(4)
         quick_start(cluster, 4)
     app.wait(lambda: all(node.online for node in app.controller.state.nodes.nodes), "node4 to be back", 90)
-    app.wait(lambda: "etcd" not in app.controller.state.errors, "etcd to be read")
+    app.wait(lambda: "etcd" not in app.controller.state.read_errors, "etcd to be read")
     # Its lease may have expired, and no role is written for an unregistered node.
     cluster.exec(4, "systemctl", "restart", "nas-agent")
     app.wait(lambda: role(cluster, "node4") == "worker", "node4 to register again", 60)

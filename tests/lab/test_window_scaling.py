@@ -38,7 +38,7 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
         return app.controller.state.state_of(SCALING) or ScalingState()
 
     def press(part: ActionTable, verb: str) -> Job:
-        (button,) = (one for one, its in part.row_actions.items() if its.id == verb)
+        (button,) = (one for one, its in part.actions_by_button.items() if its.id == verb)
         app.wait(button.isEnabled, button.text())
         button.click()
         return app.finish(app.agree(app.plan()))
@@ -59,10 +59,10 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
     assert "web would have been scaled from 1 to 2" in titles
 
     page.policies.tree.select_key("web")
-    assert page.policies.press("edit")
+    assert page.policies.trigger_action("edit")
     form = page.policies.dialog
     assert app.session.recorder is not None
-    app.session.recorder.write()
+    app.session.recorder.flush()
     form.preview_button.click()
     app.wait(
         lambda: "once" in form.preview_label.text(), f"a trial on what was recorded: {form.preview_label.text()}", 20
@@ -72,7 +72,7 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
     press(page.policies, "pause")
     app.wait(page.banner.isVisible, "the banner")
     press(page.engines, "uninstall")
-    app.wait(lambda: not any(each.version for each in now().engines), "no engine")
+    app.wait(lambda: not any(each.installed_version for each in now().engines), "no engine")
     assert (
         cluster.exec(
             1, "docker", "service", "inspect", "--format={{.Spec.Mode.Replicated.Replicas}}", "web"

@@ -137,7 +137,7 @@ def test_create_activate_clone_and_delete_with_stand_in_lvm(
     assert isinstance(section.dialog, CloneSnapshotDialog)
     app.type(section.dialog.name, "data")
     app.click(section.dialog.review_button)
-    assert "already" in section.dialog.fields["name"].reason
+    assert "already" in section.dialog.fields["name"].error_text
     app.type(section.dialog.name, "copy")
     app.click(section.dialog.review_button)
     app.finish(app.agree(app.plan()))
@@ -146,7 +146,7 @@ def test_create_activate_clone_and_delete_with_stand_in_lvm(
     select_row(app, section, "first")
     press(app, section, "deactivate")
     plan = app.plan()
-    assert "inaccessible" in " ".join(plan.plan.prompts)
+    assert "inaccessible" in " ".join(plan.plan.auto_confirmed_prompts)
     app.finish(app.agree(plan))
     app.wait(lambda: section.card.buttons["activate"] in section.card.relevant_buttons(), "inactive")
     press(app, section, "delete")
@@ -247,13 +247,13 @@ def test_schedule_is_installed_runs_prunes_and_is_removed_with_stand_in_lvm(
     app.wait(
         lambda: (
             len(section.node_info.schedules_of("data")) == 1
-            and len(section.node_info.schedules_of("data")[0].installed_on) == 3
+            and len(section.node_info.schedules_of("data")[0].node_schedules) == 3
         ),
         "the schedule",
     )
     status = section.node_info.schedules_of("data")[0]
     assert status.is_consistent
-    assert status.active
+    assert status.timer_active
     assert status.next_run_at is not None
     order = sorted((1, 2, 3), key=lambda n: cluster.sh(n, "sed -n s/^UUID=//p /var/lib/glusterd/glusterd.info").stdout)
     for n in order:
@@ -293,7 +293,7 @@ def test_schedule_is_installed_runs_prunes_and_is_removed_with_stand_in_lvm(
     code, out, err = cli(cluster, "schedules", "--json")
     assert code == 0, err
     assert json.loads(out)[0]["keep"] == 2
-    app.wait(lambda: len(section.node_info.schedules_of("data")[0].installed_on) == 3, "all nodes")
+    app.wait(lambda: len(section.node_info.schedules_of("data")[0].node_schedules) == 3, "all nodes")
     select_row(app, section, "Daily at 02:00")
     press(app, section, "unschedule")
     app.finish(app.agree(app.plan()))

@@ -94,7 +94,7 @@ def select_entries(section: SplitBrainSection, *paths: str) -> None:
     flags = tree.selectionModel().SelectionFlag
     tree.clearSelection()
     for item in items:
-        tree.selectionModel().select(tree.rows.find(item), flags.Select | flags.Rows)
+        tree.selectionModel().select(tree.tree_model.find(item), flags.Select | flags.Rows)
 
 
 def entries(section: SplitBrainSection) -> tuple[SplitBrainEntry, ...]:
@@ -150,7 +150,7 @@ def test_every_kind_is_listed_with_path_and_copies(app: App, data: SplitBrainVol
     assert {path for path, kind in kinds.items() if kind is SplitBrainKind.DATA} == content
     assert {p for p, k in kinds.items() if k is SplitBrainKind.METADATA} == {"/owner/f1", "/owner/f2", "/owner/dir"}
     assert {p for p, k in kinds.items() if k is SplitBrainKind.DATA_AND_METADATA} == {"/owner/both"}
-    assert {p for p, k in kinds.items() if k is SplitBrainKind.NAMES} == {"/names", "/merge/d1", "/merge/d2"}
+    assert {p for p, k in kinds.items() if k is SplitBrainKind.ENTRY} == {"/names", "/merge/d1", "/merge/d2"}
     names = {"plain", "with blank", "new\nline", "lat\udce9n", "quo\"te's", "link", "tree"}
     assert {p for p, k in kinds.items() if k is SplitBrainKind.GFID} == {f"/names/{name}" for name in names}
     assert {p for p, k in kinds.items() if k is SplitBrainKind.TYPE} == {"/names/type"}
@@ -182,7 +182,7 @@ def test_every_kind_is_listed_with_path_and_copies(app: App, data: SplitBrainVol
 def _all_rows(section: SplitBrainSection) -> list[Row]:
     tree = section.copies_panel.tree
     assert tree is not None
-    model = tree.rows
+    model = tree.tree_model
     found = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
     return [row for row in found if row is not None]
 

@@ -14,7 +14,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import audit_file
-from nasclustergui.subsystems.terminal.emulator.cells import PLAIN
+from nasclustergui.subsystems.terminal.emulator.cells import DEFAULT_STYLE
 from nasclustergui.subsystems.terminal.emulator.history import SCROLLBACK_LINES
 from nasclustergui.subsystems.terminal.model import TerminalPhase
 from nasclustergui.subsystems.terminal.page.controller import TerminalController
@@ -55,8 +55,8 @@ class TerminalApp(MonitoredApp):
     def open_terminal(self, node: str = "node1", prompt: str = "#") -> TerminalTab:
         """Open a terminal from the Nodes page and wait for its prompt."""
         self.page("nodes")
-        self.wait(lambda: self.workspace.nodes.tree.select_key(node), f"a row of {node}")
-        button = self.workspace.nodes.buttons["terminal.open"]
+        self.wait(lambda: self.workspace.nodes_page.tree.select_key(node), f"a row of {node}")
+        button = self.workspace.nodes_page.buttons["terminal.open"]
         self.wait(button.isEnabled, "the button Terminal")
         self.click(button)
         tab = self.window.tabs[-1]
@@ -127,7 +127,7 @@ def test_shell_supports_input_colour_and_resizing(app: TerminalApp, cluster: Lab
     app.wait_for_text(tab, "42 xterm-256color")
     app.wait_for_text(tab, "\ngröße│€")
     red = next(line for line in tab.view.frame.lines if line.text.startswith("red plain"))
-    assert red.runs == ((0, 3, PLAIN._replace(fg=1)),)
+    assert red.style_runs == ((0, 3, DEFAULT_STYLE._replace(fg=1)),)
     app.wait(lambda: tab.session.terminal.size() == tab.view.fitting_size(), "the first size to be reported")
     app.enter_line(tab, "clear; stty size")
     columns, lines = tab.view.fitting_size()
@@ -178,7 +178,7 @@ def test_htop_draws_in_colour_and_quits(app: TerminalApp, output: Path) -> None:
     app.wait(lambda: tab.view.frame.alternate_screen, "htop")
     app.wait_for_text(tab, "Load average")
     app.wait_for_text(tab, "F10")
-    colours = {style.bg for line in tab.view.frame.lines for _first, _end, style in line.runs}
+    colours = {style.bg for line in tab.view.frame.lines for _first, _end, style in line.style_runs}
     assert len(colours) >= 2  # its header and key labels have coloured backgrounds
     app.wait(
         lambda: tab.session.processes is not None and tab.session.processes.foreground == "htop",
@@ -238,7 +238,7 @@ def test_closing_asks_if_a_program_runs_and_exit_is_reported(app: TerminalApp, o
     app.click(confirmation.cancel_button)
     assert app.window.tabs == [tab]
     QTest.keyClick(tab.view, Qt.Key.Key_C, _CONTROL)
-    app.wait(lambda: tab.session.processes is not None and tab.session.processes.running == (), "the end of it")
+    app.wait(lambda: tab.session.processes is not None and tab.session.processes.program_names == (), "the end of it")
     app.enter_line(tab, "exit 3")
     app.wait(lambda: tab.session.status.phase is TerminalPhase.ENDED, "the end of the shell")
     app.wait(tab.status_bar.isVisible, "the bar")
@@ -317,8 +317,8 @@ def test_read_only_profile_has_no_terminals(cluster: Lab, tmp_path: Path) -> Non
         terminal_app = TerminalApp(profile)
         try:
             terminal_app.page("nodes")
-            terminal_app.wait(lambda: terminal_app.workspace.nodes.tree.select_key("node1"), "a row")
-            button = terminal_app.workspace.nodes.buttons["terminal.open"]
+            terminal_app.wait(lambda: terminal_app.workspace.nodes_page.tree.select_key("node1"), "a row")
+            button = terminal_app.workspace.nodes_page.buttons["terminal.open"]
             terminal_app.wait(lambda: "read-only" in button.toolTip(), "the reason")
             assert not button.isEnabled()
             terminal_app.workspace.run_action("terminal.open:node1")

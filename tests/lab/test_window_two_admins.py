@@ -117,7 +117,7 @@ def test_second_change_waits_for_the_lock(app: App, cluster: Lab, second: Second
     assert dialog.run_button.text() == "Wait for the lock, then run"
     app.shot(output, "lab-oplock-plan", dialog)
     job = app.agree(dialog)
-    app.wait(lambda: job.waits_for, "the job to wait")
+    app.wait(lambda: job.waiting_for_text, "the job to wait")
     assert app.frame.status_bar.lock_text.startswith("bert@")
     app.shot(output, "lab-oplock-waits")
     app.frame.resize(1280, 800)
@@ -130,7 +130,7 @@ def test_second_change_waits_for_the_lock(app: App, cluster: Lab, second: Second
     wait_free(app)
     assert app.frame.status_bar.lock_text == ""
     assert lock_key(cluster) is None
-    assert not job.remarks
+    assert not job.notices
 
 
 def test_waiting_can_be_cancelled(app: App, cluster: Lab, second: SecondWindow) -> None:
@@ -138,7 +138,7 @@ def test_waiting_can_be_cancelled(app: App, cluster: Lab, second: SecondWindow) 
     assert second.receive() == "runs"
     app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.HELD_BY_OTHER, "bert's lock")
     job = app.agree(propose(app, "Anna changes"))
-    app.wait(lambda: job.waits_for, "the job to wait")
+    app.wait(lambda: job.waiting_for_text, "the job to wait")
     job.cancel()
     app.wait(lambda: is_finished(job), "the end")
     assert job.state is JobState.CANCELLED
@@ -202,7 +202,7 @@ def test_the_leader_is_killed_while_the_lock_is_held(app: App, cluster: Lab, pro
     assert (now["lease"], now["create_revision"]) == (before["lease"], before["create_revision"])
     open_gate(cluster, 2)
     app.finish(job)
-    assert not job.remarks
+    assert not job.notices
     cluster.exec(leader, "systemctl", "start", "etcd.service")
     cluster.wait_healthy()
     wait_free(app)
@@ -242,7 +242,7 @@ def test_lock_of_a_killed_process_expires(app: App, cluster: Lab, second: Second
     job = app.finish(app.agree(propose(app, "Anna changes")))
     print(f"lock of the killed program free after {time.monotonic() - killed:.1f} s, its lease lives 15 s")
     assert job.state is JobState.DONE
-    assert not job.remarks
+    assert not job.notices
     assert marks(cluster)[-2:] == ["Anna begin", "Anna end"]
 
 
@@ -305,7 +305,7 @@ def test_no_etcd_in_the_profile(cluster: Lab, tmp_path: Path, output: Path) -> N
             assert is_shown(dialog._no_lock_notice)
             window.shot(output, "lab-oplock-unguarded", dialog)
             job = window.finish(window.agree(dialog))
-            assert "Cluster lock unavailable" in job.remarks[0]
+            assert "Cluster lock unavailable" in job.notices[0]
         finally:
             window.close()
 
@@ -325,7 +325,7 @@ def test_change_runs_unlocked_if_etcd_is_down(app: App, cluster: Lab, output: Pa
     assert is_shown(dialog._no_lock_notice)
     assert dialog.run_button.text() == "Mend etcd"
     job = app.finish(app.agree(dialog), 30)
-    assert "Cluster lock unavailable." in job.remarks[0]
+    assert "Cluster lock unavailable." in job.notices[0]
     entries = [json.loads(line) for line in audit_file().read_text().splitlines()]
     assert any(
         e["title"] == "Mend etcd" and e["kind"] == "start" and "Cluster lock unavailable" in e["output"]

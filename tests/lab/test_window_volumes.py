@@ -32,7 +32,7 @@ def test_every_volume_type_is_created_and_deleted(app: App, cluster: Lab, output
     app.create("judge", VolumeType.ARBITER, disks(5, 1, 2, 3))
     volumes = app.controller.state.state_of(GLUSTER)
     assert volumes is not None
-    found = {v.name: (v.type, len(v.sets), v.set_size, v.status) for v in volumes.volumes}
+    found = {v.name: (v.type, len(v.brick_sets), v.set_size, v.status) for v in volumes.volumes}
     assert found == {
         "three": (VolumeType.REPLICATE, 1, 3, VolumeStatus.STARTED),
         "spread": (VolumeType.DISTRIBUTE, 2, 1, VolumeStatus.STARTED),
@@ -76,7 +76,7 @@ def test_added_bricks_are_rebalanced_with_increasing_progress(app: App, cluster:
         app.assign(dialog, disks(1, 3, 4))
         progress: list[float] = []
         job = app.agree(app.review(dialog))
-        app.wait(lambda: _note(progress, job.progress) or job.ended is not None, "the rebalance", 240)
+        app.wait(lambda: _note(progress, job.progress) or job.ended_at is not None, "the rebalance", 240)
         app.finish(job)
         assert len(set(progress)) > 2
         assert progress == sorted(progress)

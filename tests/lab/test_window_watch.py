@@ -69,7 +69,7 @@ class Writer(threading.Thread):
     def write(self, key: str, value: str) -> None:
         """Write one key, retrying until a member accepts it."""
         started = time.monotonic()
-        revision = self._client.put(key, value, seconds=30)
+        revision = self._client.put(key, value, timeout_seconds=30)
         self.longest = max(self.longest, time.monotonic() - started)
         self.written.append((key, value.encode(), revision))
 
@@ -92,14 +92,14 @@ class FeedRecorder:
     def collect(self) -> None:
         """Record the rows that were added since the last call. The newest row is at the top."""
         self.live.append(self.section.live.feed.status.is_live)
-        model = self.section.live.tree.rows
-        last = self.changes[-1].number if self.changes else 0
+        model = self.section.live.tree.tree_model
+        last = self.changes[-1].sequence_number if self.changes else 0
         new: list[KeyChange] = []
         for n in range(model.rowCount()):
             row = model.row(model.index(n, 0))
             assert row is not None
             assert isinstance(row.data, KeyChange)
-            if row.data.number <= last:
+            if row.data.sequence_number <= last:
                 break
             new.append(row.data)
         self.changes += reversed(new)

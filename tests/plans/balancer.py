@@ -17,8 +17,8 @@ def examples() -> Iterator[Plan]:
     state = busy()
     cluster = PROFILE.name
     server = ServerSpec("node7", "10.20.0.17:8080")
-    yield plans.plan_config(state, FILE + b"# restored\n", "Restore", cluster)
-    yield plans.plan_replace(state, FILE, FILE + b"# edited\n", cluster)
+    yield plans.plan_deploy_config(state, FILE + b"# restored\n", "Restore", cluster)
+    yield plans.plan_replace_config(state, FILE, FILE + b"# edited\n", cluster)
     yield plans.plan_create(state, BalancerSpec("dav", binds=(":8090",), servers=(server,)), cluster)
     yield plans.plan_change(state, "web-ui", replace(read_spec(FILE, "web-ui"), balance="leastconn"), cluster)
     yield plans.plan_delete(state, "smb", cluster)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.plan import Plan
-from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind, SurveyedDevice
+from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey, SurveyedDevice
 from nasclustergui.subsystems.ceph.flags import plans as flags
 from nasclustergui.subsystems.ceph.images import mapping_plans, snapshot_plans
 from nasclustergui.subsystems.ceph.images import plans as images
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.ceph.pools.model import ErasureCoding, PoolChanges
 from tests.recorded.ceph_states import GIB, degraded, healthy
 
 CLUSTER = "office"
-BLANK_DISK = SurveyedDevice("/dev/sdd", 4000 * GIB, serial="ZC1", evidence=(Evidence(EvidenceKind.ZEROS),))
+BLANK_DISK = SurveyedDevice("/dev/sdd", 4000 * GIB, serial="ZC1", findings=(DiskFinding(DiskFindingKind.ZEROS),))
 SURVEY = DiskSurvey("node1", devices=(BLANK_DISK,), supports_thin=True)
 
 

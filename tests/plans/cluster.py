@@ -13,8 +13,8 @@ from nasclustergui.cluster.maintenance.model import MaintenanceRecord, Maintenan
 from nasclustergui.cluster.maintenance.plans import plan_end_maintenance, plan_maintenance, plan_resume_maintenance
 from nasclustergui.cluster.reboot.boot_readiness import plan_enable_unit, plan_prepare_reboot
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
-from nasclustergui.core.drift import Drift, Ignored
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.drift import Drift, DriftIgnoreEntry
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.central_config import WORKGROUP_KEY
 from tests.unit.cluster.maintenance.test_plans import BOOTS, FACTS, REBOOT
@@ -33,15 +33,20 @@ def examples():
 
     remedies = [partial(plan_enable_unit, "node1", unit, CLUSTER) for unit in ("etcd.service", "glusterd.service")]
     reasons = tuple(
-        SubsystemEffect("nodes", Effect(Harm.OUTAGE, "It would not start", remedy=remedy)) for remedy in remedies
+        SubsystemEffect("nodes", FailureEffect(Harm.OUTAGE, "It would not start", remedy_plan_factory=remedy))
+        for remedy in remedies
     )
     yield plan_prepare_reboot(RebootDecision(("node1",), RebootAnswer.NO, "", reasons), CLUSTER)
 
-    zone = Drift("zone", "Time zone", enforce=partial(plan_set_timezone, "node1", "Europe/Berlin", "Etc/UTC"))
-    workgroup = Drift(
-        "workgroup", "Workgroup", adopt=partial(plan_set_samba_name, WORKGROUP_KEY, {"node1": "HOME"}, "OFFICE")
+    zone = Drift(
+        "zone", "Time zone", enforce_plan_factory=partial(plan_set_timezone, "node1", "Europe/Berlin", "Etc/UTC")
     )
-    ignored = Drift("versions", "Versions", ignored=Ignored("admin", 1000.0, "upgrade under way"))
+    workgroup = Drift(
+        "workgroup",
+        "Workgroup",
+        adopt_plan_factory=partial(plan_set_samba_name, WORKGROUP_KEY, {"node1": "HOME"}, "OFFICE"),
+    )
+    ignored = Drift("versions", "Versions", ignore_entry=DriftIgnoreEntry("admin", 1000.0, "upgrade under way"))
     for shared in (True, False):
         found = drift.DriftReport((zone, workgroup, ignored), store=StoreKind.ETCD if shared else None)
         yield drift.plan_enforce(found, "zone", CLUSTER)

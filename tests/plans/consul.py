@@ -6,7 +6,7 @@ from dataclasses import replace
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.services import SERVICE_PRESETS
 from nasclustergui.subsystems.consul.cli.request import plan_request
-from nasclustergui.subsystems.consul.commands import ApiChange
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.coordination.plans import plan_elect, plan_release
 from nasclustergui.subsystems.consul.maintenance.plans import plan_disable_maintenance, plan_enable_maintenance
 from nasclustergui.subsystems.consul.members.plans import plan_force_leave
@@ -88,6 +88,6 @@ def examples() -> Iterator[Plan]:
     yield plan_restore_snapshot(STATE, SNAPSHOT, "/backup/new.snap", "office")
     yield plan_start_servers(SURVEY, "office")
     yield plan_rebuild_quorum(SURVEY, "office")
-    yield plan_request(ApiChange("/v1/agent/maintenance", {"enable": "false"}), "office")
+    yield plan_request(ApiWriteRequest("/v1/agent/maintenance", {"enable": "false"}), "office")
     yield plan_elect("lab", "service/db/leader", "desk")
-    yield plan_release(replace(STATE, own_sessions={SESSION.id: "/service/db/leader"}), SESSION.id, "lab")
+    yield plan_release(replace(STATE, own_lock_keys_by_session={SESSION.id: "/service/db/leader"}), SESSION.id, "lab")

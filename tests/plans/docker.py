@@ -35,9 +35,9 @@ def examples() -> Iterator[Plan]:
     yield images.plan_pull(with_service_changes(state, "media", spec=replace(media, digest="sha256:1")), "media", "lab")
     yield images.plan_prefetch(state, "media:2", ["node2"], "lab")
 
-    yield objects.plan_container(state, "node2", "backup", "start", "lab")
+    yield objects.plan_container_action(state, "node2", "backup", "start", "lab")
     for verb in ("stop", "restart", "remove"):
-        yield objects.plan_container(state, "node2", "grafana", verb, "lab")
+        yield objects.plan_container_action(state, "node2", "grafana", verb, "lab")
     yield objects.plan_start_at_boot(state, "node2", "grafana", "lab")
     yield objects.plan_create_object(state, "secret", "key", Secret("content"), "lab")
     yield objects.plan_create_object(state, "network", "backend", b"", "lab")
@@ -46,7 +46,7 @@ def examples() -> Iterator[Plan]:
     yield swarm.plan_init(no_swarm(), "node1", "10.20.0.11", "lab")
     yield swarm.plan_join(replace(state, members=state.members[:3]), ["node4"], False, "lab")
     yield swarm.plan_leave(state, "node1", "lab")
-    yield swarm.plan_leave(replace(state, manager_count=1, reachable_managers=1), "node1", "lab")
+    yield swarm.plan_leave(replace(state, manager_count=1, reachable_manager_count=1), "node1", "lab")
     yield swarm.plan_role(state, "node4", True, "lab")
     yield swarm.plan_role(state, "node3", False, "lab")
     for availability in ("drain", "pause"):

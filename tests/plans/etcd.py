@@ -52,7 +52,7 @@ def _keys():
     yield prefixes.plan_delete_prefix(prefixes.PrefixStats(b"/app/", 9, 1), Path("backup.json"), CLUSTER)
     older = replace(KEY, value=b"green", mod_revision=4)
     difference = KeyDifference(KEY.key, older, KEY)
-    preview = ImportPreview(KeyArchive(prefix=b"/app/", keys=(KEY,)), 9, (difference,), 0, 1)
+    preview = ImportPreview(KeyArchive(prefix=b"/app/", unleased_keys=(KEY,)), 9, (difference,), 0, 1)
     yield prefixes.plan_import(preview, "keys.json", CLUSTER, delete_extra=False, backup=Path("backup.json"))
     versions = (KeyVersion(9, b"red", 2, 1), KeyVersion(4, b"green", 1, 1))
     yield changes.plan_restore(KeyHistory(KEY.key, versions, 9), versions[1], CLUSTER)
@@ -72,8 +72,8 @@ def _keys():
 
 def _members():
     state = rescue_cases.state()
-    follower = next(member for member in state.members if not member.leader)
-    learner = rescue_cases.member(4, learner=True)
+    follower = next(member for member in state.members if not member.is_leader)
+    learner = rescue_cases.member(4, is_learner=True)
     full = replace(state, alarms=(MemberAlarm("NOSPACE", "node1"),))
     yield members.plan_add_member(state, CLUSTER, "node4", ["10.0.0.4:2380"])
     yield members.plan_remove_member(state, CLUSTER, follower)
@@ -81,16 +81,16 @@ def _members():
     yield members.plan_move_leader(state, CLUSTER, follower)
     yield members.plan_compact(state, CLUSTER, keep=1)
     yield members.plan_defragment(state, CLUSTER, (follower,))
-    yield members.plan_disarm(full, CLUSTER)
+    yield members.plan_disarm_alarms(full, CLUSTER)
     yield members.plan_snapshot(state, CLUSTER, follower, "etcd.db")
     with patch.object(recovery, "read_settings", return_value=rescue_cases.SETTINGS):
-        yield recovery.prepare_free_space(_store(full), CLUSTER, 0, Job("plan"))
-        yield recovery.prepare_recover_member(_store(rescue_cases.ONE_OFFLINE), CLUSTER, "node3", Job("plan"))
-        yield recovery.prepare_force_new_cluster(_store(rescue_cases.NO_QUORUM), CLUSTER, "node1", Job("plan"))
+        yield recovery.read_and_plan_free_space(_store(full), CLUSTER, 0, Job("plan"))
+        yield recovery.read_and_plan_recover_member(_store(rescue_cases.ONE_OFFLINE), CLUSTER, "node3", Job("plan"))
+        yield recovery.read_and_plan_force_new_cluster(_store(rescue_cases.NO_QUORUM), CLUSTER, "node1", Job("plan"))
 
 
 def _store(state):
-    return SimpleNamespace(read=lambda _job: state)
+    return SimpleNamespace(read_state=lambda _job: state)
 
 
 def _roles():
@@ -111,7 +111,7 @@ def _coordination():
     yield coordination.plan_lock(CLUSTER, "backup", 10)
     yield coordination.plan_elect(CLUSTER, "scheduler", "desk")
     for ours in (True, False):
-        yield coordination.plan_release(CLUSTER, ContenderQueue("backup", (owner,)), owner, ours=ours)
+        yield coordination.plan_release(CLUSTER, ContenderQueue("backup", (owner,)), owner, held_by_this_app=ours)
     yield plan_break_lock(LockHolder("admin@desk", "1", "Reboot node1", create_revision=7), CLUSTER)
 
 

@@ -112,7 +112,7 @@ def _rebalances() -> Iterator[Plan]:
     yield rebalance.plan_wait_for_orphans(SPREAD, ["node2"], POOL, CLUSTER, then_rebalance=False)
     yield rebalance.plan_terminate_orphans(SPREAD, ["node2"], POOL, CLUSTER, then_rebalance=False)
     yield rebalance.plan_clear_stale_record(SPREAD, ["node2"], POOL, CLUSTER)
-    yield rebalance.plan_clear_by_force(SPREAD, POOL, CLUSTER)
+    yield rebalance.plan_clear_by_volume_restart(SPREAD, POOL, CLUSTER)
 
 
 def _disks() -> Iterator[Plan]:
@@ -145,7 +145,7 @@ def _settings() -> Iterator[Plan]:
     yield quorum.plan_server_quorum(DATA, True, POOL, CLUSTER)
     yield quorum.plan_ratio("60", POOL, CLUSTER)
     yield heal.plan_enable_self_heal(tuned, POOL, CLUSTER)
-    yield performance.plan_profile(DATA, True, POOL, CLUSTER)
+    yield performance.plan_set_profiling(DATA, True, POOL, CLUSTER)
     yield performance.plan_top_clear(DATA, POOL, CLUSTER)
 
 
@@ -193,7 +193,7 @@ def _snapshots() -> Iterator[Plan]:
     yield snapshots.plan_clone(snapshot, "copy", inventory, POOL, CLUSTER)
     yield snapshots.plan_delete(snapshot, POOL, CLUSTER)
     yield snapshots.plan_delete_all("data", inventory, POOL, CLUSTER)
-    yield snapshots.plan_restore(snapshot, inventory, POOL, CLUSTER, keep="before")
+    yield snapshots.plan_restore(snapshot, inventory, POOL, CLUSTER, backup_snapshot_name="before")
     yield snapshots.plan_config(
         "", snapshots.SnapshotConfigSpec(hard_limit=10, auto_delete=True), inventory, POOL, CLUSTER
     )
@@ -222,9 +222,11 @@ def _geo_replication() -> Iterator[Plan]:
 
 def _peers() -> Iterator[Plan]:
     yield peers.plan_probe(PeerPreflight("node5", "node5", ()), POOL, CLUSTER)
-    yield peers.plan_probe(PeerPreflight("storage4", "node4", (), member=peer(4)), POOL, CLUSTER)
+    yield peers.plan_probe(PeerPreflight("storage4", "node4", (), existing_peer=peer(4)), POOL, CLUSTER)
     yield peers.plan_detach(peer(4), POOL, CLUSTER)
     yield peers.plan_restart_glusterd("node2", POOL, CLUSTER)
     differences = (VolumeDifference("data", ("node4",), (), ()),)
-    rejected = PeerDiagnosis(("node1", "node2", "node3"), has_majority=True, rejected=("node4",), volumes=differences)
+    rejected = PeerDiagnosis(
+        ("node1", "node2", "node3"), has_majority=True, rejected_nodes=("node4",), volume_differences=differences
+    )
     yield peers.plan_repair_peer("node4", rejected, POOL, CLUSTER)

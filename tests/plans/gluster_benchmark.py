@@ -12,5 +12,5 @@ PROFILE = Profile("lab", tuple(NodeProfile(f"node{number}", f"10.0.0.{number}") 
 
 
 def examples() -> Iterator[Plan]:
-    fio = FioStatus(("node1", "node2", "node3"), missing=("node2",))
+    fio = FioStatus(("node1", "node2", "node3"), nodes_without_fio=("node2",))
     yield plan_benchmark(volume(), BenchmarkSettings(), fio, state(volume()), PROFILE)

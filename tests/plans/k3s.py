@@ -29,9 +29,9 @@ from nasclustergui.subsystems.k3s.workloads.plans import plan_restart, plan_roll
 from tests.plans.add_service import FRESH_NODES, PROFILE
 from tests.support.manifest_forms import config_map
 
-SERVER = KubeNode(ObjectRef(Kind.NODE, "", "node1"), profile_node="node1", is_server=True, cpu=2)
-AGENT = KubeNode(ObjectRef(Kind.NODE, "", "node2"), profile_node="node2", cpu=4)
-WEB = Workload(ObjectRef(Kind.STATEFUL_SET, "shop", "web"), desired=2, containers=(Container("web", "web:2"),))
+SERVER = KubeNode(ObjectRef(Kind.NODE, "", "node1"), profile_node="node1", is_server=True, allocatable_cpu=2)
+AGENT = KubeNode(ObjectRef(Kind.NODE, "", "node2"), profile_node="node2", allocatable_cpu=4)
+WEB = Workload(ObjectRef(Kind.STATEFUL_SET, "shop", "web"), desired_count=2, containers=(Container("web", "web:2"),))
 PODS = tuple(
     Pod(
         ObjectRef(Kind.POD, "shop", name),
@@ -49,11 +49,11 @@ BINARY = LocalFile("/home/admin/k3s", "0" * 64)
 
 
 def server_host(name: str, days_left: int = 30) -> K3sHost:
-    return K3sHost(name, unit="k3s", is_server=True, is_running=True, expires_at=time.time() + days_left * 86400)
+    return K3sHost(name, unit="k3s", is_server=True, is_running=True, cert_expires_at=time.time() + days_left * 86400)
 
 
 def new_installation() -> InstallFacts:
-    server, agent = (InstallTarget(K3sHost(node.name, node_name=node.name), node.host) for node in PROFILE.nodes)
+    server, agent = (InstallTarget(K3sHost(node.name, kube_node_name=node.name), node.host) for node in PROFILE.nodes)
     return InstallFacts(server, (agent,), Secret("example-agent-token"))
 
 

@@ -7,8 +7,11 @@ from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
+from nasclustergui.cluster.membership.join.heartbeat_login import (
+    check_login_and_plan_heartbeat,
+    check_login_and_plan_join,
+)
 from nasclustergui.cluster.membership.join.plans import plan_remove_heartbeat, plan_undo_join
-from nasclustergui.cluster.membership.join.preflight import prepare_heartbeat, prepare_join
 from nasclustergui.cluster.membership.leave.bricks import suggest_destinations
 from nasclustergui.cluster.membership.leave.plans import plan_drain, plan_remove_node, plan_undrain
 from nasclustergui.core.job import Job
@@ -32,14 +35,14 @@ def examples() -> Iterator[Plan]:
     stopped = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}))
     session: Any = SimpleNamespace(profile=PROFILE, credentials=None)
     for facts in (inspection(), with_old_data, stopped):
-        yield prepare_join(session, verdict(facts), LOGIN, Job("plan"))
-    yield prepare_heartbeat(session, verdict(inspection()), LOGIN, Job("plan"))
+        yield check_login_and_plan_join(session, verdict(facts), LOGIN, Job("plan"))
+    yield check_login_and_plan_heartbeat(session, verdict(inspection()), LOGIN, Job("plan"))
 
     joined = inspection(heartbeat=HeartbeatStatus(version=1), machine=machine("node5", added_host_names=NODES))
     yield plan_remove_heartbeat(joined, "lab")
     yield plan_undo_join(joined, "lab")
 
-    yield prepare_join(session, verdict(consul_inspection()), LOGIN, Job("plan"))
+    yield check_login_and_plan_join(session, verdict(consul_inspection()), LOGIN, Job("plan"))
     yield plan_remove_heartbeat(replace(consul_inspection(), heartbeat=HeartbeatStatus(version=1)), "lab")
 
     yield plan_drain(drain_facts(), "new fans", "anna@desk", "lab")

@@ -14,8 +14,7 @@ from nasclustergui.subsystems.logs.collect.model import COLLECTOR_ROLE, LogColle
 from nasclustergui.subsystems.logs.loki_setup import plans as loki
 from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState, LokiSpec
 from nasclustergui.subsystems.monitoring import plans as setup
-from nasclustergui.subsystems.monitoring.alerts import plans as alerts
-from nasclustergui.subsystems.monitoring.alerts import receiver_plans
+from nasclustergui.subsystems.monitoring.alerts import notification_plans, receiver_plans, rule_plans, silence_plans
 from nasclustergui.subsystems.monitoring.drift import plan_sync_rules
 from nasclustergui.subsystems.monitoring.model import AlertRule, NamedReceiver, ReceiverKind, Receivers, Silence
 from nasclustergui.subsystems.scaling import plans as scaling
@@ -42,18 +41,22 @@ def _monitoring() -> Iterator[Plan]:
     yield setup.plan_sync_targets(replace(state, targets=()), CLUSTER)
     yield setup.plan_remove_prometheus(state, CLUSTER)
     yield plan_sync_rules(state, "node1", CLUSTER)
-    yield alerts.plan_save_rule(state, rule, CLUSTER)
-    yield alerts.plan_delete_rule(replace(state, rules=(rule,)), rule.name, CLUSTER)
-    yield alerts.plan_enable_rules(
+    yield rule_plans.plan_save_rule(state, rule, CLUSTER)
+    yield rule_plans.plan_delete_rule(replace(state, rules=(rule,)), rule.name, CLUSTER)
+    yield rule_plans.plan_enable_rules(
         replace(state, rules=tuple(replace(item, enabled=False) for item in state.rules)), CLUSTER
     )
-    yield alerts.plan_silence(state, silence, CLUSTER)
-    yield alerts.plan_end_silence(state, "1", CLUSTER)
-    yield alerts.plan_end_silence(replace(state, silences=(silence._replace(id="7", external=True),)), "7", CLUSTER)
-    yield alerts.plan_acknowledge(state, Problem("monitoring/cpu/node1", Severity.WARN, "CPU"), "anna", "", CLUSTER)
-    yield alerts.plan_receivers(state, receivers, Secret("tr0ub4dor"), CLUSTER)
-    yield alerts.plan_test_notification(replace(state, receivers=receivers), CLUSTER)
-    yield alerts.plan_all_receivers(state, receivers, Secret("tr0ub4dor"), CLUSTER)
+    yield silence_plans.plan_silence(state, silence, CLUSTER)
+    yield silence_plans.plan_end_silence(state, "1", CLUSTER)
+    yield silence_plans.plan_end_silence(
+        replace(state, silences=(silence._replace(id="7", only_in_alertmanager=True),)), "7", CLUSTER
+    )
+    yield silence_plans.plan_acknowledge(
+        state, Problem("monitoring/cpu/node1", Severity.WARN, "CPU"), "anna", "", CLUSTER
+    )
+    yield notification_plans.plan_set_unnamed_receivers(state, receivers, Secret("tr0ub4dor"), CLUSTER)
+    yield notification_plans.plan_test_notification(replace(state, receivers=receivers), CLUSTER)
+    yield notification_plans.plan_replace_receivers(state, receivers, Secret("tr0ub4dor"), CLUSTER)
     chat = NamedReceiver("chat", ReceiverKind.TEAMS, url="https://example.org/t0ken")
     with_chat = replace(state, receivers=Receivers(named=(chat._replace(url="https://example.org/***#0123abcd"),)))
     yield receiver_plans.plan_add_receiver(state, chat, CLUSTER)
@@ -76,7 +79,7 @@ def _scaling() -> Iterator[Plan]:
 
 
 def _logs() -> Iterator[Plan]:
-    first = NodeLogSetup("node1", ("10.0.0.1",), has_loki=True, has_promtail=True)
+    first = NodeLogSetup("node1", ("10.0.0.1",), is_loki_listening=True, has_promtail=True)
     second = NodeLogSetup("node2", ("10.0.0.2",), missing_packages=("rsyslog",))
     yield logs.plan_collect(LogCollectionState((first, second)), "node1", "10.0.0.1", 30, CLUSTER)
     yield logs.plan_promtail(LogCollectionState((first, second)), "node1", "10.0.0.1", CLUSTER)
@@ -86,5 +89,5 @@ def _logs() -> Iterator[Plan]:
     spec = LokiSpec("node1", "10.0.0.1", add_repository=True)
     server = LokiNodeFacts("node1", ("10.0.0.1",))
     yield loki.plan_set_up_loki(LokiSetupState((server,)), spec, CLUSTER)
-    server = replace(server, spec=spec, managed=("loki", "alloy"), repository_added_by_app=True)
+    server = replace(server, stored_spec=spec, programs_set_up_by_app=("loki", "alloy"), repository_added_by_app=True)
     yield loki.plan_remove_loki(LokiSetupState((server,)), CLUSTER)

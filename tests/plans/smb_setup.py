@@ -25,10 +25,10 @@ FRESH = SmbSetupFacts(
     nodes={
         node.name: SmbNodeFacts(
             name=node.name,
-            address=node.host,
+            private_address=node.host,
             interfaces={IPv4Interface(f"{node.host}/24"): "eth0"},
             packages=PackageFacts(PackageManager.APT, {}),
-            held_addresses=(node.host,),
+            all_addresses=(node.host,),
             volumes={"data": VolumeFacts()},
         )
         for node in PROFILE.nodes
@@ -36,10 +36,10 @@ FRESH = SmbSetupFacts(
 )
 OWN_SAMBA = SambaFacts(is_configured=True, shares=("scans",), users=("alice",))
 CTDB = CtdbFacts(
-    node_lines=("10.0.0.1", "#10.0.0.3", "10.0.0.2"),
+    nodes_file_lines=("10.0.0.1", "#10.0.0.3", "10.0.0.2"),
     addresses=("10.0.0.201/24", "10.0.0.202/24"),
     cluster_lock="/srv/gluster/data/.ctdb/lock",
-    is_managed=True,
+    is_managed_by_app=True,
 )
 
 

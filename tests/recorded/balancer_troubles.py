@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.subsystems.balancer.following.model import Follower
+from nasclustergui.subsystems.balancer.following.model import ServiceFollower
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, VrrpRouter
 from tests.support.balancer_scenes import address, api, busy, drifted, pending_confirmation, web
 from tests.support.service_scenes import after_store_switch
@@ -31,10 +31,10 @@ TROUBLES = {
     "HAProxy runs nowhere": replace(healthy(), hosts=tuple(replace(host, running=False) for host in healthy().hosts)),
     "HAProxy is not installed": with_host(healthy(), "node1", running=False, version=""),
     "a configuration is on trial": pending_confirmation(0.0),
-    "a follower has stopped": with_host(healthy(), "node1", followers=(Follower("api", "node1"),)),
+    "a follower has stopped": with_host(healthy(), "node1", service_followers=(ServiceFollower("api", "node1"),)),
     "a follower uses the former store": after_store_switch(),
     "the balancers differ": drifted(),
-    "a file was not read": with_host(healthy(), "node3", stale=True),
+    "a file was not read": with_host(healthy(), "node3", needs_reload=True),
     "a trial was taken back": with_host(
         healthy(), "node3", rollback_message="“Wrong port” was taken back: node2 went down."
     ),
@@ -46,10 +46,11 @@ TROUBLES = {
     "nobody would take over the address": _routers(VrrpRouter("node1", "master", True), VrrpRouter("node2")),
     "no HAProxy is behind the address": with_host(healthy(), "node2", running=False),
     "the address does not follow HAProxy": _routers(
-        VrrpRouter("node1", "master", holds_address=True, failure_drop=0), VrrpRouter("node2", "backup", failure_drop=0)
+        VrrpRouter("node1", "master", holds_address=True, priority_drop_on_failure=0),
+        VrrpRouter("node2", "backup", priority_drop_on_failure=0),
     ),
     "the nodes disagree about the address": _routers(
-        VrrpRouter("node1", "master", holds_address=True), VrrpRouter("node2", "backup", mismatched=True)
+        VrrpRouter("node1", "master", holds_address=True), VrrpRouter("node2", "backup", has_config_mismatch=True)
     ),
     "keepalived cannot be interpreted": replace(
         healthy(), vrrp_errors={"node3": "keepalived's files include each other."}

@@ -67,7 +67,9 @@ def healthy() -> CephState:
         osds=tuple(osd(osd_id, NODES[osd_id % 3], rack="rack-a") for osd_id in range(6)),
         pools=(pool, replace(pool, id=2, name="backups", stored=1080 * GIB, quota_bytes=2048 * GIB)),
         placement_groups=tuple(groups(pool_id, acting) for pool_id in (1, 2) for acting in ((0, 1, 2), (3, 4, 5))),
-        client_io=ClientIo(read_bytes=84_000_000, write_bytes=31_000_000, read_operations=920, write_operations=410),
+        client_io=ClientIo(
+            read_bytes_per_second=84_000_000, write_bytes_per_second=31_000_000, read_iops=920, write_iops=410
+        ),
         hosts=tuple(CephHost(node, node, (f"10.0.0.{node[-1]}",), mappings.get(node, ())) for node in NODES),
         images=(
             RbdImage("vms", "base", size=20 * GIB, snapshots=(ImageSnapshot("release", 20 * GIB, protected=True),)),

@@ -15,19 +15,19 @@ from pathlib import Path
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.subsystems.gluster.commands import heal, misc, peers, status, tasks, volumes
-from nasclustergui.subsystems.gluster.commands.changes import check_change
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, read_plain
+from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, plain_text_or_raise
 from tests.recorded.folder import Recording, recordings
 
 
 def parsed(answer: GlusterResponse) -> object:
     """Parse a gluster response as the application does. Commands it never queries are treated as changes."""
-    words = " ".join(answer.words)
+    words = " ".join(answer.command_arguments)
     xml = "--xml" in answer.command.argv
     for pattern, parser in READERS if xml else PLAIN_READERS:
         if re.match(pattern, words):
             return parser(answer)
-    return check_change(answer)
+    return require_change_succeeded(answer)
 
 
 def gluster(recording: Recording) -> object:
@@ -46,7 +46,7 @@ READERS: tuple[tuple[str, Callable[[GlusterResponse], object]], ...] = (
     (r"volume heal \S+ statistics heal-count", heal.parse_heal_count),
     (r"volume heal \S+ statistics", heal.parse_crawls),
     (r"volume set help-xml", misc.parse_option_help),
-    (r"get-state|volume (clear-locks|help|set help)", read_plain),
+    (r"get-state|volume (clear-locks|help|set help)", plain_text_or_raise),
 )
 PLAIN_READERS: tuple[tuple[str, Callable[[GlusterResponse], object]], ...] = (
     (r"--version", misc.parse_version),

@@ -38,7 +38,7 @@ def balanced_smb(*daemons: Daemon) -> ClusterState:
     """Return a cluster whose load balancer spreads SMB clients over two nodes that run these daemons."""
     servers = tuple(BackendServer(f"node{n}", address=f"10.20.0.1{n}:445", node=f"node{n}") for n in (1, 2))
     balancer = Balancer("smb", "smb", ("10.20.0.100:445",), mode="tcp", servers=servers)
-    scan = NodeDaemons(daemons, ports=(445,))
+    scan = NodeDaemons(daemons, listening_ports=(445,))
     return running(
         having(cluster_scenes.healthy(), balancer=BalancerState(balancers=(balancer,))), node1=scan, node2=scan
     )

@@ -109,7 +109,7 @@ def synthetic_version_9(node: str) -> Tags:
 def cluster_with(state: DrbdState) -> ClusterState:
     cluster = having(cluster_scenes.healthy(), drbd=state)
     profile = replace(cluster.profile, drbd=ServiceProfile(tuple(node.name for node in state.nodes)))
-    return replace(cluster, profile=profile, read_at=dict.fromkeys(cluster.states, wall_time()))
+    return replace(cluster, profile=profile, read_at=dict.fromkeys(cluster.states_by_subsystem, wall_time()))
 
 
 def troubles() -> Iterator[tuple[str, ClusterState]]:

@@ -68,7 +68,7 @@ class FakeNode:
     def run(self, command: Command, job: Job | None = None) -> Result:
         """Return the script's reply."""
         if job is not None:
-            job.check()
+            job.raise_if_cancelled()
         return self._pool.reply(self.name, command)
 
 
@@ -85,16 +85,16 @@ class FakeNodes:
 
     def reply(self, node: str, command: Command) -> Result:
         """Return the script's reply, or raise it if it is an exception."""
-        words = GlusterResponse(command, Result(0, "")).words
+        words = GlusterResponse(command, Result(0, "")).command_arguments
         with self._guard:
             self.ran.append((node, words))
-            self._locked += bool(command.lock)
+            self._locked += bool(command.lock_name)
             self.at_once = max(self.at_once, self._locked)
         try:
             reply = self.script(node, words)
         finally:
             with self._guard:
-                self._locked -= bool(command.lock)
+                self._locked -= bool(command.lock_name)
         if isinstance(reply, Exception):
             raise reply
         return reply

@@ -2,14 +2,14 @@
 
 from dataclasses import replace
 
-from nasclustergui.subsystems.gluster.model import PartialClient
+from nasclustergui.subsystems.gluster.model import PartlyConnectedClient
 from tests.recorded.pools import peer, state, volume, with_bricks
 
 DATA = volume()
 TROUBLES = {
     "a brick hangs": state(with_bricks(DATA, {"online": False, "hung": True})),
     "a client has lost a brick": state(
-        replace(DATA, partial_clients=(PartialClient("office", "/mnt/data", (DATA.bricks[0].name,)),))
+        replace(DATA, partly_connected_clients=(PartlyConnectedClient("office", "/mnt/data", (DATA.bricks[0].name,)),))
     ),
     "nothing heals the backlog": state(
         with_bricks(replace(DATA, options={"cluster.self-heal-daemon": "off"}), {"heal_pending": 3})

@@ -41,7 +41,7 @@ def peer(name: str) -> Peer:
 def member(name: str, leader: bool = False) -> Member:
     url = f"https://{ADDRESSES.get(name, '10.0.0.5')}:2379"
     return Member(
-        id=1, name=name, node=name, client_urls=(url,), peer_urls=(), healthy=True, leader=leader, version="3.4.23"
+        id=1, name=name, node=name, client_urls=(url,), peer_urls=(), healthy=True, is_leader=leader, version="3.4.23"
     )
 
 
@@ -62,7 +62,7 @@ def inspection(**more: object) -> JoinFacts:
         "clock_offsets": {name: ClockOffset(0.02, 0.01) for name in (*NODES, "node5")},
         "gluster": pool,
         "etcd": EtcdState((member("node1", True), member("node2"))),
-        "endpoints": ENDPOINTS,
+        "etcd_endpoints": ENDPOINTS,
         "has_etcd": True,
         "node_addresses": ADDRESSES,
         "address": "10.0.0.5",
@@ -75,7 +75,7 @@ def inspection(**more: object) -> JoinFacts:
             name: {("10.0.0.5", 24007): PortStatus.OPEN, ("10.0.0.5", 49152): PortStatus.REFUSED} for name in NODES
         },
         "heartbeat_login": LOGIN,
-        "login_error": "",
+        "heartbeat_login_error": "",
     }
     return JoinFacts(**(facts | more))  # type: ignore[arg-type]
 

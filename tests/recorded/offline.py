@@ -43,7 +43,7 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.discovery import discovery_modules
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLease, HeldLeaseKind
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from nasclustergui.subsystems.etcd.service import EtcdService
 from tests.recorded.examples import NAME, PACKAGE, Examples, hints
@@ -86,7 +86,7 @@ class Offline:
         patch.setattr(socket.socket, "connect", Mock(side_effect=OSError("Nothing here may reach out.")))
         patch.setattr(SshNodes, "connect_all", Mock())
         patch.setattr(SshNodes, "connect_separately", Mock())
-        patch.setattr(MachineInspector, "latest", self._fake_reader(MachineInspector.latest))
+        patch.setattr(MachineInspector, "cached_details", self._fake_reader(MachineInspector.cached_details))
         patch.setattr(EtcdClient, "watch_prefix", self._watch)
         patch.setattr(reboot_cli, "RETRY_INTERVAL", 0.0)
         patch.setattr(Session, "read_all", self._partly_failing(Session.read_all))
@@ -148,7 +148,7 @@ class Offline:
 
         def read_all(session: Session, job: Job) -> ClusterState:
             state = real(session, job)
-            return state if next(turns) else replace(state, errors={"gluster": NasError("x", hint="x")})
+            return state if next(turns) else replace(state, read_errors={"gluster": NasError("x", hint="x")})
 
         return read_all
 
@@ -166,8 +166,8 @@ class Offline:
     def _etcd(self, session: Session) -> EtcdManager:
         client = object.__new__(EtcdClient)  # __init__ would connect.
         client.profile = PROFILE.etcd
-        manager = EtcdManager(client, PROFILE.hosts, session.nodes)
-        manager.store.holdings.add(Holding(HoldingKind.LOCK, NAME, Mock(id=7, lost=True), NAME.encode(), 5))
+        manager = EtcdManager(client, PROFILE.node_names_by_host, session.nodes)
+        manager.store.held_leases.add(HeldLease(HeldLeaseKind.LOCK, NAME, Mock(id=7, lost=True), NAME.encode(), 5))
         return manager
 
     def _watch(
@@ -192,7 +192,7 @@ def _command_line_modules() -> Iterator[str]:
 def _is_reader(function: FunctionType) -> bool:
     words = function.__module__.split(".")
     ours = words[0] == PACKAGE and not {"cli", "console"} & set(words)
-    whole = function in (Session.read_all, Session.read_in_full)  # These only combine the other readings.
+    whole = function in (Session.read_all, Session.read_all_with_details)  # These only combine the other readings.
     return ours and not whole and "job" in inspect.signature(function).parameters
 
 

@@ -67,7 +67,7 @@ def with_bricks(found: Volume, *changes: dict[str, Any] | None) -> Volume:
 
 def state(*volumes: Volume, peers: Sequence[Peer] = (), **more: Any) -> GlusterState:
     """Return a pool of four connected peers with these volumes, queried through node1."""
-    values: dict[str, Any] = {"version": "10.3", "queried_node": "node1", "read_at": 1000.0, "status_at": 1000.0}
+    values: dict[str, Any] = {"version": "10.3", "queried_node": "node1", "read_at": 1000.0, "status_read_at": 1000.0}
     return GlusterState(volumes, tuple(peers) or tuple(peer(n) for n in (1, 2, 3, 4)), **(values | more))
 
 
@@ -89,12 +89,12 @@ def task(
         failures=failures,
         skipped=0,
         state=status,
-        seconds=1.0,
+        run_time_seconds=1.0,
     )
     return Task(kind, status, "task-1", (progress,), **more)
 
 
 def spec_brick(number: int, path: str = "/bricks/d1/new", **more: Any) -> BrickSpec:
     """Return a planned brick on its own disk."""
-    values: dict[str, Any] = {"mount": "/bricks/d1", "size": 100 * GIB, "free": 100 * GIB}
+    values: dict[str, Any] = {"mount_point": "/bricks/d1", "size": 100 * GIB, "free": 100 * GIB}
     return BrickSpec(f"node{number}", path, f"node{number}", **(values | more))

@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, meter_for
+from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, create_rebalance_meter
 
 FOLDER = Path(__file__).parent / "gluster_series"
 BRICK = ("host", "path", "host_uuid", "arbiter", "size", "free", "inodes", "inodes_free")
@@ -100,7 +100,9 @@ def replay(series: Series, after: float = 0.0, every: float = 0.0) -> list[Point
         after: Skip this many seconds, as if the application was started in the middle.
         every: The minimum interval between readings.
     """
-    meter: RebalanceMeter | BacklogMeter = BacklogMeter() if series.kind == "heal" else meter_for(series.volume)
+    meter: RebalanceMeter | BacklogMeter = (
+        BacklogMeter() if series.kind == "heal" else create_rebalance_meter(series.volume)
+    )
     points: list[Point] = []
     for sample in series.samples:
         if sample.at < after or (points and sample.at - points[-1].at < every):
@@ -119,8 +121,8 @@ def estimate_at(series: Series, points: list[Point], share: float) -> tuple[floa
     """
     began = series.samples[0].at
     for point in points:
-        if point.at - began >= share * (series.ended - began) and point.estimate.seconds_left is not None:
-            low, likely, high = point.estimate.seconds_left
+        if point.at - began >= share * (series.ended - began) and point.estimate.seconds_left_range is not None:
+            low, likely, high = point.estimate.seconds_left_range
             return likely, series.ended - point.at, (low, high)
     return None
 
@@ -153,8 +155,8 @@ def _sample_data(sample: Sample) -> dict[str, Any]:
     if sample.task is None:
         return {"at": at, "pending": sample.pending}
     rows = [
-        [n.host_uuid, n.node, n.files, n.bytes, n.lookups, n.failures, n.skipped, n.state.value, n.seconds]
-        for n in sample.task.nodes
+        [n.host_uuid, n.node, n.files, n.bytes, n.lookups, n.failures, n.skipped, n.state.value, n.run_time_seconds]
+        for n in sample.task.node_progress
     ]
     return {"at": at, "state": sample.task.state.value, "nodes": rows}
 
@@ -172,7 +174,7 @@ def _sample(data: dict[str, Any]) -> Sample:
             failures=failures,
             skipped=skipped,
             state=TaskState(state),
-            seconds=seconds,
+            run_time_seconds=seconds,
         )
         for uuid, name, files, size, lookups, failures, skipped, state, seconds in data["nodes"]
     )

@@ -8,9 +8,9 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.errors import ServiceDown, StoreError
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.keyvalue.nodes.model import Drain, Registration
+from nasclustergui.keyvalue.nodes.model import DrainMarker, Registration
 from nasclustergui.machines.details.model import (
     BlockDevice,
     ClockOffset,
@@ -19,7 +19,7 @@ from nasclustergui.machines.details.model import (
     MountedFileSystem,
     RaidArray,
 )
-from nasclustergui.machines.details.smart import Smart
+from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
@@ -78,8 +78,11 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
         yield description, having(cluster_scenes.healthy(), scaling=scaling)
     yield "a node could go", spare()
     healthy = cluster_scenes.healthy()
-    yield "gluster status is unavailable", replace(healthy, errors={"gluster": ServiceDown("glusterd runs nowhere")})
-    yield "etcd status is unavailable", replace(healthy, errors={"etcd": StoreError("no endpoint answers")})
+    yield (
+        "gluster status is unavailable",
+        replace(healthy, read_errors={"gluster": ServiceDown("glusterd runs nowhere")}),
+    )
+    yield "etcd status is unavailable", replace(healthy, read_errors={"etcd": StoreError("no endpoint answers")})
 
 
 def _scaling() -> dict[str, ScalingState]:
@@ -94,7 +97,9 @@ def _scaling() -> dict[str, ScalingState]:
         "a node of the Swarm has no engine": replace(
             now, engines=(*now.engines, ScalingEngine("node4", in_swarm=True))
         ),
-        "a node left the Swarm": replace(now, engines=(now.engines[0]._replace(in_swarm=False, outside_swarm=True),)),
+        "a node left the Swarm": replace(
+            now, engines=(now.engines[0]._replace(in_swarm=False, has_docker_without_swarm=True),)
+        ),
         "all nodes are busy": replace(now, at_capacity_since=now.read_at - 7200),
         **scaling_states.engine_problem_states(),
     }
@@ -104,7 +109,7 @@ def spare() -> ClusterState:
     """Return a cluster in which the other nodes could take over everything from the fourth."""
     week = PeakUsage(168, 8, 1.5, 32 * GIB, 6 * GIB)
     engines = tuple(
-        ScalingEngine(f"node{n}", 2, True, True, n == 1, is_manager=n < 4, in_swarm=True, peak_usage=week)
+        ScalingEngine(f"node{n}", 2, True, True, n == 1, is_swarm_manager=n < 4, in_swarm=True, peak_usage=week)
         for n in range(1, 5)
     )
     return having(_pool(), docker=docker_troubles.healthy(), scaling=ScalingState(engines, read_at=time.time()))
@@ -122,15 +127,15 @@ def _nodes() -> Iterator[tuple[str, ClusterState]]:
         nodes = (replace(first, **more), *healthy.nodes.nodes[1:])
         return replace(healthy, nodes=replace(healthy.nodes, nodes=nodes))
 
-    yield "a node is silent", node(link=Link.LOST, error="connection timeout")
-    silent = tuple(replace(each, link=Link.LOST, error="no route") for each in healthy.nodes.nodes)
+    yield "a node is silent", node(connection_state=Link.LOST, error="connection timeout")
+    silent = tuple(replace(each, connection_state=Link.LOST, error="no route") for each in healthy.nodes.nodes)
     yield "all nodes are silent", replace(healthy, nodes=replace(healthy.nodes, nodes=silent))
-    yield "a node refuses us", node(link=Link.REFUSED, error="wrong password")
+    yield "a node refuses us", node(connection_state=Link.REFUSED, error="wrong password")
     full = FileSystem("/dev/sda1", "ext4", "/", 100, 4)
     yield (
         "a disk is full",
         node(
-            sample=Sample(
+            last_sample=NodeMetricsSample(
                 at=1.0,
                 uptime=1.0,
                 load=1.0,
@@ -148,7 +153,7 @@ def _nodes() -> Iterator[tuple[str, ClusterState]]:
     yield (
         "memory is short",
         node(
-            sample=Sample(
+            last_sample=NodeMetricsSample(
                 at=1.0,
                 uptime=1.0,
                 load=1.0,
@@ -174,9 +179,9 @@ def _machines() -> Iterator[tuple[str, ClusterState]]:
                 source="/dev/sda1", type="xfs", mount=mount, size=100, used=10, free=90, inodes=None, inodes_used=None
             ),
         )
-        facts = MachineFacts(devices=(BlockDevice("/dev/sda", mounts=(mount,)),), mounted=mounted)
-        failing = Smart("/dev/sda", passed=False)
-        return replace(_pool(*volumes), machines={"node1": MachineDetails(facts, 1.0, (failing,), 1.0)})
+        facts = MachineFacts(devices=(BlockDevice("/dev/sda", mounts=(mount,)),), filesystems=mounted)
+        failing = SmartData("/dev/sda", passed=False)
+        return replace(_pool(*volumes), machine_details={"node1": MachineDetails(facts, 1.0, (failing,), 1.0)})
 
     yield "a disk without bricks fails", disk("/elsewhere", data)
     yield "a disk with a brick fails", disk("/bricks/d1", data)
@@ -187,11 +192,11 @@ def _machines() -> Iterator[tuple[str, ClusterState]]:
     array = RaidArray("md0", "raid1", "active", missing_members=1)
     yield (
         "an array lacks a disk",
-        replace(_pool(), machines={"node1": MachineDetails(MachineFacts(arrays=(array,)), 1.0)}),
+        replace(_pool(), machine_details={"node1": MachineDetails(MachineFacts(raid_arrays=(array,)), 1.0)}),
     )
     for name, clocks in (("a node's", (0.0, 9.0, 0.0)), ("this computer's", (30.0, 30.1, 30.2))):
         read = {f"node{n}": MachineDetails(clock=ClockOffset(at, 0.02)) for n, at in enumerate(clocks, 1)}
-        yield f"{name} clock is wrong", replace(_pool(), machines=read)
+        yield f"{name} clock is wrong", replace(_pool(), machine_details=read)
 
 
 def _bricks() -> Iterator[tuple[str, ClusterState]]:
@@ -210,7 +215,7 @@ def _volumes() -> Iterator[tuple[str, ClusterState]]:
     waits = {"heal_pending": 15}
     yield "files wait for a heal", _pool(with_bricks(volume(), waits, waits))
     yield "the heal backlog is not known", _pool(volume(), heal_errors={"data": "connection timeout"})
-    yield "files are in split-brain", _pool(with_bricks(volume(), {"split_brain": 2}))
+    yield "files are in split-brain", _pool(with_bricks(volume(), {"split_brain_count": 2}))
     full = with_bricks(TWO_SETS, {"free": 0})
     yield "a volume is full", _pool(full)
     yield "a volume is full while files are moved", _pool(replace(full, tasks=(task(),)))
@@ -255,23 +260,23 @@ def _etcd() -> Iterator[tuple[str, ClusterState]]:
         "a member is silent",
         members(first, *others[:-1], replace(others[-1], healthy=False, error="connection timeout")),
     )
-    yield "no leader", members(*(replace(m, leader=False) for m in known.members))
-    yield "no member answers", members(*(replace(m, leader=False, healthy=False) for m in known.members))
-    learner = Member(9, "node4", "node4", healthy=False, learner=True, error="it never started")
+    yield "no leader", members(*(replace(m, is_leader=False) for m in known.members))
+    yield "no member answers", members(*(replace(m, is_leader=False, healthy=False) for m in known.members))
+    learner = Member(9, "node4", "node4", healthy=False, is_learner=True, error="it never started")
     yield "a learner is silent", members(*known.members, learner)
     yield "versions differ", members(replace(first, version="3.5.1"), *others)
     for kind in ("NOSPACE", "CORRUPT", "WHATEVER"):
         yield f"alarm {kind}", etcd(alarms=(MemberAlarm(kind, "node1"),))
-    yield "alarms are for root only", etcd(alarms_hidden=True)
-    yield "who belongs to etcd is for root only, and it has no leader", etcd(members=(), members_hidden=True)
+    yield "alarms are for root only", etcd(alarms_require_root=True)
+    yield "who belongs to etcd is for root only, and it has no leader", etcd(members=(), members_require_root=True)
     yield "a node sends no heartbeat", etcd(registrations=(Registration("node1"),), expected_nodes=("node1", "node2"))
     yield "heartbeats status is unavailable", etcd(registrations_error="not allowed")
-    yield "a certificate ends", etcd(certificates=(("node1", known.read_at + 60),))
-    yield "a node is drained", etcd(drains={"node2": Drain("node2")})
+    yield "a certificate ends", etcd(certificate_expiries=(("node1", known.read_at + 60),))
+    yield "a node is drained", etcd(drains={"node2": DrainMarker("node2")})
     yield (
         "a maintenance was interrupted",
         etcd(
             stray_heartbeats=("node1",),
-            pending_maintenance={"node2": Drain("node2", "anna@desk", 1000.0, "Reboot node2")},
+            pending_maintenance={"node2": DrainMarker("node2", "anna@desk", 1000.0, "Reboot node2")},
         ),
     )

@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from nasclustergui.core.command import Secret
 from nasclustergui.local import certificates
 from nasclustergui.local.authority import AUTHORITY_LIFETIME, UnlockedAuthority
-from nasclustergui.subsystems.etcd.bootstrap.model import MEMBER_FILES
+from nasclustergui.subsystems.etcd.bootstrap.model import MEMBER_TLS_FILES
 from nasclustergui.subsystems.etcd.certificates.model import (
     CertificateFile,
     CertificateInventory,
@@ -25,21 +25,21 @@ PASSPHRASE = "twelve grüne Äpfel"
 def example_authority(name: str = "example") -> UnlockedAuthority:
     passphrase = Secret(PASSPHRASE)
     key = certificates.create_encrypted_key(passphrase)
-    certificate = certificates.create_authority(name, key, seconds=AUTHORITY_LIFETIME, passphrase=passphrase)
+    certificate = certificates.create_authority(name, key, lifetime_seconds=AUTHORITY_LIFETIME, passphrase=passphrase)
     return UnlockedAuthority(certificate, key, passphrase)
 
 
 def example_inventory() -> CertificateInventory:
     """Three members with certificates of `example_authority`."""
-    authority = certificates.read_certificate(example_authority().certificate)
+    authority = certificates.parse_certificate(example_authority().certificate)
     files = []
     members = []
     for node in ("node1", "node2", "node3"):
-        certificate = certificates.read_certificate(example_authority().issue(node, [node]).certificate)
-        files.append(CertificateFile(node, MEMBER_FILES.cert, CertificateUse.MEMBER, certificate))
-        files.append(CertificateFile(node, MEMBER_FILES.ca, CertificateUse.CA, authority))
-        members.append(RunningMember(node, f"https://{node}:2379", MEMBER_FILES, is_ready=True))
-    return CertificateInventory(tuple(files), tuple(members), authority=authority)
+        certificate = certificates.parse_certificate(example_authority().issue(node, [node]).certificate)
+        files.append(CertificateFile(node, MEMBER_TLS_FILES.cert, CertificateUse.MEMBER, certificate))
+        files.append(CertificateFile(node, MEMBER_TLS_FILES.ca, CertificateUse.CA, authority))
+        members.append(RunningMember(node, f"https://{node}:2379", MEMBER_TLS_FILES, is_ready=True))
+    return CertificateInventory(tuple(files), tuple(members), ca_certificate=authority)
 
 
 def with_expiry(pem: bytes, authority: UnlockedAuthority, seconds: float) -> bytes:

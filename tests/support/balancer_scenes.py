@@ -72,14 +72,14 @@ vrrp_instance VI_51 {
 def server(n: int, port: int, status: ServerStatus = UP, **overrides: object) -> BackendServer:
     """Return the server on node{n}, with traffic counters."""
     result = BackendServer(
-        f"node{n}", f"10.20.0.{10 + n}:{port}", f"node{n}", status, since=8820, sessions=40 + n, weight=100
+        f"node{n}", f"10.20.0.{10 + n}:{port}", f"node{n}", status, seconds_in_status=8820, sessions=40 + n, weight=100
     )
     return replace(result, **overrides)  # type: ignore[arg-type]
 
 
 def web() -> Balancer:
-    broken = server(3, 8080, DOWN, check="L7STS 503", since=178, sessions=0, errors=12)
-    servers = (server(1, 8080, rate=21, sessions=1118), server(2, 8080, rate=17, since=3_542_400), broken)
+    broken = server(3, 8080, DOWN, check_status="L7STS 503", seconds_in_status=178, sessions=0, errors=12)
+    servers = (server(1, 8080, rate=21, sessions=1118), server(2, 8080, rate=17, seconds_in_status=3_542_400), broken)
     return Balancer("web-ui", "web-ui", ("10.20.0.100:8080",), servers=servers, sessions=1214, rate=38, errors=12)
 
 
@@ -110,7 +110,7 @@ def address() -> VirtualIp:
 
 def busy() -> BalancerState:
     """Return a state with something of every kind and no pending configuration."""
-    hosts = tuple(HaproxyNode(node, "2.6.12", running=True, uptime=3600.0, text=FILE) for node in HOSTS)
+    hosts = tuple(HaproxyNode(node, "2.6.12", running=True, uptime=3600.0, raw_config=FILE) for node in HOSTS)
     not_loaded = Balancer(
         "grafana", "grafana", ("10.20.0.100:3000",), servers=(BackendServer("node1", "10.20.0.11:3000"),)
     )
@@ -128,7 +128,7 @@ def pending_confirmation(now: float, left: float = 102.0) -> BalancerState:
 def with_traffic(requests: int, errors: int = 0) -> BalancerState:
     """Return the busy state with this many requests to web-ui since HAProxy started, and some other traffic."""
     state = busy()
-    load = HaproxyLoad(connections=214, maxconn=2000, connection_rate=12, request_rate=38, idle=97)
+    load = HaproxyLoad(connections=214, maxconn=2000, connection_rate=12, session_rate=38, idle_percent=97)
     counters = {"requests": requests, "errors": errors, "bytes_in": 900 * requests, "bytes_out": 52_000 * requests}
     first = replace(web().servers[0], **counters, response=12)
     servers = (first, *web().servers[1:])
@@ -139,4 +139,4 @@ def with_traffic(requests: int, errors: int = 0) -> BalancerState:
 def drifted() -> BalancerState:
     """Return a state in which the file on node3 was edited."""
     state = busy()
-    return replace(state, hosts=(*state.hosts[:2], replace(state.hosts[2], text=FILE + b"# by hand\n")))
+    return replace(state, hosts=(*state.hosts[:2], replace(state.hosts[2], raw_config=FILE + b"# by hand\n")))

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.keyvalue.nodes.model import Registration
@@ -36,14 +36,14 @@ PROFILE = Profile(
 )
 
 
-def sample(name: str, at: float) -> Sample:
+def sample(name: str, at: float) -> NodeMetricsSample:
     """Return a sample of a busy but healthy node."""
     disks = (
         FileSystem("/dev/sda1", "ext4", "/", 60 * GIB, 41 * GIB),
         FileSystem("/dev/sdd", "xfs", "/bricks/sdd", 12 * TIB, 4 * TIB),
     )
     total = 32 * GIB
-    return Sample(
+    return NodeMetricsSample(
         at=at,
         uptime=8880.0,
         load=1.2,
@@ -70,12 +70,12 @@ def nodes(now: float | None = None) -> NodesState:
                 name=node.name,
                 host=node.host,
                 rack=node.rack,
-                link=Link.LOST if silent else Link.ONLINE,
+                connection_state=Link.LOST if silent else Link.ONLINE,
                 error=f"{node.name}: {_('no answer within {time}').format(time='10 s')}" if silent else "",
                 hint=_("Check its power and its network cable.") if silent else "",
-                seen_at=seen,
-                sample=sample(node.name, seen),
-                system="Debian GNU/Linux 12 (bookworm)",
+                last_seen_at=seen,
+                last_sample=sample(node.name, seen),
+                os_name="Debian GNU/Linux 12 (bookworm)",
                 kernel="6.1.0-28-amd64",
                 cores=8,
             )
@@ -86,7 +86,7 @@ def nodes(now: float | None = None) -> NodesState:
 def etcd(leader: str = "node1") -> EtcdState:
     """Return three healthy etcd members."""
     members = tuple(
-        Member(n, f"node{n}", f"node{n}", healthy=True, leader=f"node{n}" == leader, version="3.4.23", raft_term=42)
+        Member(n, f"node{n}", f"node{n}", healthy=True, is_leader=f"node{n}" == leader, version="3.4.23", raft_term=42)
         for n in (1, 2, 3)
     )
     alive = tuple(Registration(name) for name in NAMES)
@@ -111,7 +111,8 @@ def healthy() -> ClusterState:
     """Return the same cluster without any problems."""
     state = cluster(storage_scenes.pool(storage_scenes.healthy(), storage_scenes.archive(), at=time.time()))
     good = tuple(
-        replace(n, link=Link.ONLINE, error="", hint="", seen_at=state.nodes.read_at) for n in state.nodes.nodes
+        replace(n, connection_state=Link.ONLINE, error="", hint="", last_seen_at=state.nodes.read_at)
+        for n in state.nodes.nodes
     )
     return replace(state, nodes=NodesState(good, state.nodes.read_at))
 

@@ -78,8 +78,11 @@ def healthy(**changes: Any) -> ConsulState:
         queried_agent="node1",
         has_leader=True,
         bootstrap_expect=3,
-        access=TokenAccess(acls_enabled=True, has_token=True),
-        datacenters=(Datacenter("dc1", servers=3, alive_servers=3), Datacenter("dc2", servers=1, alive_servers=1)),
+        token_access=TokenAccess(acls_enabled=True, has_token=True),
+        datacenters=(
+            Datacenter("dc1", server_count=3, alive_server_count=3),
+            Datacenter("dc2", server_count=1, alive_server_count=1),
+        ),
         servers=tuple(map(server, (1, 2, 3))),
         nodes=tuple(map(node, (1, 2, 3, 4))),
         instances=(instance("smb", 1), instance("smb", 2), instance("web", 4, port=443)),
@@ -105,7 +108,7 @@ QUORUM_LOST = healthy(
     servers=(replace(server(1), is_leader=False), *(replace(server(n), status=MemberStatus.FAILED) for n in (2, 3))),
 )
 NO_TOKEN = healthy(
-    access=TokenAccess(acls_enabled=True, restricted=tuple(AclResource)),
+    token_access=TokenAccess(acls_enabled=True, restricted_resources=tuple(AclResource)),
     servers=tuple(replace(server(n), status=MemberStatus.UNKNOWN, autopilot_healthy=None) for n in (1, 2, 3)),
     nodes=(),
     instances=(),
@@ -126,7 +129,7 @@ TROUBLES = {
     "Consul services down": healthy(
         instances=tuple(instance(f"app{n}", 1, status=CheckStatus.CRITICAL) for n in range(11))
     ),
-    "Consul datacenter down": healthy(datacenters=(Datacenter("dc1"), Datacenter("dc2", servers=1))),
-    "Consul split": healthy(split_agents=("node3",)),
+    "Consul datacenter down": healthy(datacenters=(Datacenter("dc1"), Datacenter("dc2", server_count=1))),
+    "Consul split": healthy(split_brain_agents=("node3",)),
     "Consul catalog outdated": healthy(unsynced_agents=("node3",)),
 }

@@ -23,10 +23,10 @@ BRICK = DATA.bricks[2]
 DISK = MountEntry("/dev/sdd", "/bricks/d1", "xfs", frozenset({"rw"}))
 ROOT = MountEntry("/dev/sda1", "/", "ext4", frozenset({"rw"}))
 HEALTHY = BrickStorage(
-    "node3", BRICK.path, DirectoryState.PRESENT, mount=DISK, volume_id=ID, entries=7, size=100 * GIB, free=GIB * 50
+    "node3", BRICK.path, DirectoryState.PRESENT, mount=DISK, volume_id=ID, entry_count=7, size=100 * GIB, free=GIB * 50
 )
-EMPTY = replace(HEALTHY, volume_id="", entries=0)
-GONE = replace(EMPTY, directory=DirectoryState.ABSENT)
+EMPTY = replace(HEALTHY, volume_id="", entry_count=0)
+GONE = replace(EMPTY, directory_state=DirectoryState.ABSENT)
 LINE = "present\t-\t439a56e0fdf940dfb3771b82db75676a\t255\t4096\t137216\t128008\t307200\t305635"
 
 

@@ -40,11 +40,11 @@ def member(n: int, **overrides: Any) -> SwarmNode:
     result = SwarmNode(
         id=f"m{n}",
         name=name,
-        node=name,
+        profile_node=name,
         hostname=name,
         address=address,
-        manager=n <= 3,
-        leader=n == 1,
+        is_manager=n <= 3,
+        is_leader=n == 1,
         cpus=8,
         memory=32 * GIB,
         version="20.10.24",
@@ -65,9 +65,9 @@ def task(slot: int, on: int, state: str = "running", ago: float = 11_000, **over
             node_id=f"m{on}" if on else "",
             desired_state=wanted,
             state=state,
-            since=since,
+            state_changed_at=since,
             error="",
-            container=container,
+            container_id=container,
         ),
         **overrides,
     )
@@ -91,12 +91,12 @@ def service(name: str, *tasks: SwarmTask, stack: str = "", desired_tasks: int = 
             each,
             id=each.id or f"{name}-t{n}",
             image=each.image or service_spec.image,
-            container=each.container and f"{name}-{each.container}",
+            container_id=each.container_id and f"{name}-{each.container_id}",
         )
         for n, each in enumerate(tasks)
     )
     now = time.time()
-    return SwarmService(f"id-{name}", 40, service_spec, desired_tasks=count, tasks=named, updated=now - 11_000)
+    return SwarmService(f"id-{name}", 40, service_spec, desired_task_count=count, tasks=named, updated_at=now - 11_000)
 
 
 def container(name: str, state: str = "running", said: str = "Up 3 hours", **overrides: Any) -> Container:
@@ -105,8 +105,13 @@ def container(name: str, state: str = "running", said: str = "Up 3 hours", **ove
 
 def engine(n: int, *containers: Container, **overrides: Any) -> DockerEngine:
     """Return the engine of node{n}, which is in the swarm."""
-    defaults = {"version": "20.10.24", "local_node_state": "active", "id": f"m{n}", "address": f"10.20.0.{10 + n}"}
-    result = DockerEngine(f"node{n}", **defaults, manager=n <= 3, containers=containers)  # type: ignore[arg-type]
+    defaults = {
+        "version": "20.10.24",
+        "local_node_state": "active",
+        "swarm_node_id": f"m{n}",
+        "address": f"10.20.0.{10 + n}",
+    }
+    result = DockerEngine(f"node{n}", **defaults, is_manager=n <= 3, containers=containers)  # type: ignore[arg-type]
     return replace(result, **overrides)
 
 
@@ -146,10 +151,10 @@ def things() -> tuple[DockerObject, ...]:
     of_shop = ((STACK_LABEL, "shop"),)
     at = time.time() - 8e6
     return (
-        DockerObject("network", "n0", "ingress", driver="overlay", created=at, internal=True),
-        DockerObject("network", "n1", "shop_net", driver="overlay", labels=of_shop, created=at),
-        DockerObject("secret", "s1", "shop_key", labels=of_shop, created=at),
-        DockerObject("config", "c1", "proxy.conf", created=at),
+        DockerObject("network", "n0", "ingress", driver="overlay", created_at=at, is_builtin=True),
+        DockerObject("network", "n1", "shop_net", driver="overlay", labels=of_shop, created_at=at),
+        DockerObject("secret", "s1", "shop_key", labels=of_shop, created_at=at),
+        DockerObject("config", "c1", "proxy.conf", created_at=at),
         DockerObject(
             kind="volume",
             id="shop_cache",
@@ -158,9 +163,9 @@ def things() -> tuple[DockerObject, ...]:
             driver="local",
             scope="local",
             labels=of_shop,
-            created=at,
+            created_at=at,
         ),
-        DockerObject(kind="volume", id="old", name="old", node="node2", driver="local", scope="local", created=at),
+        DockerObject(kind="volume", id="old", name="old", node="node2", driver="local", scope="local", created_at=at),
     )
 
 
@@ -176,20 +181,20 @@ def busy() -> DockerState:
     for n in (1, 2, 3, 4):
         of_tasks = tuple(
             Container(
-                each.container, f"{one.name}.{each.slot}", one.spec.image, "running", "Up 3 hours", service=one.name
+                each.container_id, f"{one.name}.{each.slot}", one.spec.image, "running", "Up 3 hours", service=one.name
             )
             for one in all_services
             for each in one.tasks
-            if each.node_id == f"m{n}" and each.container
+            if each.node_id == f"m{n}" and each.container_id
         )
         engines.append(engine(n, *standalone.get(n, ()), *of_tasks))
     members = (member(1, labels=(("disk", "ssd"),)), member(2), member(3), member(4))
     return DockerState(
         engines=tuple(engines),
         swarm_id="swarm1",
-        quorum=True,
+        has_quorum=True,
         manager_count=3,
-        reachable_managers=3,
+        reachable_manager_count=3,
         queried_manager="node1",
         members=members,
         services=all_services,
@@ -202,20 +207,22 @@ def busy() -> DockerState:
 def no_quorum() -> DockerState:
     """Return a swarm with two of three managers down: the data is stale, and nothing can be changed."""
     state = busy()
-    gone = {"status": "unknown", "reachable": False, "leader": False}
+    gone = {"status": "unknown", "reachable": False, "is_leader": False}
     members = tuple(replace(each, **gone) if each.name in ("node2", "node3") else each for each in state.members)
     engines = tuple(
         replace(each, error=f"{each.node} is not responding.") if each.node in ("node2", "node3") else each
         for each in state.engines
     )
-    members = (replace(members[0], leader=False), *members[1:])
-    return replace(state, engines=engines, members=members, quorum=False, reachable_managers=1)
+    members = (replace(members[0], is_leader=False), *members[1:])
+    return replace(state, engines=engines, members=members, has_quorum=False, reachable_manager_count=1)
 
 
 def no_swarm() -> DockerState:
     """Return nodes that run Docker and standalone containers, but no swarm."""
     standalone = tuple(
-        replace(each, local_node_state="inactive", id="", manager=False, containers=each.standalone_containers)
+        replace(
+            each, local_node_state="inactive", swarm_node_id="", is_manager=False, containers=each.standalone_containers
+        )
         for each in busy().engines
     )
     things = (DockerObject(kind="volume", id="old", name="old", node="node2", driver="local", scope="local"),)
@@ -249,23 +256,25 @@ def large_swarm(count: int, tasks: int, turn: int = 0, changing: int = 0) -> Doc
                 node_id=f"m{1 + slot % 4}",
                 desired_state="running",
                 state="running",
-                since=since,
+                state_changed_at=since,
                 error="",
-                container=f"c{slot}",
+                container_id=f"c{slot}",
             )
             for slot in range(1, tasks + 1)
         )
         service_spec = spec(name, f"{REGISTRY}/web:1.0", replicas=tasks, publish=f"{20_000 + n}:80")
-        all_services.append(SwarmService(f"id{n}", 1, service_spec, desired_tasks=tasks, tasks=each, updated=since))
+        all_services.append(
+            SwarmService(f"id{n}", 1, service_spec, desired_task_count=tasks, tasks=each, updated_at=since)
+        )
     members = tuple(member(n) for n in range(1, 5))
     engines = tuple(engine(n) for n in range(1, 5))
     at = 1_795_000_000.0 + turn
     return DockerState(
         engines=engines,
         swarm_id="swarm1",
-        quorum=True,
+        has_quorum=True,
         manager_count=3,
-        reachable_managers=3,
+        reachable_manager_count=3,
         queried_manager="node1",
         members=members,
         services=tuple(all_services),

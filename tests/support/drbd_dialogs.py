@@ -22,10 +22,10 @@ def context_for(state_name: str, window: QWidget, *results: object) -> DrbdDialo
     """Return a context whose first background queries deliver the results at once. Later ones stay pending."""
     remaining = list(results)
 
-    def read(_owner, _work, done, failed) -> Job:
+    def read(_owner, _work, on_done, on_failed) -> Job:
         if remaining:
             result = remaining.pop(0)
-            (failed if isinstance(result, Exception) else done)(result)
+            (on_failed if isinstance(result, Exception) else on_done)(result)
         return Job("read")
 
     return DialogContext(recorded(state_name), PROFILE, window, Mock(read=Mock(side_effect=read)))

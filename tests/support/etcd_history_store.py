@@ -128,16 +128,22 @@ class HistoryStore:
         found = [kv for key, kv in sorted(self._at(revision).items()) if key.startswith(to_bytes(prefix))]
         return Listing(tuple(found), revision or self.revision)
 
-    def count(self, prefix: str | bytes, *, job: Job | None = None) -> tuple[int, int]:
+    def count_and_revision(self, prefix: str | bytes, *, job: Job | None = None) -> tuple[int, int]:
         return len(self.get_prefix(prefix).items), self.revision
 
-    def replay(
-        self, key: bytes, start_revision: int = 1, until: int = 0, *, newest: int = 1000, job: Job | None = None
+    def key_history(
+        self,
+        key: bytes,
+        start_revision: int = 1,
+        until_revision: int = 0,
+        *,
+        max_events: int = 1000,
+        job: Job | None = None,
     ) -> KeyHistory:
         since = max(start_revision, self.compacted)
         found = [e for e in self.events if e.kv.key == key and e.kv.mod_revision >= since]
-        found = [e for e in found if not until or e.kv.mod_revision <= until]
-        return KeyHistory(tuple(found[-newest:]), since, max(0, len(found) - newest))
+        found = [e for e in found if not until_revision or e.kv.mod_revision <= until_revision]
+        return KeyHistory(tuple(found[-max_events:]), since, max(0, len(found) - max_events))
 
     def txn(
         self,
@@ -160,7 +166,7 @@ class HistoryStore:
         self._apply(success if held else failure)
         if self.ambiguous_txns:
             self.ambiguous_txns -= 1
-            raise StoreError("connection timeout", ambiguous=True)
+            raise StoreError("connection timeout", outcome_unknown=True)
         return TxnResult(held, self.revision)
 
     def _condition_holds(self, condition: Compare) -> bool:
@@ -168,7 +174,13 @@ class HistoryStore:
         return bool(_VALUES[condition.target](kv) == condition.operand)
 
     def watch_prefix(
-        self, prefix: str | bytes, on_events: Any, on_state: Any, start: int | None = None, *, prev: bool = False
+        self,
+        prefix: str | bytes,
+        on_events: Any,
+        on_state: Any,
+        start: int | None = None,
+        *,
+        with_previous: bool = False,
     ) -> FakeWatch:
         if self.down is not None:
             raise self.down

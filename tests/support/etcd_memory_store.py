@@ -59,12 +59,18 @@ class MemoryStore:
         if self.down is not None:
             raise self.down
 
-    def get(self, key: str, *, seconds: float = 8.0, job: Job | None = None) -> KeyValue | None:
+    def get(self, key: str, *, timeout_seconds: float = 8.0, job: Job | None = None) -> KeyValue | None:
         self._call("get")
         return self.keys.get(to_bytes(key))
 
     def get_prefix(
-        self, prefix: str, *, keys_only: bool = False, limit: int = 0, seconds: float = 8.0, job: Job | None = None
+        self,
+        prefix: str,
+        *,
+        keys_only: bool = False,
+        limit: int = 0,
+        timeout_seconds: float = 8.0,
+        job: Job | None = None,
     ) -> Listing:
         self._call("get_prefix")
         found = sorted((kv for k, kv in self.keys.items() if k.startswith(to_bytes(prefix))), key=lambda kv: kv.key)
@@ -80,7 +86,7 @@ class MemoryStore:
         success: Sequence[Operation],
         failure: Sequence[Operation] = (),
         *,
-        seconds: float = 8.0,
+        timeout_seconds: float = 8.0,
         job: Job | None = None,
     ) -> TxnResult:
         self._call("txn")
@@ -123,7 +129,7 @@ class MemoryStore:
         self.keys[key] = new
         return []
 
-    def lease(self, ttl: int, **_more: Any) -> int:
+    def grant_lease(self, ttl: int, **_more: Any) -> int:
         self._call("lease")
         number = next(self._ids)
         self.leases[number] = ttl
@@ -166,8 +172,8 @@ class MemoryStore:
         self.watches.append(watch)
         return watch
 
-    def keep_lease(self, ttl: int, **_more: Any) -> LeaseKeeper:
-        return LeaseKeeper(self, self.lease(ttl), ttl)
+    def grant_renewing_lease(self, ttl: int, **_more: Any) -> LeaseKeeper:
+        return LeaseKeeper(self, self.grant_lease(ttl), ttl)
 
 
 class StoreClient:

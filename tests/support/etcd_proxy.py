@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from nasclustergui.remote.etcd.rpc import grpc, messages
+from nasclustergui.remote.etcd.rpc import etcd_protos, grpc_module
 
 MEMBERS = "Cluster.MemberList"
 STATUS = "Maintenance.Status"
@@ -31,9 +31,9 @@ class RestrictingProxy:
         self.url = f"http://127.0.0.1:{port}"
         self.release = release
         self._users: dict[str, str] = {}
-        credentials = grpc().ssl_channel_credentials(Path(ca).read_bytes())
-        self._channel = grpc().secure_channel(target, credentials)
-        self._server = grpc().server(ThreadPoolExecutor(16), (_Relay(self),))
+        credentials = grpc_module().ssl_channel_credentials(Path(ca).read_bytes())
+        self._channel = grpc_module().secure_channel(target, credentials)
+        self._server = grpc_module().server(ThreadPoolExecutor(16), (_Relay(self),))
         assert self._server.add_insecure_port(f"127.0.0.1:{port}") == port
         self._server.start()
 
@@ -47,9 +47,9 @@ class RestrictingProxy:
         if method not in RESTRICTED:
             return None
         if "token" not in metadata:
-            return grpc().StatusCode.INVALID_ARGUMENT, "etcdserver: user name is empty"
+            return grpc_module().StatusCode.INVALID_ARGUMENT, "etcdserver: user name is empty"
         if method in ROOT_ONLY_BY_RELEASE[self.release] and self._users.get(metadata["token"]) != "root":
-            return grpc().StatusCode.PERMISSION_DENIED, "etcdserver: permission denied"
+            return grpc_module().StatusCode.PERMISSION_DENIED, "etcdserver: permission denied"
         return None
 
     def unary(self, path: str, request: bytes, context: Any) -> bytes:
@@ -60,11 +60,11 @@ class RestrictingProxy:
             context.abort(*refused)
         try:
             reply = self._channel.unary_unary(path)(request, timeout=10, metadata=_forwarded_metadata(metadata))
-        except grpc().RpcError as error:
+        except grpc_module().RpcError as error:
             context.abort(error.code(), error.details())
         if name == "Authenticate":
-            token = messages().AuthenticateResponse.FromString(reply).token
-            self._users[token] = messages().AuthenticateRequest.FromString(request).name
+            token = etcd_protos().AuthenticateResponse.FromString(reply).token
+            self._users[token] = etcd_protos().AuthenticateRequest.FromString(request).name
         return bytes(reply)
 
     def stream(self, path: str, requests: Iterator[bytes], context: Any) -> Iterator[bytes]:
@@ -75,7 +75,7 @@ class RestrictingProxy:
         context.add_callback(call.cancel)
         try:
             yield from call
-        except grpc().RpcError as error:
+        except grpc_module().RpcError as error:
             context.abort(error.code(), error.details())
 
 
@@ -83,7 +83,7 @@ def _forwarded_metadata(metadata: dict[str, str]) -> tuple[tuple[str, str], ...]
     return tuple((key, value) for key, value in metadata.items() if key in ("token", "hasleader"))
 
 
-class _Relay(grpc().GenericRpcHandler):  # type: ignore[misc]
+class _Relay(grpc_module().GenericRpcHandler):  # type: ignore[misc]
     def __init__(self, guard: RestrictingProxy) -> None:
         self._guard = guard
 
@@ -91,5 +91,5 @@ class _Relay(grpc().GenericRpcHandler):  # type: ignore[misc]
         path = details.method
         guard = self._guard
         if path.rpartition("/")[2] in _STREAMS:
-            return grpc().stream_stream_rpc_method_handler(lambda r, c: guard.stream(path, r, c))
-        return grpc().unary_unary_rpc_method_handler(lambda r, c: guard.unary(path, r, c))
+            return grpc_module().stream_stream_rpc_method_handler(lambda r, c: guard.stream(path, r, c))
+        return grpc_module().unary_unary_rpc_method_handler(lambda r, c: guard.unary(path, r, c))

@@ -8,7 +8,7 @@ from typing import Any
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.keyvalue.types import KeyValue, to_bytes
 
 END = b"\0"
@@ -46,10 +46,10 @@ class RangeClient:
     def time_to_live(self, lease: int, **_more: Any) -> LeaseInfo:
         return LeaseInfo(lease, 15, 12)
 
-    def _call(self, method: str, request: Any, _access: Any = None, **_more: Any) -> Any:
+    def _call(self, method: str, request: Any, _call_kind: Any = None, **_more: Any) -> Any:
         if method == "KV.Range":
             return self._range(request)
-        m = messages()
+        m = etcd_protos()
         if method == "Auth.UserGet":
             return m.AuthUserGetResponse(roles=["nas"])
         if method == "Auth.RoleGet":
@@ -74,7 +74,7 @@ class RangeClient:
         last = None if end == END else end
         found = [kv for k, kv in sorted(self.kvs.items()) if start <= k and (last is None or k < last)]
         shown = [] if request.count_only else found[: limit or None]
-        reply = messages().RangeResponse(count=len(found), more=bool(limit) and len(found) > limit)
+        reply = etcd_protos().RangeResponse(count=len(found), more=bool(limit) and len(found) > limit)
         reply.header.revision = self.revision
         for kv in shown:
             reply.kvs.add(

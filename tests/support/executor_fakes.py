@@ -30,13 +30,13 @@ class FakeDriver:
         self.jobs.append(job)
         return self.behaviour[what]() if what in self.behaviour else None
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         self._run(f"check {step.command.argv[1]}", job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         return self._run(f"run {command.argv[1]}", job) or Result(0, "ok\n")
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         self._run(f"follow {step.command.argv[1]}", job)
 
 
@@ -69,7 +69,7 @@ def plan(*steps: Step, **more: object) -> Plan:
 
 
 def undoable(word: str, **more: object) -> Step:
-    return step(word, undo=Command(("gluster", f"un{word}")), **more)
+    return step(word, undo_command=Command(("gluster", f"un{word}")), **more)
 
 
 def fails(error: BaseException) -> Callable[[], Result | None]:

@@ -62,7 +62,7 @@ class FakeLoki:
         self.lines.append(Line(at, text, tuple(sorted(labels.items()))))
 
     def request(
-        self, path: str, job: object, query: Mapping[str, object] | None = None, *, seconds: float = 0
+        self, path: str, job: object, query: Mapping[str, object] | None = None, *, timeout_seconds: float = 0
     ) -> bytes:
         status, body = self.answer(path, query or {})
         if status != 200:

@@ -123,7 +123,7 @@ class FakeShells:
     def is_online(self, node: str) -> bool:
         return self.online
 
-    def listen(self, node: str, changed: Callable[[], None]) -> Callable[[], None]:
+    def add_connection_listener(self, node: str, changed: Callable[[], None]) -> Callable[[], None]:
         self._listeners.append(changed)
 
         def forget() -> None:

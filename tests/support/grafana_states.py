@@ -21,10 +21,10 @@ def grafana_facts(first: GrafanaNodeFacts = FIRST) -> GrafanaFacts:
 def grafana_server(spec: GrafanaSpec = SPEC) -> GrafanaNodeFacts:
     return replace(
         FIRST,
-        spec=spec,
-        completed_version=config_version(spec),
+        stored_spec=spec,
+        applied_config_version=config_version(spec),
         is_installed=True,
         is_running=True,
-        is_unmodified=True,
+        is_config_unmodified=True,
         repository_added_by_app=True,
     )

@@ -35,14 +35,16 @@ def cluster(
 ) -> ClusterState:
     """Return a cluster state. `states` are by subsystem; omitted subsystems are empty."""
     names = [f"node{n}" for n in range(1, nodes + 1)]
-    known = {"gluster": GlusterState(status_at=1.0), "docker": DockerState(), **states}
+    known = {"gluster": GlusterState(status_read_at=1.0), "docker": DockerState(), **states}
     profile = Profile(
         "lab",
         tuple(NodeProfile(name, name) for name in names),
         balancers=("node1",) if "balancer" in known else (),
         etcd=EtcdProfile(("https://node1:2379",) if "etcd" in known else ()),
     )
-    seen = tuple(NodeState(n, n, link=Link.LOST if n in silent else Link.ONLINE, seen_at=1.0) for n in names)
+    seen = tuple(
+        NodeState(n, n, connection_state=Link.LOST if n in silent else Link.ONLINE, last_seen_at=1.0) for n in names
+    )
     found = {name: now for name, now in known.items() if now is not None}
     return ClusterState(profile, NodesState(seen), found, errors, dict.fromkeys(found, wall_time()))
 
@@ -59,12 +61,12 @@ def with_backlogs(found: Volume, *pending: int) -> Volume:
 
 def voters(*up: bool) -> EtcdState:
     leads = up.index(True) + 1 if 2 * sum(up) > len(up) else 0
-    members = [Member(n, f"node{n}", f"node{n}", healthy=on, leader=n == leads) for n, on in enumerate(up, 1)]
+    members = [Member(n, f"node{n}", f"node{n}", healthy=on, is_leader=n == leads) for n, on in enumerate(up, 1)]
     return EtcdState(tuple(members), read_at=1.0)
 
 
 def swarm(*services: Any, reachable_managers: int = 3, **more: Any) -> DockerState:
-    """Return a swarm of one worker and three managers, of which `reachable_managers` are reachable."""
+    """Return a swarm of one worker and three managers, of which `reachable_manager_count` are reachable."""
     members = tuple(
         member(n, reachable=n <= reachable_managers, status="ready" if n <= reachable_managers or n > 3 else "down")
         for n in range(1, 5)
@@ -72,9 +74,9 @@ def swarm(*services: Any, reachable_managers: int = 3, **more: Any) -> DockerSta
     made = DockerState(
         engines=tuple(engine(n) for n in range(1, 5)),
         swarm_id="swarm1",
-        quorum=2 * reachable_managers > 3,
+        has_quorum=2 * reachable_managers > 3,
         manager_count=3,
-        reachable_managers=reachable_managers,
+        reachable_manager_count=reachable_managers,
         queried_manager="node1",
         members=members,
         services=services,

@@ -49,7 +49,14 @@ def selector(**labels: str) -> Selector:
 def node(number: int, *, server: bool = False, **changes: Any) -> KubeNode:
     name = f"node{number}"
     ref = ObjectRef(Kind.NODE, "", name)
-    plain = KubeNode(ref, profile_node=name, labels={"host": name}, cpu=4.0, memory=2.0**33, version="v1.34.3")
+    plain = KubeNode(
+        ref,
+        profile_node=name,
+        labels={"host": name},
+        allocatable_cpu=4.0,
+        allocatable_memory=2.0**33,
+        version="v1.34.3",
+    )
     return replace(plain, **{"is_server": server, "is_etcd_member": server, **changes})
 
 
@@ -71,7 +78,13 @@ def deployment(name: str, *node_numbers: int, kind: Kind = Kind.DEPLOYMENT, **po
     total = len(node_numbers)
     template = (Container("app", "web:1"),)
     owners = [
-        Workload(ObjectRef(kind, NAMESPACE, name), desired=total, ready=total, updated=total, containers=template)
+        Workload(
+            ObjectRef(kind, NAMESPACE, name),
+            desired_count=total,
+            ready_count=total,
+            updated_count=total,
+            containers=template,
+        )
     ]
     if kind is Kind.DEPLOYMENT:
         owners.append(replace(owners[0], ref=ObjectRef(Kind.REPLICA_SET, NAMESPACE, f"{name}-1"), owner=owners[0].ref))
@@ -91,7 +104,7 @@ def local_claim(name: str, node_number: int) -> list[KubeObject]:
 
 def budget(app: str, *, healthy: int, required: int, name: str = "") -> DisruptionBudget:
     return DisruptionBudget(
-        ObjectRef(Kind.BUDGET, NAMESPACE, name or app),
+        ObjectRef(Kind.DISRUPTION_BUDGET, NAMESPACE, name or app),
         selector=selector(app=app),
         disruptions_allowed=max(0, healthy - required),
         current_healthy=healthy,
@@ -108,7 +121,7 @@ def cluster(*objects: KubeObject, nodes: int = 3, servers: int = 1, now: float =
     api_servers = tuple(
         ApiServer(item.profile_node, "" if item.is_ready else "unreachable") for item in state.nodes if item.is_server
     )
-    return replace(state, queried_server="node1", servers=api_servers)
+    return replace(state, queried_server="node1", api_servers=api_servers)
 
 
 @cache

@@ -36,16 +36,18 @@ def cluster(nodes: int, racks: int, volumes: int, offline_bricks: Collection[tup
     )
     sample = cluster_scenes.sample("node1", now)
     node_states = tuple(
-        NodeState(node.name, node.host, node.rack, Link.ONLINE, seen_at=now, sample=sample) for node in node_profiles
+        NodeState(node.name, node.host, node.rack, Link.ONLINE, last_seen_at=now, last_sample=sample)
+        for node in node_profiles
     )
     gluster = GlusterState(
         volumes=tuple(_volume(number, names, offline_bricks) for number in range(1, volumes + 1)),
         peers=tuple(Peer(name, (name,), name, connected=True, state=PeerState.CONNECTED) for name in names),
         read_at=now,
-        status_at=now,
+        status_read_at=now,
     )
     members = tuple(
-        Member(index, name, name, healthy=True, leader=not index) for index, name in enumerate(names[:: nodes // 3][:3])
+        Member(index, name, name, healthy=True, is_leader=not index)
+        for index, name in enumerate(names[:: nodes // 3][:3])
     )
     states = {
         "gluster": gluster,

@@ -29,7 +29,8 @@ def managed_node(n: int) -> MonitoringNode:
     """Return node{n} with a complete managed setup. node1 is the central node."""
     names = VERSIONS if n == 1 else (NODE_EXPORTER, PROMETHEUS_SERVER)
     programs = tuple(
-        MonitoringComponent(name, VERSIONS[name], running=True, managed=True, setup_marker="absent 0") for name in names
+        MonitoringComponent(name, VERSIONS[name], running=True, is_managed_by_app=True, setup_marker="absent 0")
+        for name in names
     )
     return MonitoringNode(f"node{n}", programs, is_central=n == 1, host=f"10.20.0.{10 + n}")
 
@@ -50,7 +51,7 @@ def healthy_monitoring(count: int = 4) -> MonitoringState:
     rules = tuple(default_rules().values())
     silence = Silence(
         id="1",
-        key_prefixes=("monitoring/cpu/",),
+        problem_key_prefixes=("monitoring/cpu/",),
         nodes=("node3",),
         starts_at=time.time() - 60,
         ends_at=time.time() + 86400,
@@ -72,7 +73,7 @@ def with_standby(**fields: Any) -> MonitoringState:
     """Return a state in which node2 is the standby of node1. Both get the given fields."""
     state = healthy_monitoring()
     components = tuple(
-        component._replace(alerting_pair=("node1", "node2")) if component.name == PROMETHEUS_SERVER else component
+        component._replace(central_and_standby=("node1", "node2")) if component.name == PROMETHEUS_SERVER else component
         for component in managed_node(1).components
     )
     pair = (replace(node_state, components=components, **fields) for node_state in state.nodes[:2])
@@ -94,7 +95,7 @@ PROBLEM_STATES = {
     "the query of a rule keeps failing": replace(
         healthy_monitoring(), rule_errors=((healthy_monitoring().rules[0].name, "The query timed out."),)
     ),
-    "settings are left on the workstation": replace(healthy_monitoring(), has_unshared_settings=True),
+    "settings are left on the workstation": replace(healthy_monitoring(), has_local_only_settings=True),
     "the existing Prometheus cannot be read": replace(
         healthy_monitoring(), external_server="metrics:443", external_error="The password was rejected."
     ),
@@ -114,7 +115,10 @@ PROBLEM_STATES = {
         _central_node_with(webhook_files=()), receivers=Receivers(webhooks=("https://example.org/***#0123abcd",))
     ),
     "Alertmanager is stopped": _central_node_with(
-        components=(managed_node(1).component(PROMETHEUS_SERVER), MonitoringComponent(ALERTMANAGER, managed=True))
+        components=(
+            managed_node(1).component(PROMETHEUS_SERVER),
+            MonitoringComponent(ALERTMANAGER, is_managed_by_app=True),
+        )
     ),
     "alerts reach no Alertmanager": _central_node_with(
         unreached_alertmanagers=("http://localhost:9093/api/v2/alerts",)

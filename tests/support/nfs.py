@@ -37,22 +37,24 @@ SERVING = with_servers(
     config_text=render_config(CONFIG),
     starts_at_boot=True,
     responds=True,
-    served_ids=(1,),
+    loaded_export_ids=(1,),
 )
 NFS3_CONFIG = replace(CONFIG, exports=(replace(BUILDS, versions=(3,)),))
 SERVING_NFS3 = with_servers(SERVING, *NODES, config=NFS3_CONFIG, config_text=render_config(NFS3_CONFIG))
 # Each state by the title of its problem.
 TROUBLES = {
-    "The NFS server of node2 cannot be read": with_servers(SERVING, "node2", error="No route.", responds=False),
+    "The status of the NFS server on node2 cannot be read": with_servers(
+        SERVING, "node2", error="No route.", responds=False
+    ),
     "node2 does not have the current NFS exports": with_servers(SERVING, "node2", config=None),
     "NFS-Ganesha on node2 does not respond": with_servers(SERVING, "node2", responds=False),
-    "node2 does not serve all NFS exports": with_servers(SERVING, "node2", served_ids=()),
+    "node2 does not serve all NFS exports": with_servers(SERVING, "node2", loaded_export_ids=()),
     "NFS-Ganesha on node2 was restarted after 2 crashes": with_servers(SERVING, "node2", restarts=2),
-    "NFS export /builds is unavailable": with_servers(SERVING, *NODES, unavailable_ids=(1,)),
-    "node2 exports a directory that has been replaced": with_servers(SERVING, "node2", replaced_ids=(1,)),
+    "NFS export /builds is unavailable": with_servers(SERVING, *NODES, unavailable_export_ids=(1,)),
+    "node2 exports a directory that has been replaced": with_servers(SERVING, "node2", replaced_dir_export_ids=(1,)),
     "NFS 3 clients cannot mount from node2": with_servers(SERVING_NFS3, "node2", has_mount_service=False),
     "NFS-Ganesha or its CTDB event script is disabled on node2": with_servers(SERVING, "node2", starts_at_boot=False),
-    "NFS-Ganesha on node2 has failed": with_servers(NOT_SET_UP, "node2", has_failed_foreign_server=True),
+    "NFS-Ganesha on node2 has failed": with_servers(NOT_SET_UP, "node2", has_failed_unmanaged_server=True),
 }
 
 

@@ -10,11 +10,11 @@ from nasclustergui.cluster.membership.leave.bricks import destinations_for, elig
 from nasclustergui.cluster.membership.leave.model import HostedBrick, NodeRemovalFacts
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
-from nasclustergui.keyvalue.nodes.model import Drain
+from nasclustergui.keyvalue.nodes.model import DrainMarker
 from nasclustergui.machines.joining.model import MachineInspection
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume
@@ -34,7 +34,7 @@ MEMBERS = tuple(
         client_urls=(f"https://10.0.0.{n}:2379",),
         peer_urls=(),
         healthy=True,
-        leader=n == 1,
+        is_leader=n == 1,
     )
     for n in (1, 2, 4)
 )
@@ -97,13 +97,13 @@ def _held(found: NodeRemovalFacts, volume: Volume, only: dict[str, str], disks: 
         for suffix in ("", "-2", "-3")
     }
     why = only.get(brick.name)
-    copy = OnlyCopy(volume.name, brick.name, 1, 1, why) if why else None
+    copy = OnlyGoodCopy(volume.name, brick.name, 1, 1, why) if why else None
     own = BrickStorage(
         found.node, brick.path, DirectoryState.PRESENT, mount=MountEntry("/dev/sdb", "/bricks/d1", "xfs")
     )
-    places = destinations_for(volume, brick, disks, found.state, grounds)
-    return HostedBrick(volume, brick, diagnose_brick(found.state, volume, brick, own), copy, places)
+    places = destinations_for(volume, brick, disks, found.gluster, grounds)
+    return HostedBrick(volume, brick, diagnose_brick(found.gluster, volume, brick, own), copy, places)
 
 
 def drained(node: str, why: str = "new disks") -> EtcdState:
-    return replace(ETCD, drains={node: Drain(node, "anna@desk", 1000.0, why)})
+    return replace(ETCD, drains={node: DrainMarker(node, "anna@desk", 1000.0, why)})

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.consul.membership.login import node_rules
 from tests.support.consul_cluster import ConsulCluster
 
@@ -20,12 +20,12 @@ from tests.support.consul_cluster import ConsulCluster
 def node_script(folder: str, name: str) -> Iterator[Any]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(sys, "dont_write_bytecode", True)
-        patch.syspath_prepend(resource("cluster_store"))
-        patch.syspath_prepend(resource(folder))
+        patch.syspath_prepend(bundled_path("cluster_store"))
+        patch.syspath_prepend(bundled_path(folder))
         try:
             yield import_module(name)
         finally:
-            for module in ("cluster_store", *(path.stem for path in resource(folder).glob("*.py"))):
+            for module in ("cluster_store", *(path.stem for path in bundled_path(folder).glob("*.py"))):
                 sys.modules.pop(module, None)
 
 

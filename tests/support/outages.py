@@ -17,7 +17,7 @@ def with_failures(powered_off: tuple[int, ...] = (), offline_bricks: tuple[int, 
     state = cluster_scenes.healthy()
     names = {f"node{n}" for n in powered_off}
     nodes = tuple(
-        replace(node, link=Link.LOST, error="no route to host") if node.name in names else node
+        replace(node, connection_state=Link.LOST, error="no route to host") if node.name in names else node
         for node in state.nodes.nodes
     )
     offline = {*powered_off, *offline_bricks}
@@ -26,7 +26,7 @@ def with_failures(powered_off: tuple[int, ...] = (), offline_bricks: tuple[int, 
     etcd = cluster_scenes.etcd()
     has_quorum = len(names & {"node1", "node2", "node3"}) < 2
     members = tuple(
-        replace(member, healthy=member.node not in names, leader=member.leader and has_quorum)
+        replace(member, healthy=member.node not in names, is_leader=member.is_leader and has_quorum)
         for member in etcd.members
     )
     return having(

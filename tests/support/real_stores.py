@@ -113,7 +113,7 @@ class ConsulServers:
         snapshot = io.BytesIO()
         client.download("/v1/snapshot", None, snapshot.write)
         yield
-        client.request("PUT", "/v1/snapshot", None, body=snapshot.getvalue(), seconds=PATIENCE)
+        client.request("PUT", "/v1/snapshot", None, body=snapshot.getvalue(), timeout_seconds=PATIENCE)
 
 
 Servers = EtcdServers | ConsulServers

@@ -8,15 +8,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.local.profile_toml import format_profile
-from nasclustergui.recording.answers import dump_masked, write_link
-from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write_batch
+from nasclustergui.recording.answers import dump_masked, serialize_link_info
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, serialize_batch
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
-from nasclustergui.recording.recorder import LINK
-from nasclustergui.recording.states import ERROR, STATE
+from nasclustergui.recording.recorder import LINK_STATE_REQUEST
+from nasclustergui.recording.states import ERROR, STATE_REQUEST
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 from tests.support import storage_scenes
 from tests.support.cluster_scenes import PROFILE
@@ -37,20 +37,22 @@ def recording(path: Path) -> Path:
         ),
         EventBatch(BACK, (Event(BACK, Severity.OK, "data: brick is back online", "node3", "data"),), {}),
     ]
-    file.add(_answers(), {EVENT_STREAM: [StreamEntry(batch.at, write_batch(batch)) for batch in batches]})
+    file.add(_answers(), {EVENT_STREAM: [StreamEntry(batch.at, serialize_batch(batch)) for batch in batches]})
     file.close()
     return path
 
 
 def _answers() -> Iterator[RecordedAnswer]:
-    online = write_link(LinkInfo(LinkState.ONLINE, since=FIRST))
+    online = serialize_link_info(LinkInfo(LinkState.ONLINE, since=FIRST))
     for node in CLUSTER.nodes:
-        yield RecordedAnswer(node.name, LINK, FIRST, LAST, online)
+        yield RecordedAnswer(node.name, LINK_STATE_REQUEST, FIRST, LAST, online)
     healthy, degraded = (storage_scenes.pool(volume) for volume in (storage_scenes.healthy(), storage_scenes.data()))
     yield RecordedAnswer("gluster", ERROR, FIRST, LAST, dump_masked({}))
     for since, until, state in ((FIRST, FAILS, healthy), (FAILS, BACK, degraded), (BACK, LAST, healthy)):
-        yield RecordedAnswer("gluster", STATE, since, until - 0.001, dump_masked(to_plain(_read(state, since))))
+        yield RecordedAnswer(
+            "gluster", STATE_REQUEST, since, until - 0.001, dump_masked(to_json_data(_read(state, since)))
+        )
 
 
 def _read(state: Any, at: float) -> Any:
-    return replace(state, read_at=at, status_at=at)
+    return replace(state, read_at=at, status_read_at=at)

@@ -24,12 +24,12 @@ def active_scaling() -> ScalingState:
     engines = tuple(
         ScalingEngine(
             node=f"node{n}",
-            version=1,
+            installed_version=1,
             up_to_date=True,
             running=True,
             is_leader=n == 1,
             reported_at=now,
-            is_manager=True,
+            is_swarm_manager=True,
             in_swarm=True,
         )
         for n in (1, 2, 3)
@@ -40,8 +40,8 @@ def active_scaling() -> ScalingState:
             number=3,
             at=now - 300,
             service="web",
-            before=2,
-            after=3,
+            replicas_before=2,
+            replicas_after=3,
             value=84.0,
             state="done",
             reason=reason,
@@ -51,8 +51,8 @@ def active_scaling() -> ScalingState:
             number=2,
             at=now - 900,
             service="media",
-            before=1,
-            after=2,
+            replicas_before=1,
+            replicas_after=2,
             value=91.0,
             state="observed",
             reason=reason,
@@ -62,8 +62,8 @@ def active_scaling() -> ScalingState:
             number=1,
             at=now - 7200,
             service="web",
-            before=1,
-            after=2,
+            replicas_before=1,
+            replicas_after=2,
             value=75.0,
             state="failed",
             reason=reason,
@@ -74,7 +74,7 @@ def active_scaling() -> ScalingState:
     standings = (
         PolicyStatus("web", 3, "CPU is at 43 %."),
         PolicyStatus("media", 1, "CPU is at 91 %; the recommended change is listed under Decisions."),
-        PolicyStatus("mail", text="The query does not return a single number.", fault=True),
+        PolicyStatus("mail", text="The query does not return a single number.", has_error=True),
     )
     policies = (WEB, ScalingPolicy("media"), ScalingPolicy("mail", "query", "up", 9, 1))
     uses = ServiceUsage("media", 1, 91.0, 20.0), ServiceUsage("web", 3, 43.0, 30.0)
@@ -88,5 +88,7 @@ def engine_problem_states() -> dict[str, ScalingState]:
     failing = second._replace(reported_at=0.0, error="Docker: [Errno 111] Connection refused")
     return {
         "an engine runs and fails": replace(state, engines=(first, failing, third)),
-        "an engine is outdated": replace(state, engines=(first._replace(version=4, up_to_date=False), second, third)),
+        "an engine is outdated": replace(
+            state, engines=(first._replace(installed_version=4, up_to_date=False), second, third)
+        ),
     }

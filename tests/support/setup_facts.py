@@ -6,10 +6,16 @@ from dataclasses import replace
 
 from nasclustergui.cluster.setup.checks.model import CheckReport, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SystemFacts, chosen_parts, disk_entry
-from nasclustergui.cluster.setup.profile import described_profile
+from nasclustergui.cluster.setup.model import (
+    SetupFacts,
+    SetupMachineFacts,
+    SystemFacts,
+    chosen_parts,
+    disk_completion_entry,
+)
+from nasclustergui.cluster.setup.profile import profile_from_description
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind, SurveyedDevice
+from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, PackageManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
@@ -20,7 +26,7 @@ from nasclustergui.subsystems.monitoring.model import MonitoringNode, Monitoring
 
 ALL_SERVICES = ServicesDescription("data", "10.0.0.100/24", swarm=True, prometheus=True, logs=True)
 ONLY_VOLUME = ServicesDescription("data")
-BLANK_DISK = SurveyedDevice("/dev/sdb", 1 << 40, serial="S1", evidence=(Evidence(EvidenceKind.ZEROS),))
+BLANK_DISK = SurveyedDevice("/dev/sdb", 1 << 40, serial="S1", findings=(DiskFinding(DiskFindingKind.ZEROS),))
 
 
 def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
@@ -51,16 +57,16 @@ def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
     )
 
 
-def _fresh_machine(node: MachineDescription, services: ServicesDescription) -> MachineFacts:
-    return MachineFacts(
+def _fresh_machine(node: MachineDescription, services: ServicesDescription) -> SetupMachineFacts:
+    return SetupMachineFacts(
         description=node,
-        chosen=chosen_parts(services, node.role),
+        chosen_parts=chosen_parts(services, node.role),
         address=node.host,
         storage_address=node.host,
         system=SystemFacts(hostnames=frozenset({"debian"})),
         packages=PackageFacts(PackageManager.APT, {}),
         firewall=FirewallFacts(),
-        disks=DiskSurvey(node.name, (BLANK_DISK,)),
+        disk_survey=DiskSurvey(node.name, (BLANK_DISK,)),
     )
 
 
@@ -69,6 +75,10 @@ def completed_facts(*, but: str = "") -> SetupFacts:
     facts = fresh_facts()
     machines = []
     for machine in facts.machines:
-        system = replace(machine.system, completed=frozenset({*machine.chosen, disk_entry("/dev/sdb")}))
+        system = replace(
+            machine.system, completed_entries=frozenset({*machine.chosen_parts, disk_completion_entry("/dev/sdb")})
+        )
         machines.append(machine if machine.name == but else replace(machine, system=system))
-    return SetupFacts(facts.description, CheckReport(), tuple(machines), described_profile(facts.description, None))
+    return SetupFacts(
+        facts.description, CheckReport(), tuple(machines), profile_from_description(facts.description, None)
+    )

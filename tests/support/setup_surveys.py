@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from nasclustergui.cluster.setup.checks.model import CheckReport, InterfaceAddress, MachineSurvey, PathStatus
+from nasclustergui.cluster.setup.checks.model import CheckReport, InterfaceAddress, MachineSurvey, NetworkPathStatus
 from nasclustergui.cluster.setup.checks.report import build_report
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind, SurveyedDevice
+from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.joining.model import MachineInspection
 
 NUMBERS = (1, 2, 3)
@@ -18,8 +18,8 @@ DESCRIPTION = ClusterDescription(
     "web", tuple(MachineDescription(f"node{n}", f"192.0.2.{n}", NodeRole.MANAGER) for n in NUMBERS)
 )
 DISKS = (
-    SurveyedDevice("/dev/sda", 64 << 30, evidence=(Evidence(EvidenceKind.MOUNTED, "/"),)),
-    SurveyedDevice("/dev/sdb", 4 << 40, serial="4711", evidence=(Evidence(EvidenceKind.ZEROS),)),
+    SurveyedDevice("/dev/sda", 64 << 30, findings=(DiskFinding(DiskFindingKind.MOUNTED, "/"),)),
+    SurveyedDevice("/dev/sdb", 4 << 40, serial="4711", findings=(DiskFinding(DiskFindingKind.ZEROS),)),
 )
 
 
@@ -32,9 +32,9 @@ def survey(n: int, **changes: Any) -> MachineSurvey:
         tools=frozenset({"systemd", "apt-get", "ip", "ss"}),
         cores=4,
         memory_bytes=7800 << 20,
-        free_bytes={"/": 50 << 30},
+        free_bytes_by_mount={"/": 50 << 30},
         interfaces=(InterfaceAddress(f"192.0.2.{n}/24", "eth0"),),
-        paths={f"192.0.2.{other}": PathStatus.FULL_SIZE for other in NUMBERS},
+        network_paths={f"192.0.2.{other}": NetworkPathStatus.FULL_MTU for other in NUMBERS},
     )
     return replace(healthy, **changes)
 

@@ -16,7 +16,7 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     context = DialogContext(OFFICE, PROFILE, window, BackgroundReader())
     yield CreateShareDialog(context)
     yield EditShareDialog(context, "sales")
-    yield ConnectDialog(OFFICE, OFFICE.share("sales"), PROFILE, window)
+    yield ConnectDialog(OFFICE, OFFICE.require_share("sales"), PROFILE, window)
     yield AddSmbUserDialog(context)
     yield SmbPasswordDialog(context, "alice")
     yield SmbGroupDialog(context, "sales")

@@ -42,7 +42,7 @@ NODE = ShareNode(
     ctdb_running=True,
     ctdb_leader="node1",
     mounts=(MOUNT, VolumeMount("files", "/srv/gluster/files.snapshots")),
-    settings={"clustering": "Yes", "registry shares": "Yes"},
+    global_parameters={"clustering": "Yes", "registry shares": "Yes"},
     users=(LocalUser("root", uid=0, gid=0), ALICE, BOB),
     groups=(
         LocalGroup("users", 100),
@@ -51,12 +51,12 @@ NODE = ShareNode(
         LocalGroup("sales", 2003, ("alice",)),
         LocalGroup("interns", 2004),
     ),
-    accounts=(SambaAccount("alice"), SambaAccount("bob")),
+    samba_accounts=(SambaAccount("alice"), SambaAccount("bob")),
     volumes=(PoolVolume("files"), PoolVolume("media"), PoolVolume("old", is_started=False)),
 )
 CTDB = Ctdb(
     members=tuple(CtdbMember(number, f"10.20.0.1{number + 1}", node) for number, node in enumerate(NODES)),
-    addresses=tuple(PublicAddress(f"10.20.0.20{node[-1]}", node, "eth0", candidates=NODES) for node in NODES),
+    addresses=tuple(PublicAddress(f"10.20.0.20{node[-1]}", node, "eth0", configured_nodes=NODES) for node in NODES),
     leader="node1",
     cluster_lock=f"{MOUNT.path}/.ctdb/lock",
 )
@@ -64,7 +64,7 @@ BUDGET = OpenFile("7", "2027/budget.ods", f"{MOUNT.path}/sales", is_writing=True
 SESSION = SmbSession(
     id="4711",
     node="node2",
-    process=815,
+    pid=815,
     user="alice",
     client="10.20.0.57",
     protocol="SMB3_11",
@@ -117,7 +117,7 @@ TROUBLES = {
     "node3 does not serve shares: Unhealthy": UNHEALTHY,
     "node3 does not serve shares: Disconnected": NODE_DOWN,
     "node3 does not serve shares: Disabled": with_flag(CtdbFlag.DISABLED, "node3"),
-    "Samba cannot be read on node2": with_nodes(OFFICE, "node2", ctdb_error="timed out"),
+    "Samba's status cannot be read on node2": with_nodes(OFFICE, "node2", ctdb_error="timed out"),
     "No CTDB node is known to be healthy": with_nodes(replace(OFFICE, ctdb=None), *NODES, ctdb_running=False),
     "CTDB is in recovery": with_ctdb(in_recovery=True),
     "CTDB has no cluster lock": with_ctdb(cluster_lock=""),
@@ -137,11 +137,13 @@ TROUBLES = {
         OFFICE, "node2", bound_addresses=("10.20.0.202",)
     ),
     "The profile reaches node1 through the floating address 10.20.0.201": with_nodes(
-        OFFICE, "node1", floating_host="10.20.0.201"
+        OFFICE, "node1", floating_profile_host="10.20.0.201"
     ),
-    "Samba does not load these shares from its registry: scans": with_nodes(OFFICE, *NODES, ignored_shares=("scans",)),
+    "Samba does not load these shares from its registry: scans": with_nodes(
+        OFFICE, *NODES, unloaded_registry_shares=("scans",)
+    ),
     "Share scans is on each node's own disk": replace(
-        OFFICE, shares=(SmbShare("scans", {"path": "/scans", "read only": "no"}, NODES, is_local=True),)
+        OFFICE, shares=(SmbShare("scans", {"path": "/scans", "read only": "no"}, NODES, is_on_local_disk=True),)
     ),
     "Renamed files of volume files can be missing or outdated on other nodes": with_nodes(
         OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)

@@ -32,7 +32,7 @@ def volume_menu_item(page: StoragePage, action: VolumeAction) -> QAction:
 def describe_sets(page: StoragePage, volume: str) -> str:
     """Return the description of the diagram in the volume's summary, and go back to the table."""
     page.open_volume(volume)
-    summary = page.volume_page.section()
+    summary = page.volume_page.current_section()
     assert isinstance(summary, VolumeSummary)
     description = summary.diagram.accessibleDescription()
     page.show_table()

@@ -78,7 +78,7 @@ def _progress(node: str, share: float, state: TaskState) -> NodeProgress:
         failures=0,
         skipped=0,
         state=state,
-        seconds=3500.0,
+        run_time_seconds=3500.0,
     )
 
 
@@ -114,7 +114,7 @@ def peers() -> tuple[Peer, ...]:
 def pool(*volumes: Volume, at: float = AT, **more: object) -> GlusterState:
     """Return a current state with these volumes, or with all five by default."""
     chosen = volumes or (data(), media(), vm_images(), archive(), scratch())
-    values: dict[str, object] = {"version": "10.3", "queried_node": "node1", "read_at": at, "status_at": at}
+    values: dict[str, object] = {"version": "10.3", "queried_node": "node1", "read_at": at, "status_read_at": at}
     return GlusterState(chosen, peers(), **(values | more))  # type: ignore[arg-type]
 
 

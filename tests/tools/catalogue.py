@@ -22,7 +22,7 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
 from nasclustergui.core.i18n import DOMAIN
-from nasclustergui.subsystems.docker.flags import FLAGS
+from nasclustergui.subsystems.docker.flags import SERVICE_FLAGS
 from tests.support.source import PACKAGE, calls
 
 LOCALES = PACKAGE.parent / "resources" / "locale"
@@ -71,7 +71,7 @@ def _marked_texts() -> Iterator[tuple[Path, str | None, str, str]]:
         elif strings:
             yield path, None, strings[0], ""
     flags_module = PACKAGE / "subsystems" / "docker" / "flags.py"
-    for name, flag in FLAGS.items():
+    for name, flag in SERVICE_FLAGS.items():
         for label in (flag.title, flag.subtitle, *flag.form[:1]):
             if label and label != name:
                 yield flags_module, None, label, ""

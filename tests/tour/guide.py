@@ -63,7 +63,7 @@ class TourGuide:
 
     def close_toasts(self) -> None:
         """Close all toasts."""
-        for toast in self.app.frame.toasts.shown:
+        for toast in self.app.frame.toasts.visible_toasts:
             toast.close_toast()
 
     def set_appearance(self, theme_name: str, size: tuple[int, int]) -> None:

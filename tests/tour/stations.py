@@ -43,7 +43,7 @@ def connect(guide: TourGuide) -> None:
 
 
 def _has_metrics(node: NodeState) -> bool:
-    return node.sample is not None and not math.isnan(node.sample.cpu_percent)
+    return node.last_sample is not None and not math.isnan(node.last_sample.cpu_percent)
 
 
 def create_volumes(guide: TourGuide) -> None:
@@ -73,8 +73,8 @@ def write_files(guide: TourGuide, mount: Mount) -> None:
     mount.write_many(600, 20_000)
     guide.print_caption(f"A client wrote {mount.count()} files through its mount.")
     guide.app.page("nodes")
-    guide.app.workspace.nodes.select_node("node1")
-    guide.app.workspace.nodes.tree.expand_key("node1")
+    guide.app.workspace.nodes_page.select_node("node1")
+    guide.app.workspace.nodes_page.tree.expand_key("node1")
     guide.run_for(6)
     guide.station("nodes", "Nodes: roles, bricks and live charts of node1.")
 
@@ -87,7 +87,7 @@ def expand_volume(guide: TourGuide) -> None:
     guide.station("add-bricks", "Add bricks: a second replica set.", dialog)
     job = app.agree(app.review(dialog))
     guide.set_jobs_visible(True)
-    app.wait(lambda: job.ended is not None or _rebalancing(app.volume(VOLUME)), "the rebalance to be seen", 120)
+    app.wait(lambda: job.ended_at is not None or _rebalancing(app.volume(VOLUME)), "the rebalance to be seen", 120)
     guide.station("rebalance", "The rebalance moves files to the new bricks; progress and time left are shown.")
     app.finish(job, 240)
     guide.wait_for_volume(VOLUME, lambda v: len(v.bricks) == 6 and all(b.online for b in v.bricks), "six bricks")
@@ -119,7 +119,7 @@ def fail_bricks(guide: TourGuide, mount: Mount) -> None:
     app.page("overview")
     guide.station("last-copies", "A second brick of the set is offline, so the set has lost quorum.")
     app.page("nodes")
-    app.workspace.nodes.select_node("node1")
+    app.workspace.nodes_page.select_node("node1")
     guide.station("nodes-last-copies", "Nodes: node1 holds the last replicas.")
 
 
@@ -198,9 +198,9 @@ def show_containers(guide: TourGuide) -> None:
     def nodes() -> set[str]:
         state = app.controller.state.state_of(DOCKER)
         web = state.services_by_name.get("web") if state is not None else None
-        if state is None or web is None or len(web.running) != 4:
+        if state is None or web is None or len(web.running_tasks) != 4:
             return set()
-        return {state.members_by_id[task.node_id].name for task in web.running}
+        return {state.members_by_id[task.node_id].name for task in web.running_tasks}
 
     lab.exec(1, "docker", "service", "create", "--detach", "--name=web", "--replicas=4", "--publish=8090:80", "web:1")
     app.page("docker")

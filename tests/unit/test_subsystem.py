@@ -13,7 +13,7 @@ from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps, Manager, Sub
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 RENAMED_HOOKS = {
     "absent": "absence_error",
     "quiet": "silence_reason",

@@ -23,4 +23,4 @@ class CephInstaller(ServiceInstaller):
         return read_setup_facts(nodes, {node.name: node.address for node in facts.nodes}, job)
 
     def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
-        return ceph_setup_steps(facts.profile, facts.details, facts.selected)
+        return ceph_setup_steps(facts.profile, facts.installer_details, facts.selected_names)

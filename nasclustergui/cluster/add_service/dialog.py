@@ -20,7 +20,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SIZE = QSize(600, 600)
@@ -32,7 +32,7 @@ class InstallServiceDialog(ValidatingDialog):
     def __init__(
         self, profile: Profile, reader: BackgroundReader[Session], parent: QWidget, *, service: str = "", node: str = ""
     ) -> None:
-        about = _("Installs it on the nodes and opens its ports in an active firewall.")
+        about = _("Installs the service on the nodes and opens its ports if a firewall is active.")
         super().__init__(title=_("Install a service"), description=about, profile=profile, size=_SIZE, parent=parent)
         self._cluster_profile = profile
         self._reader = reader
@@ -45,10 +45,10 @@ class InstallServiceDialog(ValidatingDialog):
         self._summary = Label("", "caption", "text_secondary", wrap=True)
         self.error = Label("", "body", "critical", wrap=True)
         self.nodes = {entry.name: QCheckBox(entry.name.replace("&", "&&")) for entry in profile.nodes}
-        self._node_list = FormScrollArea(box(col(*self.nodes.values(), FLEXIBLE_SPACE, gap=6)))
+        self._node_list = FormScrollArea(as_widget(col(*self.nodes.values(), FLEXIBLE_SPACE, gap=6)))
         self.binary = PathField(_("Binary"), _("Select the binary"), _("From the release, for the nodes' architecture"))
         self.checksum = QLineEdit()
-        self._binary_fields = box(col(self.binary, Field(_("SHA-256 checksum"), self.checksum), gap=12))
+        self._binary_fields = as_widget(col(self.binary, Field(_("SHA-256 checksum"), self.checksum), gap=12))
         self.binary.edit.textChanged.connect(self._on_edited)
         self.checksum.textChanged.connect(self._on_edited)
         heading = Label(_("Nodes"), "strong")
@@ -72,7 +72,7 @@ class InstallServiceDialog(ValidatingDialog):
             return _("Checking the nodes…")
         if not self._selected_nodes():
             return _("Select at least one node.")
-        return self._cluster_profile.recording_notice
+        return self._cluster_profile.playback_mode_message
 
     def make_plan(self) -> Plan:
         assert self._plan is not None
@@ -105,7 +105,7 @@ class InstallServiceDialog(ValidatingDialog):
 
     def _on_failed(self, error: NasError) -> None:
         self._set_reading(None)
-        self.error.set_text(error.with_hint)
+        self.error.set_text(error.message_with_hint)
 
     def _set_reading(self, job: Job | None) -> None:
         self._reading = job

@@ -44,13 +44,13 @@ class EtcdInstaller(ServiceInstaller):
         specs = [EtcdNodeSpec(node.name, node.address, _role(facts, node.name)) for node in facts.nodes]
         return read_bootstrap_facts(nodes, facts.profile, specs, job)
 
-    def first_steps(self, facts: ServiceFacts) -> tuple[Step, ...]:
-        return bootstrap_steps(facts.details).authority_steps
+    def pre_install_steps(self, facts: ServiceFacts) -> tuple[Step, ...]:
+        return bootstrap_steps(facts.installer_details).ca_steps
 
     def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
-        bootstrap = bootstrap_steps(facts.details)
+        bootstrap = bootstrap_steps(facts.installer_details)
         consequences = list(bootstrap.consequences)
-        if len(facts.selected) < RECOMMENDED_MEMBERS:
+        if len(facts.selected_names) < RECOMMENDED_MEMBERS:
             text = _("It takes three members to tolerate the failure of one.")
             consequences.insert(0, Consequence(Severity.WARN, _("etcd stops if one member fails"), text))
         # The endpoints are saved last, so that an interrupted plan can be run again.
@@ -59,7 +59,7 @@ class EtcdInstaller(ServiceInstaller):
 
 def _role(facts: ServiceFacts, name: str) -> NodeRole:
     is_edge = any(node.name == name and node.role == NodeRole.EDGE for node in facts.profile.nodes)
-    if name not in facts.selected:
+    if name not in facts.selected_names:
         return NodeRole.EDGE if is_edge else NodeRole.WORKER
     if is_edge:
         raise InvalidInput(_("{node} is an edge node and cannot be an etcd member.").format(node=name), field="nodes")

@@ -6,7 +6,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.session.session import Session
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 
 INSTALL_ACTION = "service.install"
@@ -16,7 +16,7 @@ SMB_SETUP_ACTION = "share.setup"
 class AddServiceFlow(Flow):
     """Opens the dialog that installs a service."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._reader = BackgroundReader(jobs, lambda: session)
@@ -27,12 +27,14 @@ class AddServiceFlow(Flow):
         if verb == SMB_SETUP_ACTION:
             from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
 
-            self._open(SmbSetupDialog(self._session.profile, self._reader, self._window))
+            self._open_plan_dialog(SmbSetupDialog(self._session.profile, self._reader, self._window))
             return True
         if verb != INSTALL_ACTION:
             return False
         from nasclustergui.cluster.add_service.dialog import InstallServiceDialog
 
         service, _slash, node = subject.partition("/")
-        self._open(InstallServiceDialog(self._session.profile, self._reader, self._window, service=service, node=node))
+        self._open_plan_dialog(
+            InstallServiceDialog(self._session.profile, self._reader, self._window, service=service, node=node)
+        )
         return True

@@ -18,7 +18,7 @@ class ServiceInstaller:
     """How one service is set up once its packages are installed and its ports are open.
 
     Attributes:
-        required: Other services that are installed along with it.
+        required_services: Other services that are installed along with it.
         subsystem: The ID of the subsystem that manages it.
         summary: What it is for. Not yet translated.
         needs_all_nodes: Whether it also changes the nodes that are not selected.
@@ -26,7 +26,7 @@ class ServiceInstaller:
     """
 
     service: ServiceDefinition
-    required: tuple[ServiceDefinition, ...] = ()
+    required_services: tuple[ServiceDefinition, ...] = ()
     subsystem: str
     summary: str
     needs_all_nodes = False
@@ -34,11 +34,11 @@ class ServiceInstaller:
 
     @property
     def packages(self) -> tuple[str, ...]:
-        return tuple(package for service in (*self.required, self.service) for package in service.packages)
+        return tuple(package for service in (*self.required_services, self.service) for package in service.packages)
 
     @property
     def units(self) -> tuple[str, ...]:
-        return tuple(unit for service in (*self.required, self.service) for unit in service.units)
+        return tuple(unit for service in (*self.required_services, self.service) for unit in service.units)
 
     def default_nodes(self, profile: Profile) -> tuple[str, ...]:
         return tuple(node.name for node in profile.nodes)
@@ -48,13 +48,13 @@ class ServiceInstaller:
 
     def packages_for(self, facts: ServiceFacts, node: str) -> tuple[str, ...]:
         """Return those of `packages` that the node needs."""
-        return self.packages if node in facts.selected else ()
+        return self.packages if node in facts.selected_names else ()
 
     def read_details(self, nodes: Nodes, facts: ServiceFacts, job: Job) -> object:
         """Read whatever else the steps depend on. Raises NasError."""
         return None
 
-    def first_steps(self, facts: ServiceFacts) -> tuple[Step, ...]:
+    def pre_install_steps(self, facts: ServiceFacts) -> tuple[Step, ...]:
         """Return the steps that precede the installation, such as those that prompt the user."""
         return ()
 

@@ -14,7 +14,7 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.service_catalog import K3S
 from nasclustergui.remote.node import Nodes
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.k3s.install.model import InstallFacts, InstallTarget
 from nasclustergui.subsystems.k3s.install.plans import install_consequences, install_steps
@@ -34,7 +34,7 @@ class K3sInstaller(ServiceInstaller):
         relevant = [
             node
             for node in facts.nodes
-            if node.name in (*facts.selected, *facts.profile.k3s.nodes) or self.is_installed(node)
+            if node.name in (*facts.selected_names, *facts.profile.k3s.nodes) or self.is_installed(node)
         ]
         targets = gather_or_raise(
             {node.name: partial(read_target, nodes[node.name], node.address) for node in relevant}, job
@@ -42,20 +42,20 @@ class K3sInstaller(ServiceInstaller):
         server = _choose_server(facts, targets)
         return InstallFacts(
             server=server,
-            agents=tuple(targets[name] for name in facts.selected if name != server.name),
+            agents=tuple(targets[name] for name in facts.selected_names if name != server.name),
             agent_token=read_agent_token(nodes[server.name], server.host, facts.profile.name, job),
-            balancers=facts.profile.balancers,
+            haproxy_nodes=facts.profile.balancers,
         )
 
     def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
         assert facts.binary is not None
-        details: InstallFacts = facts.details
+        details: InstallFacts = facts.installer_details
         steps = install_steps(details, facts.binary)
         server = details.server.name
         if server not in facts.profile.k3s.nodes:
             title = _("List {node} as a K3s server in the profile").format(node=server)
-            command = Command(("nasclustergui", "profile", "k3s", "add", server), root=False)
-            steps += (verified_in_profile(Step(title, node="", command=command, driver="profile")),)
+            command = Command(("nasclustergui", "profile", "k3s", "add", server), needs_root=False)
+            steps += (with_profile_postconditions(Step(title, node="", command=command, driver="profile")),)
         return LifecycleSteps(steps, tuple(install_consequences(details)))
 
 
@@ -68,4 +68,4 @@ def _choose_server(facts: ServiceFacts, targets: dict[str, InstallTarget]) -> In
             return target
     if listed or running:
         raise InvalidInput(_("No K3s server is ready."), hint=_("Agents can join only while a server is running."))
-    return targets[facts.selected[0]]
+    return targets[facts.selected_names[0]]

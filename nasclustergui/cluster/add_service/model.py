@@ -33,18 +33,18 @@ class ServiceFacts:
 
     Attributes:
         service: The key of its installer.
-        selected: The names of the nodes that are to run it.
+        selected_names: The names of the nodes that are to run it.
         nodes: All nodes that could be read, which includes the selected ones.
-        details: The result of the installer's `read_details`.
+        installer_details: The result of the installer's `read_details`.
     """
 
     profile: Profile
     service: str
-    selected: tuple[str, ...]
+    selected_names: tuple[str, ...]
     nodes: tuple[ServiceNodeFacts, ...]
-    details: Any = None
+    installer_details: Any = None
     binary: LocalFile | None = None
 
     @property
     def selected_nodes(self) -> tuple[ServiceNodeFacts, ...]:
-        return tuple(node for node in self.nodes if node.name in self.selected)
+        return tuple(node for node in self.nodes if node.name in self.selected_names)

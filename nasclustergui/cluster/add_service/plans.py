@@ -25,8 +25,8 @@ def plan_add_service(facts: ServiceFacts) -> Plan:
     firewall = _open_ports(facts, installer)
     setup = installer.setup_steps(facts)
     preparation = in_parallel(_("Prepare the nodes"), (*_package_steps(facts, installer), *firewall.steps))
-    steps = (*installer.first_steps(facts), *preparation, *setup.steps)
-    names = {"service": installer.service.title, "nodes": summarize_names(facts.selected)}
+    steps = (*installer.pre_install_steps(facts), *preparation, *setup.steps)
+    names = {"service": installer.service.title, "nodes": summarize_names(facts.selected_names)}
     if not steps:
         raise AlreadyInEffect(_("{service} is already set up on {nodes}.").format(**names))
     summary = Consequence(Severity.INFO, installer.service.title, _(installer.summary))
@@ -36,9 +36,11 @@ def plan_add_service(facts: ServiceFacts) -> Plan:
         cluster=facts.profile.name,
         steps=steps,
         consequences=(*firewall.consequences, *_dnf_warning(facts), *setup.consequences, summary),
-        undo=_("Remove the packages and firewall rules on the nodes, and the service from the cluster settings."),
-        cancel_effect=_("A package installation that has started runs to its end. Add the service again to continue."),
-        touches=(installer.subsystem, *(f"node/{name}/system" for name in changed_nodes)),
+        undo_text=_("Remove the packages and firewall rules on the nodes, and the service from the cluster settings."),
+        cancel_effect_text=_(
+            "A package installation that has started runs to its end. Add the service again to continue."
+        ),
+        affected_resources=(installer.subsystem, *(f"node/{name}/system" for name in changed_nodes)),
         icon="plus",
     )
 
@@ -48,7 +50,9 @@ def _package_steps(facts: ServiceFacts, installer: ServiceInstaller) -> Iterator
         missing = node.packages.missing(installer.packages_for(facts, node.name))
         if missing and node.packages.manager is None:
             text = _("{node} has neither apt nor dnf.").format(node=node.name)
-            raise InvalidInput(text, field="nodes", hint=_("Install the service by hand, then use Discover services."))
+            raise InvalidInput(
+                text, field="nodes", hint=_("Install the service manually, then use “Discover services…”.")
+            )
         if missing:
             yield install_step(node.name, missing)
 
@@ -58,15 +62,15 @@ def _open_ports(facts: ServiceFacts, installer: ServiceInstaller) -> LifecycleSt
     service = installer.service
     if not service.peer_ports and not service.client_ports:
         return LifecycleSteps()
-    peers = [node for node in facts.nodes if node.name in facts.selected or installer.is_installed(node)]
+    peers = [node for node in facts.nodes if node.name in facts.selected_names or installer.is_installed(node)]
     steps: list[Step] = []
     warnings: list[Consequence] = []
     for node in peers:
         if ip_address(node.address).is_loopback and len(peers) > 1:
             text = _("{node} is reached at a loopback address, which the other nodes cannot use.")
-            hint = _("Enter its address in the cluster's network in the cluster settings.")
+            hint = _("In the cluster settings, enter the node's address on the cluster network.")
             raise InvalidInput(text.format(node=node.name), field="nodes", hint=hint)
-        if node.name in facts.selected:
+        if node.name in facts.selected_names:
             rules = service.port_rules([peer.address for peer in peers])
         else:
             rules = service.peer_rules([peer.address for peer in facts.selected_nodes])
@@ -74,8 +78,10 @@ def _open_ports(facts: ServiceFacts, installer: ServiceInstaller) -> LifecycleSt
         warnings += firewall_warnings(node.name, node.firewall, rules)
     read = {node.name for node in facts.nodes}
     if unread := [node.name for node in facts.profile.nodes if node.name not in read]:
-        title = _("Not read: {nodes}").format(nodes=summarize_names(unread))
-        text = _("No ports are opened for them. If they run the service, add it again when they are back.")
+        title = _("Could not be queried: {nodes}").format(nodes=summarize_names(unread))
+        text = _(
+            "No ports are opened for these nodes. If they run the service, add it again when they are back online."
+        )
         warnings.append(Consequence(Severity.WARN, title, text))
     return LifecycleSteps(tuple(steps), tuple(warnings))
 

@@ -15,7 +15,7 @@ from nasclustergui.core.command import LocalFile
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.packages import read_packages
 from nasclustergui.machines.scripts import require_tagged_lines, shell
@@ -40,17 +40,19 @@ def read_service_facts(
     """
     installer = find_installer(service)
     profile = session.profile
-    if profile.recording_notice:
-        raise InvalidInput(profile.recording_notice)
+    if profile.playback_mode_message:
+        raise InvalidInput(profile.playback_mode_message)
     binary = _checked_binary(installer, binary)
     selected = tuple(dict.fromkeys(nodes)) or installer.default_nodes(profile)
     for name in selected:
         if profile.node(name) is None:
             raise InvalidInput(_("The profile has no node “{node}”.").format(node=name), field="nodes")
     session.plan_input_readers[ServiceFacts] = lambda old, replanner: read_service_facts(
-        session, old.service, old.selected, replanner.job, old.binary
+        session, old.service, old.selected_names, replanner.job, old.binary
     )
-    results = gather({name: partial(_read_node, session.nodes[name], installer) for name in session.nodes}, job)
+    results = gather_outcomes(
+        {name: partial(_read_node, session.nodes[name], installer) for name in session.nodes}, job
+    )
     readable = []
     for name, result in results.items():
         if not isinstance(result, NasError):
@@ -58,7 +60,7 @@ def read_service_facts(
         elif name in selected or installer.needs_all_nodes:
             raise result
     facts = ServiceFacts(profile, installer.service.key, selected, tuple(readable), binary=binary)
-    return replace(facts, details=installer.read_details(session.nodes, facts, job))
+    return replace(facts, installer_details=installer.read_details(session.nodes, facts, job))
 
 
 def _checked_binary(installer: ServiceInstaller, binary: LocalFile | None) -> LocalFile | None:
@@ -77,7 +79,7 @@ def _checked_binary(installer: ServiceInstaller, binary: LocalFile | None) -> Lo
 
 
 def _read_node(node: Node, installer: ServiceInstaller, job: Job) -> ServiceNodeFacts:
-    command = replace(shell(_ADDRESS_AND_UNITS, *installer.units), root=False)  # sudo would hide SSH_CONNECTION
+    command = replace(shell(_ADDRESS_AND_UNITS, *installer.units), needs_root=False)  # sudo would hide SSH_CONNECTION
     result = node.run(command, job)
     tags = require_tagged_lines(node.name, result)
     return ServiceNodeFacts(

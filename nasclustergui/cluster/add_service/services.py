@@ -15,7 +15,7 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallKind
 from nasclustergui.machines.service_catalog import DOCKER, HAPROXY, KEEPALIVED
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystem import LifecycleSteps
 
 
@@ -28,7 +28,7 @@ class HaproxyInstaller(ServiceInstaller):
         return profile.balancers or super().default_nodes(profile)[:2]
 
     def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
-        new_nodes = [name for name in facts.selected if name not in facts.profile.balancers]
+        new_nodes = [name for name in facts.selected_names if name not in facts.profile.balancers]
         consequences = []
         if new_nodes and facts.profile.balancers:
             text = _("Copy the configuration to the new nodes on the Load balancer page.")
@@ -44,8 +44,8 @@ class KeepalivedInstaller(HaproxyInstaller):
     """Virtual IPs follow HAProxy, so it is set up as well. keepalived itself cannot start without a virtual IP."""
 
     service = KEEPALIVED
-    required = (HAPROXY,)
-    summary = N_("Moves virtual IPs between HAProxy nodes, and includes HAProxy. It starts with the first virtual IP.")
+    required_services = (HAPROXY,)
+    summary = N_("Moves virtual IPs between HAProxy nodes, and installs HAProxy too. Starts once you add a virtual IP.")
 
 
 class DockerInstaller(ServiceInstaller):
@@ -95,5 +95,5 @@ def find_installer(service: str) -> ServiceInstaller:
 
 def _add_balancer_to_profile(node: str) -> Step:
     title = _("List {node} as an HAProxy node in the profile").format(node=node)
-    command = Command(("nasclustergui", "profile", "balancer", "add", node), root=False)
-    return verified_in_profile(Step(title, node="", command=command, driver="profile"))
+    command = Command(("nasclustergui", "profile", "balancer", "add", node), needs_root=False)
+    return with_profile_postconditions(Step(title, node="", command=command, driver="profile"))

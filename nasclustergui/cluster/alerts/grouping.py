@@ -9,8 +9,8 @@ from nasclustergui.cluster.nodes.machine.health import components_on_disk
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import ngettext, summarize_names
-from nasclustergui.machines.health import ALL_UNREACHABLE_KEY, refusal_title
-from nasclustergui.machines.model import Link
+from nasclustergui.machines.health import ALL_UNREACHABLE_KEY, connection_refusal_title
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
 # Faults that are noticed within this many seconds count as simultaneous, since each subsystem is read on its own.
@@ -35,13 +35,13 @@ class AlertGroup:
         return (self.cause, *self.consequences)
 
     @property
-    def worst(self) -> Problem:
+    def worst_problem(self) -> Problem:
         """The most severe problem. The cause wins a tie."""
         return max(self.problems, key=lambda problem: problem.severity)
 
     @property
     def severity(self) -> Severity:
-        return self.worst.severity
+        return self.worst_problem.severity
 
     @property
     def needs_attention(self) -> bool:
@@ -69,8 +69,8 @@ def group_problems(problems: Sequence[Problem], state: ClusterState) -> tuple[Al
 
 def responsible_nodes(problem: Problem) -> frozenset[str]:
     """Return the nodes whose joint outage would explain the problem. Empty if no outage would."""
-    single_node = (problem.hidden_if_unreachable,) if problem.hidden_if_unreachable else ()
-    return frozenset(problem.caused_by_nodes or problem.nodes or single_node)
+    single_node = (problem.hidden_by_outage_of,) if problem.hidden_by_outage_of else ()
+    return frozenset(problem.caused_by_nodes or problem.responsible_nodes or single_node)
 
 
 def began_before(problem: Problem, at: float | None) -> bool:
@@ -83,8 +83,8 @@ def _group_title(cause: Problem, problems: Iterable[Problem], state: ClusterStat
     nodes = [node for node in state.nodes.nodes if node.name in names]
     if not cause.unreachable_node or len(nodes) < 2:
         return cause.title
-    if nodes[0].link is Link.REFUSED:
-        return refusal_title(nodes)
+    if nodes[0].connection_state is LinkState.REFUSED:
+        return connection_refusal_title(nodes)
     title = ngettext("{names} is not responding", "{names} are not responding", len(nodes))
     return title.format(names=summarize_names(node.name for node in nodes))
 
@@ -97,16 +97,16 @@ class _CauseFinder:
         self._by_key = {problem.key: problem for problem in problems}
         # The running maintenance. The problems that it explains are `planned` too, but they are silenced (`quiet`).
         self._maintenance = next(
-            (problem for problem in problems if problem.planned and not problem.silence_reason), None
+            (problem for problem in problems if problem.due_to_maintenance and not problem.silence_reason), None
         )
-        links = {node.name: node.link for node in state.nodes.nodes}
+        links = {node.name: node.connection_state for node in state.nodes.nodes}
         connection_problems = [problem for problem in problems if problem.unreachable_node]
-        self._refusals = [item for item in connection_problems if links.get(item.unreachable_node) is Link.REFUSED]
+        self._refusals = [item for item in connection_problems if links.get(item.unreachable_node) is LinkState.REFUSED]
         # A node on which a service still responds is not down, so it explains no other failure.
         self._outages: Mapping[str, Problem] = {
             problem.unreachable_node: problem
             for problem in sorted(connection_problems, key=_start_time)
-            if links.get(problem.unreachable_node) is Link.LOST
+            if links.get(problem.unreachable_node) is LinkState.LOST
             and problem.unreachable_node not in state.unreachable_but_serving_nodes
         }
 
@@ -122,7 +122,7 @@ class _CauseFinder:
         return current
 
     def _direct_cause(self, problem: Problem) -> Problem | None:
-        if problem.planned:
+        if problem.due_to_maintenance:
             return self._maintenance
         if problem.unreachable_node:
             return self._by_key.get(ALL_UNREACHABLE_KEY) or self._first_of_same_failure(problem)
@@ -142,7 +142,7 @@ class _CauseFinder:
         simultaneous = (
             other
             for other in self._outages.values()
-            if other.planned == problem.planned and not began_before(other, problem.since)
+            if other.due_to_maintenance == problem.due_to_maintenance and not began_before(other, problem.since)
         )
         return next(simultaneous)
 
@@ -151,7 +151,7 @@ class _CauseFinder:
         subsystem_id, _slash, kind = problem.key.partition("/")
         if kind != "read" or any(node.online for node in self._state.nodes.nodes):
             return None
-        refusals = self._refusals if isinstance(self._state.errors.get(subsystem_id), NodeError) else []
+        refusals = self._refusals if isinstance(self._state.read_errors.get(subsystem_id), NodeError) else []
         return self._by_key.get(ALL_UNREACHABLE_KEY) or next(iter((*self._outages.values(), *refusals)), None)
 
     def _node_outage(self, problem: Problem) -> Problem | None:
@@ -167,11 +167,11 @@ class _CauseFinder:
         if len(problem.caused_by_nodes) != 1:
             return None
         node = problem.caused_by_nodes[0]
-        reading = self._state.machines.get(node)
+        reading = self._state.machine_details.get(node)
         failed = {
             component.key
             for component in self._state.components_on(node)
-            if component.belongs_to == problem.subject and component.row_state == "critical"
+            if component.belongs_to == problem.subject and component.row_severity == "critical"
         }
         if reading is None or not failed:
             return None

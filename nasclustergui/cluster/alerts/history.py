@@ -9,7 +9,7 @@ from pathlib import Path
 
 from PySide6.QtCore import QObject, Signal
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.alerts.incidents import summarize_incidents
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
 from nasclustergui.cluster.alerts.timeline_writer import TimelineWriter
@@ -19,14 +19,14 @@ from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import exact_time
-from nasclustergui.local.audit_reader import AuditedChange, ChangeReader
+from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange
 from nasclustergui.local.paths import timeline_dir
-from nasclustergui.local.timeline_store import RETENTION_DAYS, Segment, read_segments
+from nasclustergui.local.timeline_store import RETENTION_DAYS, TimelineSegment, read_segments
 from nasclustergui.machines.journal import journal_events_query
-from nasclustergui.recording.retention import cluster_folder
+from nasclustergui.recording.retention import cluster_recordings_dir
 from nasclustergui.remote.node import run_query
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 HISTORY_HOURS = 72  # how far back the audit log, the journals and the services are read
 MAX_EVENTS = 5000  # only the newest are shown
@@ -43,7 +43,7 @@ class EventHistory(QObject):
 
     Attributes:
         events: The events that this window did not see itself, newest first.
-        unwatched: The periods in which no window was open.
+        unwatched_periods: The periods in which no window was open.
         recent_incidents: One event for each of the latest incidents, as of the last call of `with_live_events`.
         writer: Stores this window's events.
         coverage_text: A description of how far back the events go and which sources are missing.
@@ -51,22 +51,22 @@ class EventHistory(QObject):
 
     changed = Signal()
 
-    def __init__(self, session: Session, audit: Path, jobs: Jobs, parent: QObject) -> None:
+    def __init__(self, session: Session, audit: Path, jobs: JobRunner, parent: QObject) -> None:
         super().__init__(parent)
         self._session = session
         self._audit_path = audit
         self._jobs = jobs
-        self.opened_at = wall_time() if session.playback is None else session.playback.clock.first
+        self.opened_at = wall_time() if session.playback is None else session.playback.clock.start_time
         self.events: Events = ()
         self.coverage_text = _("Since this window was opened")
         self._events_by_source: dict[str, Events] = {}
         self._pending: dict[str, Job] = {}  # running reads, by source
         self._failed: set[str] = set()
-        self.unwatched: tuple[UnwatchedPeriod, ...] = ()
+        self.unwatched_periods: tuple[UnwatchedPeriod, ...] = ()
         self.recent_incidents: Events = ()
         self._is_live = session.playback is None
-        self._folder = timeline_dir() / cluster_folder(session.profile.name).name
-        self._other_windows: tuple[Segment, ...] = ()
+        self._folder = timeline_dir() / cluster_recordings_dir(session.profile.name).name
+        self._other_windows: tuple[TimelineSegment, ...] = ()
         self._stored_events: Events = ()
         self._merged_from: tuple[Events, Events] = ((), ())  # the last inputs of `with_live_events`
         self._merged: Events = ()
@@ -85,15 +85,17 @@ class EventHistory(QObject):
             merged = merge_events((live, self.events))[:MAX_EVENTS]
             self._merged_from = (live, self.events)
             self._merged = merged
-            self.recent_incidents = summarize_incidents(merged[:RECENT_EVENT_COUNT], EventNodes(self._session.profile))
+            self.recent_incidents = summarize_incidents(
+                merged[:RECENT_EVENT_COUNT], EventNodeMatcher(self._session.profile)
+            )
         return self._merged
 
     def _read_stored(self) -> None:
         if self._is_live:
-            read = partial(_read_other_windows, self._folder, self.writer.window)
-            self._jobs.submit_quiet(self, read, self._on_stored_read)
+            read = partial(_read_other_windows, self._folder, self.writer.window_id)
+            self._jobs.submit_unlisted(self, read, self._on_stored_read)
 
-    def _on_stored_read(self, result: tuple[tuple[Segment, ...], Events]) -> None:
+    def _on_stored_read(self, result: tuple[tuple[TimelineSegment, ...], Events]) -> None:
         self._other_windows, self._stored_events = result
         self._merge_sources()
         self._publish()
@@ -106,7 +108,7 @@ class EventHistory(QObject):
         self._read_stored()
         for name, work in self._sources().items():
             if name not in self._events_by_source and name not in self._pending:
-                job = self._pending[name] = Job(f"past of {name}", quiet=True)
+                job = self._pending[name] = Job(f"past of {name}", unlisted=True)
                 self._jobs.submit(self, job, work, partial(self._on_read, name), partial(self._on_failed, name))
         self._publish()
 
@@ -125,7 +127,7 @@ class EventHistory(QObject):
         }
 
     def _read_audit_log(self, job: Job) -> Events:
-        log = ChangeReader(self._audit_path, self._session.profile.name, INITIAL_READ_BYTES)
+        log = AuditChangeReader(self._audit_path, self._session.profile.name, INITIAL_READ_BYTES)
         return tuple(_change_event(change) for change in log.read(job))
 
     def _on_read(self, name: str, events: Events) -> None:
@@ -146,8 +148,8 @@ class EventHistory(QObject):
     def _publish(self) -> None:
         if self._is_live:
             other_periods = ((segment.since, segment.until) for segment in self._other_windows)
-            *earlier_periods, (watching_since, _heartbeat) = self.writer.periods
-            self.unwatched = unwatched_periods((*other_periods, *earlier_periods, (watching_since, math.inf)))
+            *earlier_periods, (watching_since, _heartbeat) = self.writer.watched_periods
+            self.unwatched_periods = unwatched_periods((*other_periods, *earlier_periods, (watching_since, math.inf)))
         kept = ngettext("Events are kept for {n} day", "Events are kept for {n} days", RETENTION_DAYS)
         parts = [kept.format(n=RETENTION_DAYS) if self._is_live else _("Up to the time shown")]
         if len(self.events) == MAX_EVENTS:
@@ -162,7 +164,7 @@ class EventHistory(QObject):
         self.changed.emit()
 
 
-def _read_other_windows(folder: Path, own_window: str) -> tuple[tuple[Segment, ...], Events]:
+def _read_other_windows(folder: Path, own_window: str) -> tuple[tuple[TimelineSegment, ...], Events]:
     """Return the segments that other windows stored, and their events without duplicates, newest first."""
     segments = tuple(segment for segment in read_segments(folder) if segment.window != own_window)
     earliest = wall_time() - RETENTION_DAYS * 86400
@@ -190,7 +192,7 @@ def _change_event(change: AuditedChange) -> Event:
     subject = change.nodes[0] if len(change.nodes) == 1 else ""
     author = _("by {user}").format(user=change.user)
     return Event(
-        at=change.ended or change.at,
+        at=change.ended_at or change.at,
         severity=severity,
         title=title.format(title=change.title),
         text=author,

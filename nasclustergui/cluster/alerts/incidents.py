@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.verdict import STANDALONE_NUMBER
 from nasclustergui.core.events import Event, Severity, TimelineEventKind
 from nasclustergui.core.i18n import ngettext
@@ -15,7 +15,7 @@ from nasclustergui.core.i18n import ngettext
 RELATED_SECONDS = 300.0  # events about the same node or object belong together if they are at most this far apart
 CASCADE_SECONDS = 15.0  # a critical fault that follows another one later than this is an incident of its own
 REPEAT_SECONDS = 1800.0  # a fault that returns within this time is flapping
-RECOVERY_SECONDS = 86400.0  # a recovery that comes later than this is not grouped with its fault
+MAX_RECOVERY_DELAY_SECONDS = 86400.0  # a recovery that comes later than this is not grouped with its fault
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ class _GrowingIncident:
     critical_since: float = math.inf
 
 
-def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, ...]:
+def group_events(events: Sequence[Event], nodes: EventNodeMatcher) -> tuple[Incident, ...]:
     """Group events, given newest first, into incidents, ordered by their headlines, newest first."""
     incidents: list[_GrowingIncident] = []
     latest_by_topic: dict[object, _GrowingIncident] = {}  # by node, subject and signature
@@ -76,7 +76,7 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
             while unresolved:
                 unresolved.pop().unresolved_subjects.clear()
         signature = _signature(event)
-        event_nodes = nodes.affected(event) if _is_fault(event) else nodes.mentioned(event)
+        event_nodes = nodes.affected_nodes(event) if _is_fault(event) else nodes.mentioned_nodes(event)
         topics = (*sorted(event_nodes), event.subject, signature)
         candidates = (latest_by_topic[topic] for topic in topics if topic in latest_by_topic)
         incident = next((item for item in candidates if _belongs_to(event, signature, event_nodes, item)), None)
@@ -101,7 +101,7 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
     return tuple(sorted(result, key=lambda incident: -incident.headline.at))
 
 
-def summarize_incidents(events: Sequence[Event], nodes: EventNodes) -> tuple[Event, ...]:
+def summarize_incidents(events: Sequence[Event], nodes: EventNodeMatcher) -> tuple[Event, ...]:
     """Return one event for each incident. Its text says what was folded, if anything."""
     return tuple(
         replace(incident.headline, text=incident.summary) if incident.summary else incident.headline
@@ -126,7 +126,7 @@ def _belongs_to(
     else:
         is_related = event.subject in incident.subjects
     is_recovery = event.severity is Severity.OK and event.subject in incident.unresolved_subjects
-    return is_related and pause <= (RECOVERY_SECONDS if is_recovery else RELATED_SECONDS)
+    return is_related and pause <= (MAX_RECOVERY_DELAY_SECONDS if is_recovery else RELATED_SECONDS)
 
 
 def _is_fault(event: Event) -> bool:

@@ -12,14 +12,14 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.incident.flow import export_incident_command
-from nasclustergui.cluster.verdict import Verdict, problem_label, problem_state
+from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state, problem_label
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.units import exact_time
 from nasclustergui.machines.health import ALL_UNREACHABLE_KEY
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION, notification_gap
+from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION, notification_problem
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import DetailsPane
@@ -59,23 +59,23 @@ class AlertsPage(Page):
         super().__init__()
         self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
         columns = [(_("Alert"), STRETCH), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
-        self.tree = Tree(columns, hide_below_width={2: 760}, name=_("Alerts"), severity_first=False)
+        self.tree = Tree(columns, hide_below_width={2: 760}, accessible_name=_("Alerts"), sort_by_severity=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.notification_banner = ProblemBanner()
         self.setup_button = button(
-            _("Set up notifications…"), icon="send", on_click=lambda: self.command.emit(SETUP_ACTION)
+            _("Set up notifications…"), icon="send", on_click=lambda: self.command_requested.emit(SETUP_ACTION)
         )
         table = TableTab(
             self.tree,
-            filter_hint=N_("Filter alerts"),
+            filter_placeholder=N_("Filter alerts"),
             action_bar=self._create_action_bar(),
             details=self._create_details(),
             body=self._stack,
         )
         tabs = [Tab("alerts", _("Alerts"), table)]
         self.set_page_layout(PageLayout(_("Alerts"), tabs, banners=[self.notification_banner]))
-        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self._menu_groups()))
-        self.tree.row_changed.connect(lambda _key: self._show_selection())
+        self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
+        self.tree.current_row_changed.connect(lambda _key: self._show_selection())
         self.tree.row_activated.connect(lambda _key: self._on_action())
         self._show_selection()
 
@@ -92,9 +92,9 @@ class AlertsPage(Page):
         return ActionBar(buttons, menu=self._menu_groups)
 
     def _create_details(self) -> DetailsPane:
-        self._text = Label("", "body", "text_secondary", wrap=True, select=True)
-        self._consequences = Label("", "body", "text_secondary", wrap=True, select=True)
-        self._advice = Label("", "body", wrap=True, select=True)
+        self._text = Label("", "body", "text_secondary", wrap=True, selectable=True)
+        self._consequences = Label("", "body", "text_secondary", wrap=True, selectable=True)
+        self._advice = Label("", "body", wrap=True, selectable=True)
         self._consequences_title = Label(_("Consequences"), "label", "text_muted")
         self._advice_title = Label(_("What to do"), "label", "text_muted")
         self.action_button = button("", "primary", small=True, on_click=self._on_action)
@@ -107,10 +107,10 @@ class AlertsPage(Page):
     def header_actions(self) -> list[QWidget]:
         return [self.setup_button]
 
-    def set_verdict(self, verdict: Verdict) -> None:
+    def set_verdict(self, verdict: HealthVerdict) -> None:
         self._alerts = {alert.cause.key: alert for alert in verdict.alerts}
         self.tree.update_rows([_alert_row(alert) for alert in sorted(verdict.alerts, key=_is_silenced)])
-        self.badge_changed.emit(verdict.alert_count, verdict.state if verdict.alert_count else "ok")
+        self.badge_changed.emit(verdict.alert_count, verdict.display_state if verdict.alert_count else "ok")
         self.set_subtitle(_summary(verdict))
         if verdict.alerts:
             self._stack.show_content()
@@ -124,7 +124,7 @@ class AlertsPage(Page):
 
     def set_state(self, state: ClusterState) -> None:
         """Show a banner if nobody would be notified of an alert, or if that cannot be determined."""
-        problem = notification_gap(state.state_of(MONITORING), state.errors.get(MONITORING.id))
+        problem = notification_problem(state.state_of(MONITORING), state.read_errors.get(MONITORING.id))
         if problem != self.notification_banner.problem:
             self.notification_banner.show_problem(problem)
 
@@ -132,7 +132,7 @@ class AlertsPage(Page):
         action_id, _colon, key = action.partition(":")
         if action_id != SHOW_ACTION:
             return False
-        self.page_layout.tabs.filter.clear()
+        self.page_layout.tabs.filter_field.clear()
         self.tree.select_key(key)
         return True
 
@@ -154,8 +154,10 @@ class AlertsPage(Page):
         if alert is None:
             return
         cause = alert.cause
-        self._details.set_title(alert.title, problem_state(alert.worst), _status_label(alert.worst))
-        advice = "\n".join(f"{number}  {line}" for number, line in enumerate(cause.todo, 1))
+        self._details.set_title(
+            alert.title, problem_display_state(alert.worst_problem), _status_label(alert.worst_problem)
+        )
+        advice = "\n".join(f"{number}  {line}" for number, line in enumerate(cause.advice, 1))
         consequences = _consequence_list(alert.consequences)
         action_label = cause.action.label if cause.action is not None else ""
         for widget, text in (
@@ -171,8 +173,8 @@ class AlertsPage(Page):
 
     def _enable_buttons(self, alert: AlertGroup | None) -> None:
         cause = alert.cause if alert is not None else None
-        is_active = cause is not None and cause.severity > Severity.INFO and not cause.planned
-        is_silenced = cause is not None and bool(cause.silence_reason) and not cause.planned
+        is_active = cause is not None and cause.severity > Severity.INFO and not cause.due_to_maintenance
+        is_silenced = cause is not None and bool(cause.silence_reason) and not cause.due_to_maintenance
         for action_button in (self.acknowledge_button, self.silence_button):
             action_button.set_enabled(is_active, _("Select an alert that is not silenced."))
         self.unsilence_button.set_enabled(is_silenced, _("Select a silenced alert."))
@@ -195,7 +197,7 @@ class AlertsPage(Page):
             return
         is_outage = alert.cause.unreachable_node or alert.cause.key == ALL_UNREACHABLE_KEY
         if is_outage and alert.consequences:
-            self.command.emit(f"monitoring.node:{', '.join(alert.unreachable_nodes)}")
+            self.command_requested.emit(f"monitoring.node:{', '.join(alert.unreachable_nodes)}")
         else:
             self._on_monitoring_action("silence")
 
@@ -203,27 +205,27 @@ class AlertsPage(Page):
         """Pass an acknowledge, silence or unsilence request on to the monitoring subsystem."""
         if (problem := self._selected_problem()) is not None:
             argument = "\n".join((problem.key, problem.subject, problem.severity.name, problem.title))
-            self.command.emit(f"monitoring.{action_id}:{argument}")
+            self.command_requested.emit(f"monitoring.{action_id}:{argument}")
 
     def _on_logs(self) -> None:
         if (problem := self._selected_problem()) is not None:
-            self.command.emit(subject_logs_command(problem.since or wall_time(), problem.subject))
+            self.command_requested.emit(subject_logs_command(problem.since or wall_time(), problem.subject))
 
     def _on_export(self) -> None:
         if (problem := self._selected_problem()) is not None:
-            self.command.emit(export_incident_command(problem.since or 0.0))
+            self.command_requested.emit(export_incident_command(problem.since or 0.0))
 
     def _on_action(self) -> None:
         problem = self._selected_problem()
         if problem is not None and problem.action is not None:
-            self.command.emit(problem.action.command)
+            self.command_requested.emit(problem.action.command)
 
 
 def _is_silenced(alert: AlertGroup) -> bool:
-    return bool(alert.worst.silence_reason)
+    return bool(alert.worst_problem.silence_reason)
 
 
-def _summary(verdict: Verdict) -> str:
+def _summary(verdict: HealthVerdict) -> str:
     """Return the number of alerts, followed by what is listed but not counted."""
     count = verdict.alert_count
     parts = [ngettext("{n} alert", "{n} alerts", count).format(n=count) if count else _("No alerts")]
@@ -252,19 +254,21 @@ def _alert_row(alert: AlertGroup) -> Row:
     count = len(alert.consequences)
     folded = ngettext("{n} consequence", "{n} consequences", count).format(n=count) if count else ""
     children = tuple(_problem_row(problem, problem.title, problem) for problem in alert.consequences)
-    return _problem_row(alert.cause, alert.title, alert.worst, folded)._replace(children=children)
+    return _problem_row(alert.cause, alert.title, alert.worst_problem, folded)._replace(children=children)
 
 
 def _problem_row(problem: Problem, title: str, worst: Problem, note: str = "") -> Row:
     """Return the row of a problem, with the status of `worst`."""
-    state = problem_state(worst)
+    state = problem_display_state(worst)
     cells = (
-        Cell(title, CellKind.NAME, icon=theme.STATES[state][0], secondary_text=note, state=state),
+        Cell(title, CellKind.NAME, icon=theme.STATE_ICON_AND_COLOR[state][0], secondary_text=note, state=state),
         Cell(_status_label(worst), CellKind.STATE, state=state),
         Cell(problem.subject),
-        Cell(exact_time(problem.since), role="text_muted"),
+        Cell(exact_time(problem.since), color_role="text_muted"),
     )
-    return Row(problem.key, cells, sort=(title, float(-worst.severity), problem.subject, problem.since), data=problem)
+    return Row(
+        problem.key, cells, sort_values=(title, float(-worst.severity), problem.subject, problem.since), data=problem
+    )
 
 
 def nodes_badge(state: ClusterState, problems: Sequence[Problem]) -> tuple[int, str]:

@@ -11,8 +11,8 @@ from PySide6.QtCore import QDateTime
 from PySide6.QtGui import QShowEvent
 from PySide6.QtWidgets import QDateTimeEdit, QWidget
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
-from nasclustergui.cluster.alerts.incidents import RECOVERY_SECONDS, Incident, group_events
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
+from nasclustergui.cluster.alerts.incidents import MAX_RECOVERY_DELAY_SECONDS, Incident, group_events
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod
 from nasclustergui.cluster.incident.flow import export_incident_command
@@ -21,7 +21,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import day, duration, exact_time
+from nasclustergui.core.units import exact_time, format_date, format_duration
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.layout import PageLayout
@@ -31,7 +31,7 @@ from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Cell,
@@ -40,7 +40,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Row,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     combo,
@@ -65,11 +65,11 @@ class EventFilter(NamedTuple):
     since: float = -math.inf
     until: float = math.inf
 
-    def matches(self, event: Event, nodes: EventNodes) -> bool:
+    def matches(self, event: Event, nodes: EventNodeMatcher) -> bool:
         return (
             event.severity >= self.min_severity
             and self.since <= event.at <= self.until
-            and (not self.node or self.node in nodes.mentioned(event))
+            and (not self.node or self.node in nodes.mentioned_nodes(event))
         )
 
 
@@ -94,28 +94,32 @@ class TimelinePage(Page):
             (pgettext("alert", "Subject"), 130),
             (_("Details"), 280),
         ]
-        self.tree = Tree(columns, hide_below_width={3: 700, 4: 900}, name=_("Events"), severity_first=False)
+        self.tree = Tree(
+            columns, hide_below_width={3: 700, 4: 900}, accessible_name=_("Events"), sort_by_severity=False
+        )
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
-        self._detail_text = Label("", "body", "text_secondary", wrap=True, select=True)
-        self._incident_text = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._detail_text = Label("", "body", "text_secondary", wrap=True, selectable=True)
+        self._incident_text = Label("", "body", "text_secondary", wrap=True, selectable=True)
         self._details = DetailsPane(col(self._detail_text, self._incident_text, FLEXIBLE_SPACE, gap=8))
         self._details.hide()
         self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._show_logs)
         self.export_button = button(
-            _("Export incident bundle…"), icon="save", on_click=lambda: self.command.emit(export_incident_command(0))
+            _("Export incident bundle…"),
+            icon="save",
+            on_click=lambda: self.command_requested.emit(export_incident_command(0)),
         )
         table = TableTab(
             self.tree,
-            filter_hint=N_("Search events"),
+            filter_placeholder=N_("Search events"),
             action_bar=ActionBar([self.logs_button], menu=self._menu_groups),
             details=self._details,
-            body=box(col(self._create_custom_range(), stretched(self._stack), self._create_footer(), gap=0)),
+            body=as_widget(col(self._create_custom_range(), stretched(self._stack), self._create_footer(), gap=0)),
             filter_controls=self._create_filter_controls(),
         )
         self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
-        self.page_layout.tabs.filter.textChanged.connect(lambda _text: self._update_rows())
-        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self._menu_groups()))
-        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.page_layout.tabs.filter_field.textChanged.connect(lambda _text: self._update_rows())
+        self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
+        self.tree.current_row_changed.connect(lambda _key: self._show_details())
         self.tree.row_activated.connect(lambda _key: self._show_logs())
         self._show_details()
 
@@ -149,7 +153,7 @@ class TimelinePage(Page):
             edit.setAccessibleName(name)
             edit.dateTimeChanged.connect(lambda _time: self._update_rows())
             fields += [Label(name, "label", "text_secondary"), edit]
-        self._custom_range = box(row(FLEXIBLE_SPACE, *fields, gap=8, margins=(12, 8, 12, 8)))
+        self._custom_range = as_widget(row(FLEXIBLE_SPACE, *fields, gap=8, margins=(12, 8, 12, 8)))
         self._custom_range.hide()
         return self._custom_range
 
@@ -158,7 +162,9 @@ class TimelinePage(Page):
             _("Show older events"), "quiet", "chevron-down", small=True, on_click=self._show_older
         )
         note = Label(_("Only the newest matching events are listed."), "caption", "text_secondary")
-        self._footer = box(row(FLEXIBLE_SPACE, note, self.older_button, FLEXIBLE_SPACE, gap=8, margins=(12, 6, 12, 0)))
+        self._footer = as_widget(
+            row(FLEXIBLE_SPACE, note, self.older_button, FLEXIBLE_SPACE, gap=8, margins=(12, 6, 12, 0))
+        )
         self._footer.hide()
         return self._footer
 
@@ -205,14 +211,14 @@ class TimelinePage(Page):
         if self._profile is None or not self.isVisible():
             return
         selection = self._filter()
-        today = day(wall_time())
+        today = format_date(wall_time())
         # The table searches its own rows, which is enough if it can hold all events.
-        search = self.page_layout.tabs.filter.text().strip().casefold() if len(self._events) > self._limit else ""
+        search = self.page_layout.tabs.filter_field.text().strip().casefold() if len(self._events) > self._limit else ""
         basis = (self._events, self._unwatched, selection, search, self._limit, today)
         if basis == self._shown_basis:
             return
         self._shown_basis = basis
-        nodes = EventNodes(self._profile)
+        nodes = EventNodeMatcher(self._profile)
         events = self._events
         oldest = self._oldest_listed(selection, search, nodes)
         self._footer.setVisible(oldest is not None)
@@ -243,7 +249,7 @@ class TimelinePage(Page):
             self._stack.show_empty("history", _("No events yet"), _("Cluster events appear here as they happen."))
         self._show_details()
 
-    def _oldest_listed(self, selection: EventFilter, search: str, nodes: EventNodes) -> int | None:
+    def _oldest_listed(self, selection: EventFilter, search: str, nodes: EventNodeMatcher) -> int | None:
         """Return the position of the last matching event within the limit, or None if all of them fit."""
         matching = (
             position
@@ -262,7 +268,7 @@ class TimelinePage(Page):
         self.logs_button.set_enabled(event is not None, _("Select an event."))
         self._details.setVisible(event is not None)
         if event is not None:
-            state = SEVERITY_STATES[event.severity]
+            state = DISPLAY_STATE_BY_SEVERITY[event.severity]
             self._details.set_title(event.title, state, _event_label(event), subtitle=exact_time(event.at))
             for widget, text in ((self._detail_text, event.text), (self._incident_text, self._incident_description())):
                 widget.set_text(text)
@@ -280,14 +286,14 @@ class TimelinePage(Page):
         text = _("{n} events in {duration}, from {first} to {last}.")
         return text.format(
             n=len(selected.children),
-            duration=duration(round(last - first)),
+            duration=format_duration(round(last - first)),
             first=exact_time(first),
             last=exact_time(last),
         )
 
     def _show_logs(self) -> None:
         if (event := self._selected_event()) is not None:
-            self.command.emit(subject_logs_command(event.at, event.subject))
+            self.command_requested.emit(subject_logs_command(event.at, event.subject))
 
     def _menu_groups(self) -> MenuGroups:
         event = self._selected_event()
@@ -300,9 +306,9 @@ class TimelinePage(Page):
         export = export_incident_command(event.at)
         about_event = [
             MenuEntry("scroll-text", _("Show logs"), self._show_logs),
-            MenuEntry("save", _("Export incident bundle…"), lambda: self.command.emit(export)),
+            MenuEntry("save", _("Export incident bundle…"), lambda: self.command_requested.emit(export)),
         ]
-        nodes = EventNodes(self._profile).affected(event)
+        nodes = EventNodeMatcher(self._profile).affected_nodes(event)
         return [about_event, self._node_entries(min(nodes)) if len(nodes) == 1 else [], view]
 
     def _node_entries(self, node: str) -> list[MenuEntry]:
@@ -310,14 +316,16 @@ class TimelinePage(Page):
             self.node_filter.setCurrentIndex(self.node_filter.findData(node))
 
         return [
-            MenuEntry("server", _("Show {name}").format(name=node), lambda: self.command.emit(f"node.open:{node}")),
+            MenuEntry(
+                "server", _("Show {name}").format(name=node), lambda: self.command_requested.emit(f"node.open:{node}")
+            ),
             MenuEntry("list-filter", _("Show only events of {node}").format(node=node), show_only_node),
         ]
 
 
-def _matching_incidents(events: Sequence[Event], selection: EventFilter, nodes: EventNodes) -> Iterator[Incident]:
+def _matching_incidents(events: Sequence[Event], selection: EventFilter, nodes: EventNodeMatcher) -> Iterator[Incident]:
     # earlier events are needed too, since they may have begun an incident that reaches into the range
-    earliest = selection.since - RECOVERY_SECONDS
+    earliest = selection.since - MAX_RECOVERY_DELAY_SECONDS
     for incident in group_events([event for event in events if event.at >= earliest], nodes):
         if matching := tuple(event for event in incident.events if selection.matches(event, nodes)):
             yield incident if len(matching) == len(incident.events) else Incident(matching)
@@ -336,15 +344,15 @@ def _event_label(event: Event) -> str:
 
 
 def _event_row(key: str, event: Event, summary: str = "") -> Row:
-    state = SEVERITY_STATES[event.severity]
+    state = DISPLAY_STATE_BY_SEVERITY[event.severity]
     cells = (
-        Cell(event.title, CellKind.NAME, icon=theme.STATES[state][0], state=state),
-        Cell(exact_time(event.at), role="text_secondary"),
+        Cell(event.title, CellKind.NAME, icon=theme.STATE_ICON_AND_COLOR[state][0], state=state),
+        Cell(exact_time(event.at), color_role="text_secondary"),
         Cell(_event_label(event), CellKind.STATE, state=state),
         Cell(event.subject),
-        Cell(summary or event.text, secondary_text=event.text if summary else "", role="text_secondary"),
+        Cell(summary or event.text, secondary_text=event.text if summary else "", color_role="text_secondary"),
     )
-    return Row(key, cells, sort=(event.title, event.at, float(-event.severity)), data=event)
+    return Row(key, cells, sort_values=(event.title, event.at, float(-event.severity)), data=event)
 
 
 def _incident_row(incident: Incident) -> Row:
@@ -360,15 +368,15 @@ def _incident_row(incident: Incident) -> Row:
 
 def _unwatched_row(period: UnwatchedPeriod) -> Row:
     if period.since is None:
-        title = _("Not watched before {time}").format(time=exact_time(period.until))
+        title = _("Not monitored before {time}").format(time=exact_time(period.until))
     else:
-        title = _("Not watched for {duration}, from {time}").format(
-            duration=duration(round(period.until - period.since)), time=exact_time(period.since)
+        title = _("Not monitored for {duration}, from {time}").format(
+            duration=format_duration(round(period.until - period.since)), time=exact_time(period.since)
         )
     text = _("No window was open on this workstation. Only what the nodes and the audit log recorded is shown.")
     event = Event(at=period.until, severity=Severity.UNKNOWN, title=title, text=text)
     plain_row = _event_row(f"unwatched/{period.until!r}", event)
-    name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, role="text_muted")
+    name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, color_role="text_muted")
     return plain_row._replace(cells=(name, *plain_row.cells[1:]))
 
 

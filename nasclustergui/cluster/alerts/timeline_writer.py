@@ -18,8 +18,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Event
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.local.timeline_store import Segment, delete_old_segments, write_segment
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.local.timeline_store import TimelineSegment, delete_old_segments, write_segment
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 
 HEARTBEAT_SECONDS = 30
@@ -32,8 +32,8 @@ class TimelineWriter(QObject):
     """Writes events as soon as they happen, so that a crash loses none. A failed write is repeated.
 
     Attributes:
-        window: The ID under which this window's segments are stored.
-        periods: The periods in which this window has watched, as Unix times, oldest first.
+        window_id: The ID under which this window's segments are stored.
+        watched_periods: The periods in which this window has watched, as Unix times, oldest first.
         error: Why the last write failed, or "".
 
     Signals:
@@ -42,16 +42,16 @@ class TimelineWriter(QObject):
 
     changed = Signal()
 
-    def __init__(self, folder: Path, jobs: Jobs, parent: QObject) -> None:
+    def __init__(self, folder: Path, jobs: JobRunner, parent: QObject) -> None:
         super().__init__(parent)
         self._folder = folder
         self._jobs = jobs
         now = wall_time()
-        self.window = secrets.token_hex(6)
-        self.periods = [(now, now)]
+        self.window_id = secrets.token_hex(6)
+        self.watched_periods = [(now, now)]
         self.error = ""
-        self._segment = Segment(self.window, number=0, since=now, until=now)
-        self._unsaved: dict[int, Segment] = {}  # by number
+        self._segment = TimelineSegment(self.window_id, number=0, since=now, until=now)
+        self._unsaved: dict[int, TimelineSegment] = {}  # by number
         self._heartbeat_timer = repeating_timer(self, HEARTBEAT_SECONDS * 1000, self.add)
         self._save_timer = single_shot_timer(self, 0, self._save)
 
@@ -74,29 +74,29 @@ class TimelineWriter(QObject):
         was_suspended = not 0 <= now - segment.until <= SUSPENDED_SECONDS
         if was_suspended or len(segment.events) >= MAX_SEGMENT_EVENTS:
             since = now if was_suspended else segment.until
-            segment = Segment(self.window, number=segment.number + 1, since=since, until=now)
+            segment = TimelineSegment(self.window_id, number=segment.number + 1, since=since, until=now)
         self._segment = segment._replace(until=now, events=(*segment.events, *events))
         self._unsaved[segment.number] = self._segment
         self._unsaved.pop(segment.number - MAX_UNSAVED_SEGMENTS, None)
         self._save_timer.start()
         if was_suspended:
-            self.periods.append((now, now))
+            self.watched_periods.append((now, now))
             self.changed.emit()
         else:
-            self.periods[-1] = (self.periods[-1][0], now)
+            self.watched_periods[-1] = (self.watched_periods[-1][0], now)
 
     def _save(self) -> None:
         self._save_timer.stop()
         segments = tuple(self._unsaved.values())
-        self._jobs.submit_quiet(
+        self._jobs.submit_unlisted(
             self,
             partial(_write, self._folder, segments),
-            done=lambda _result: self._on_saved(segments),
-            failed=self._on_failed,
-            touches=(resource_path("timeline", self.window),),  # jobs with the same path run in order
+            on_done=lambda _result: self._on_saved(segments),
+            on_failed=self._on_failed,
+            affected_resources=(resource_path("timeline", self.window_id),),  # jobs with the same path run in order
         )
 
-    def _on_saved(self, segments: Iterable[Segment]) -> None:
+    def _on_saved(self, segments: Iterable[TimelineSegment]) -> None:
         for segment in segments:
             if self._unsaved.get(segment.number) is segment:
                 del self._unsaved[segment.number]
@@ -111,7 +111,7 @@ class TimelineWriter(QObject):
             self.changed.emit()
 
 
-def _write(folder: Path, segments: Iterable[Segment]) -> None:
+def _write(folder: Path, segments: Iterable[TimelineSegment]) -> None:
     """Write the segments and keep the folder within its limits. Raises NasError."""
     try:
         delete_old_segments(folder, wall_time())

@@ -10,7 +10,7 @@ from PySide6.QtGui import QGuiApplication, QHideEvent, QShowEvent
 
 from nasclustergui.cluster.alerts.log_links import node_logs_command
 from nasclustergui.cluster.audit.reader import (
-    OUTCOME_STATES,
+    OUTCOME_DISPLAY_STATES,
     SHELL_SESSION_OUTCOMES,
     AuditLogReader,
     ChangeDetails,
@@ -18,10 +18,10 @@ from nasclustergui.cluster.audit.reader import (
 )
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import N_, _, ngettext
-from nasclustergui.core.units import DASH, count, exact_time
+from nasclustergui.core.units import DASH, exact_time, format_count
 from nasclustergui.local.audit import AuditVerification
 from nasclustergui.local.audit_reader import AuditedChange
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import ObjectTitle
 from nasclustergui.ui.pages.layout import PageLayout
@@ -59,11 +59,13 @@ class AuditPage(Page):
 
     page_id = "audit"
 
-    def __init__(self, path: Path, cluster: str, jobs: Jobs) -> None:
+    def __init__(self, path: Path, cluster: str, jobs: JobRunner) -> None:
         super().__init__()
         self.reader = AuditLogReader(path, cluster, jobs, self)
         columns = [(_("Time"), 150), (_("Change"), STRETCH), (_("Result"), 140), (_("User"), 120), (_("Nodes"), 190)]
-        self.tree = Tree(columns, flat=True, hide_below_width={4: 900, 3: 640}, name=_("Changes"), severity_first=False)
+        self.tree = Tree(
+            columns, flat=True, hide_below_width={4: 900, 3: 640}, accessible_name=_("Changes"), sort_by_severity=False
+        )
         self.integrity_banner = Banner(DisplayState.WARNING, title="")
         self.integrity_banner.hide()
         self.detail = ChangeDetailPanel()
@@ -78,7 +80,7 @@ class AuditPage(Page):
         self.set_page_layout(
             PageLayout(_("Audit log"), [Tab("changes", _("Changes"), table)], banners=[self.integrity_banner])
         )
-        self.search = self.page_layout.tabs.filter
+        self.search = self.page_layout.tabs.filter_field
         self._timer = QTimer(self)
         self._timer.setInterval(POLL_INTERVAL_MS)
         self._connect()
@@ -89,13 +91,15 @@ class AuditPage(Page):
         self.reader.changed.connect(self._show)
         self.reader.failed.connect(self._stack.show_failed)
         self.reader.verified.connect(self._on_verified)
-        self._stack.retry.connect(self.reader.read)
+        self._stack.retry_requested.connect(self.reader.read)
         self.search.textChanged.connect(self._show)
-        self.tree.set_menu(lambda _row: build_row_menu(self.tree, [self.detail.buttons]))
+        self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, [self.detail.buttons]))
         self.tree.table_menu.export_rows = lambda: map(_change_row, tuple(self._matching))
-        self.tree.row_changed.connect(self._on_selected)
+        self.tree.current_row_changed.connect(self._on_selected)
         self.detail.undo_requested.connect(self.plan_proposed)
-        self.detail.logs_requested.connect(lambda change: self.command.emit(node_logs_command(change.at, change.nodes)))
+        self.detail.logs_requested.connect(
+            lambda change: self.command_requested.emit(node_logs_command(change.at, change.nodes))
+        )
 
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
@@ -125,7 +129,7 @@ class AuditPage(Page):
         self.tree.set_placeholder(no_match_text(self.search.text()))
         self._show_rows(matching[:MAX_ROWS])
         self._show_count(len(matching), len(changes))
-        if not changes and self.reader.is_complete:
+        if not changes and self.reader.is_fully_read:
             text = _("Every change to this cluster is recorded here, with the user, the time and the exact commands.")
             self._stack.show_empty("list-checks", _("No changes yet"), text)
         elif changes:
@@ -150,12 +154,12 @@ class AuditPage(Page):
 
     def _show_count(self, matching: int, total: int) -> None:
         if matching < total:
-            text = _("{n} of {total} changes").format(n=count(matching), total=count(total))
+            text = _("{n} of {total} changes").format(n=format_count(matching), total=format_count(total))
         else:
-            text = ngettext("{n} change", "{n} changes", total).format(n=count(total))
+            text = ngettext("{n} change", "{n} changes", total).format(n=format_count(total))
         if matching > MAX_ROWS:
-            text += " · " + _("showing the newest {n}").format(n=count(MAX_ROWS))
-        if not self.reader.is_complete:
+            text += " · " + _("showing the newest {n}").format(n=format_count(MAX_ROWS))
+        if not self.reader.is_fully_read:
             text += " · " + _("loading older changes…")
         self.action_bar.set_status(text)
 
@@ -181,17 +185,17 @@ class AuditPage(Page):
 
 def _change_row(change: AuditedChange) -> Row:
     is_shell_session = change.outcome in SHELL_SESSION_OUTCOMES
-    state = OUTCOME_STATES.get(change.outcome, "unknown")
+    state = OUTCOME_DISPLAY_STATES.get(change.outcome, "unknown")
     cells = (
-        Cell(exact_time(change.at), role="text_secondary"),
+        Cell(exact_time(change.at), color_role="text_secondary"),
         Cell(change.title, CellKind.NAME, "terminal" if is_shell_session else "list-checks"),
-        Cell(DASH, role="text_muted")
+        Cell(DASH, color_role="text_muted")
         if is_shell_session
         else Cell(outcome_label(change.outcome), CellKind.STATE, state=state),
         Cell(change.user),
         Cell(", ".join(change.nodes)),
     )
-    return Row(change.key, cells, sort=(change.at,), data=change)
+    return Row(change.key, cells, sort_values=(change.at,), data=change)
 
 
 class ChangeDetailPanel(Panel):
@@ -240,7 +244,7 @@ class ChangeDetailPanel(Panel):
         if change.outcome in SHELL_SESSION_OUTCOMES:
             self.title.set_title(change.title)
         else:
-            state = OUTCOME_STATES.get(change.outcome, "unknown")
+            state = OUTCOME_DISPLAY_STATES.get(change.outcome, "unknown")
             self.title.set_title(change.title, state=state, status=outcome_label(change.outcome))
         self.facts.set_text("")
         self._show_text("", no_undo_reason="")
@@ -251,7 +255,7 @@ class ChangeDetailPanel(Panel):
         self._show_text(details.text, details.no_undo_reason)
 
     def show_error(self, error: Exception) -> None:
-        self._show_text("", as_nas_error(error).with_hint)
+        self._show_text("", as_nas_error(error).message_with_hint)
 
     def _show_text(self, text: str, no_undo_reason: str) -> None:
         self.console.set_text(text)

@@ -18,14 +18,14 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, location_label
 from nasclustergui.core.plan_json import from_json
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.core.units import duration, exact_time
-from nasclustergui.local.audit_reader import AuditedChange, ChangeReader, entries_at, verify_log
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.core.units import exact_time, format_duration
+from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange, read_entries_at, verify_log
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 
 INITIAL_READ_BYTES = 1_000_000  # read first from the end of the file; several hundred changes
 MAX_NAMED_CHANGES = 3  # later changes that are listed by name
-OUTCOME_STATES = {
+OUTCOME_DISPLAY_STATES = {
     "done": "ok",
     "failed": "critical",
     "unknown": "unknown",
@@ -40,10 +40,10 @@ class AuditLogReader(QObject):
 
     Attributes:
         changes: The changes, newest first.
-        is_complete: Whether the whole file has been read.
+        is_fully_read: Whether the whole file has been read.
 
     Signals:
-        changed: `changes` or `is_complete` has changed.
+        changed: `changes` or `is_fully_read` has changed.
         failed: Carries the error that prevented reading.
         verified: Carries the result of the integrity check.
     """
@@ -52,36 +52,36 @@ class AuditLogReader(QObject):
     failed = Signal(object)
     verified = Signal(object)
 
-    def __init__(self, path: Path, cluster: str, jobs: Jobs, parent: QObject) -> None:
+    def __init__(self, path: Path, cluster: str, jobs: JobRunner, parent: QObject) -> None:
         super().__init__(parent)
         self.path = path
         self._cluster = cluster
         self._jobs = jobs
         self.changes: tuple[AuditedChange, ...] = ()
-        self.is_complete = False
-        self._log = ChangeReader(path, cluster)
+        self.is_fully_read = False
+        self._log = AuditChangeReader(path, cluster)
         self._job: Job | None = None
         self._verify_job: Job | None = None
 
     def read(self) -> None:
         if self._job is not None and not is_finished(self._job):
             return
-        if self.is_complete:
+        if self.is_fully_read:
             self._submit(self._log.read, self._on_complete_read)
         else:
-            self._submit(ChangeReader(self.path, self._cluster, INITIAL_READ_BYTES).read, self._on_initial_read)
+            self._submit(AuditChangeReader(self.path, self._cluster, INITIAL_READ_BYTES).read, self._on_initial_read)
 
     def verify(self) -> None:
         """Check that no line has been altered. Slow for a long file. Read errors are reported by `read`."""
-        self._verify_job = Job("verify audit", quiet=True)
+        self._verify_job = Job("verify audit", unlisted=True)
         self._jobs.submit(self, self._verify_job, partial(verify_log, self.path), self.verified.emit)
 
     def read_details(
         self, change: AuditedChange, done: Callable[[ChangeDetails], object], failed: Callable[[Exception], object]
     ) -> None:
         changes = self.changes
-        work = lambda _job: change_details(change, entries_at(self.path, change.offsets), changes)  # noqa: E731
-        self._jobs.submit(self, Job("read change", quiet=True), work, done, failed)
+        work = lambda _job: change_details(change, read_entries_at(self.path, change.offsets), changes)  # noqa: E731
+        self._jobs.submit(self, Job("read change", unlisted=True), work, done, failed)
 
     def stop(self) -> None:
         for job in (self._job, self._verify_job):
@@ -91,7 +91,7 @@ class AuditLogReader(QObject):
     def _submit(
         self, work: Callable[[Job], tuple[AuditedChange, ...]], done: Callable[[tuple[AuditedChange, ...]], None]
     ) -> None:
-        self._job = Job("read audit", quiet=True)
+        self._job = Job("read audit", unlisted=True)
         self._jobs.submit(self, self._job, work, done, self.failed.emit)
 
     def _on_initial_read(self, changes: tuple[AuditedChange, ...]) -> None:
@@ -99,7 +99,7 @@ class AuditLogReader(QObject):
         self._submit(self._log.read, self._on_complete_read)
 
     def _on_complete_read(self, changes: tuple[AuditedChange, ...]) -> None:
-        first = not self.is_complete
+        first = not self.is_fully_read
         self._publish(changes, is_complete=True)
         if first:
             self.verify()
@@ -107,9 +107,9 @@ class AuditLogReader(QObject):
     def _publish(self, changes: tuple[AuditedChange, ...], is_complete: bool) -> None:
         if is_playback():  # during playback, hide changes made after the playback time
             changes = tuple(change for change in changes if change.at <= wall_time())
-        if changes is not self.changes or is_complete != self.is_complete:
+        if changes is not self.changes or is_complete != self.is_fully_read:
             self.changes = changes
-            self.is_complete = is_complete
+            self.is_fully_read = is_complete
             self.changed.emit()
 
 
@@ -183,8 +183,8 @@ def _transcript(entries: Sequence[Mapping[str, Any]]) -> Iterator[str]:
 def _summary(change: AuditedChange, entries: Sequence[Mapping[str, Any]]) -> str:
     author = _("{user} on {host}").format(user=change.user, host=change.host) if change.host else change.user
     parts = [exact_time(change.at), author]
-    if change.ended is not None and change.ended > change.at:
-        parts.append(_("took {time}").format(time=duration(change.ended - change.at)))
+    if change.ended_at is not None and change.ended_at > change.at:
+        parts.append(_("took {time}").format(time=format_duration(change.ended_at - change.at)))
     typed = str(entries[0].get("confirmed", "")) if entries else ""
     if typed:
         parts.append(_("confirmed with “{name}”").format(name=typed))
@@ -204,8 +204,11 @@ def _undo_plan(
         plan = from_json(str(entries[0].get("back", "")))  # the first entry stores the undo plan as "back"
     except (InvalidInput, IndexError):
         return None, _("No undo plan was recorded for this change.")
-    # later changes to the same resources, whose paths are in `touches`
-    later = [other for other in changes if other.at > change.at and overlap(other.touches, change.touches)]
+    later = [
+        other
+        for other in changes
+        if other.at > change.at and resources_overlap(other.affected_resources, change.affected_resources)
+    ]
     names = _list_changes(later)
     if later and plan.risk is Risk.DESTRUCTIVE:
         return None, _(
@@ -214,7 +217,7 @@ def _undo_plan(
     if later:
         warning = Consequence(Severity.WARN, _("The same resources have been changed since"), names)
         plan = replace(plan, consequences=(warning, *plan.consequences))
-    return replace(plan, created=wall_time()), ""
+    return replace(plan, created_at=wall_time()), ""
 
 
 def _list_changes(later: Sequence[AuditedChange]) -> str:

@@ -11,11 +11,11 @@ from nasclustergui.core.errors import Cancelled, HostKeyUnknown, NasError, Unrea
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.profile_validation import is_host
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.machines.daemons.detection import Detection, is_local
+from nasclustergui.machines.daemons.detection import ServiceDetection, is_loopback_or_wildcard
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
@@ -43,13 +43,13 @@ class NodeCandidate:
 
     Attributes:
         hosts: Its names and addresses.
-        found_by: The name of the service.
-        confirmed: Whether it is a current member. False if it only appears in a configuration file.
+        found_by_service: The name of the service.
+        is_current_member: Whether it is a current member. False if it only appears in a configuration file.
     """
 
     hosts: tuple[str, ...]
-    found_by: str
-    confirmed: bool = True
+    found_by_service: str
+    is_current_member: bool = True
 
 
 @dataclass(frozen=True)
@@ -58,9 +58,9 @@ class DiscoveredMachine:
 
     Attributes:
         node: The login settings that were used.
-        error: Why the visit failed. If set, only `node` and `found_as` are known.
-        found_as: How it was found, or None for a node that was given.
-        scan: Its running cluster daemons, listening ports and addresses.
+        error: Why the visit failed. If set, only `node` and `source_candidate` are known.
+        source_candidate: How it was found, or None for a node that was given.
+        daemon_scan: Its running cluster daemons, listening ports and addresses.
         detections: What each service reported, by subsystem id.
         detection_errors: Why a service could not be queried, by subsystem id.
         neighbours: The machines that its services list.
@@ -68,23 +68,23 @@ class DiscoveredMachine:
 
     node: NodeProfile
     error: NasError | None = None
-    found_as: NodeCandidate | None = None
+    source_candidate: NodeCandidate | None = None
     hostname: str = ""
     boot_id: str = ""
-    scan: NodeDaemons = field(default_factory=NodeDaemons)
-    detections: Mapping[str, Detection] = field(default_factory=dict)
+    daemon_scan: NodeDaemons = field(default_factory=NodeDaemons)
+    detections: Mapping[str, ServiceDetection] = field(default_factory=dict)
     detection_errors: Mapping[str, str] = field(default_factory=dict)
     neighbours: tuple[NodeCandidate, ...] = ()
 
     @property
-    def hosts(self) -> set[str]:
+    def names_and_addresses(self) -> set[str]:
         """Return every name and address by which a service may refer to this machine."""
-        hosts = {self.node.host, self.node.name, self.hostname, *self.scan.addresses}
-        hosts.update(self.found_as.hosts if self.found_as else ())
+        hosts = {self.node.host, self.node.name, self.hostname, *self.daemon_scan.addresses}
+        hosts.update(self.source_candidate.hosts if self.source_candidate else ())
         return {host.lower() for host in hosts if host}
 
 
-def crawl(
+def discover_machines(
     profile: Profile, nodes: SshNodes, credentials: Credentials | None, job: Job
 ) -> tuple[DiscoveredMachine, ...]:
     """Visit the profile's nodes through `nodes`, then every machine they refer to. Read-only.
@@ -110,22 +110,23 @@ def crawl(
 def visit(node: Node, job: Job) -> DiscoveredMachine:
     """Scan one machine and ask each of its services for its neighbours. Raises NasError if the scan fails."""
     scan = read_daemons(node, job, known_services())
-    detections: dict[str, Detection] = {}
+    detections: dict[str, ServiceDetection] = {}
     failures: dict[str, str] = {}
     candidates: list[NodeCandidate] = []
     for subsystem, module in discovery_modules():
         if not hasattr(module, "detect") or not any(scan.daemons_of(service.id) for service in module.SERVICES):
             continue
         try:
-            detections[subsystem.id] = detection = module.detect(node, scan, job)
+            detection: ServiceDetection = module.detect(node, scan, job)
         except NasError as error:
             failures[subsystem.id] = f"{subsystem.name}: {error}"
             continue
-        for neighbour in detection.neighbours:
-            hosts = tuple(host for host in neighbour.hosts if is_host(host) and not is_local(host))
-            candidates.append(NodeCandidate(hosts, subsystem.name, neighbour.confirmed))
+        detections[subsystem.id] = detection
+        for peer in detection.peers:
+            hosts = tuple(host for host in peer.hosts if is_host(host) and not is_loopback_or_wildcard(host))
+            candidates.append(NodeCandidate(hosts, subsystem.name, peer.is_current_member))
     names = sorted({host for candidate in candidates for host in candidate.hosts if not is_ip_address(host)})
-    result = node.run(replace(shell(_IDENTIFY_SCRIPT, *names), root=False, recorded=False), job)
+    result = node.run(replace(shell(_IDENTIFY_SCRIPT, *names), needs_root=False, include_in_recording=False), job)
     tags = parse_tagged_lines(result)
     if not tags.get("hostname") or not tags.get("boot"):
         raise unexpected_output_error(node.name, result)
@@ -134,7 +135,7 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         node=node.profile,
         hostname=tags["hostname"][0],
         boot_id=tags["boot"][0],
-        scan=scan,
+        daemon_scan=scan,
         detections=detections,
         detection_errors=failures,
         neighbours=tuple(_with_addresses(candidate, resolved) for candidate in candidates if candidate.hosts),
@@ -161,7 +162,7 @@ class _LoginTemplate:
         if route.target.host != first.host:  # an ssh_config alias, whose settings do not apply to other addresses
             target = route.target
             jumps = ",".join(f"{hop.user}@{_bracketed(hop.alias or hop.host)}:{hop.port}" for hop in route.hops[:-1])
-            keys = tuple(map(str, target.identity_files)) if target.explicit_keys else ()
+            keys = tuple(map(str, target.identity_files)) if target.has_explicit_keys else ()
             port = 0 if target.port == 22 else target.port
             self._by_address = replace(self._by_name, user=target.user, port=port, jump=jumps, identity_files=keys)
 
@@ -175,7 +176,7 @@ class _LoginTemplate:
 
 def _visit_all(nodes: SshNodes, profiles: Sequence[NodeProfile], job: Job) -> list[DiscoveredMachine]:
     nodes.connect_all()
-    visit_results = gather({node.name: partial(visit, nodes[node.name]) for node in profiles}, job)
+    visit_results = gather_outcomes({node.name: partial(visit, nodes[node.name]) for node in profiles}, job)
     if len(visit_results) < len(profiles):  # the user cancelled a password prompt
         raise Cancelled
     results = ((node, visit_results[node.name]) for node in profiles)
@@ -186,7 +187,7 @@ def _visit_all(nodes: SshNodes, profiles: Sequence[NodeProfile], job: Job) -> li
 
 def _new_candidates(machines: Sequence[DiscoveredMachine]) -> list[NodeCandidate]:
     """Return the candidates that have not been tried, merging those that share a name or an address."""
-    known = {host for machine in machines for host in machine.hosts}
+    known = {host for machine in machines for host in machine.names_and_addresses}
     merged: list[NodeCandidate] = []
     for candidate in (candidate for machine in machines for candidate in machine.neighbours):
         if any(host.lower() in known for host in candidate.hosts):
@@ -196,8 +197,8 @@ def _new_candidates(machines: Sequence[DiscoveredMachine]) -> list[NodeCandidate
             merged.append(candidate)
             continue
         hosts = tuple(dict.fromkeys(host for other in (*overlapping, candidate) for host in other.hosts))
-        confirmed = any(other.confirmed for other in (*overlapping, candidate))
-        merged[merged.index(overlapping[0])] = NodeCandidate(hosts, overlapping[0].found_by, confirmed)
+        confirmed = any(other.is_current_member for other in (*overlapping, candidate))
+        merged[merged.index(overlapping[0])] = NodeCandidate(hosts, overlapping[0].found_by_service, confirmed)
         merged = [other for other in merged if other not in overlapping[1:]]
     return merged
 
@@ -225,7 +226,7 @@ def _visit_candidates(
             name = machine.node.name
             earlier = results.get(name)
             if earlier is None or _attempt_progress(machine) > _attempt_progress(earlier):
-                results[name] = replace(machine, found_as=by_name[name])
+                results[name] = replace(machine, source_candidate=by_name[name])
             if not isinstance(machine.error, Unreachable | HostKeyUnknown):
                 attempts[name].clear()
     return list(results.values())
@@ -240,19 +241,19 @@ def _attempt_progress(machine: DiscoveredMachine) -> int:
 
 def _add_machine(machines: list[DiscoveredMachine], new: DiscoveredMachine) -> None:
     """Add a machine. If it is already known under another address, only record the new address."""
-    assert new.found_as is not None
+    assert new.source_candidate is not None
     for index, known in enumerate(machines):
         same_identity = new.error is None and (new.hostname, new.boot_id) == (known.hostname, known.boot_id)
         if same_identity:
-            addresses = (*known.scan.addresses, *new.found_as.hosts)
-            machines[index] = replace(known, scan=replace(known.scan, addresses=addresses))
+            addresses = (*known.daemon_scan.addresses, *new.source_candidate.hosts)
+            machines[index] = replace(known, daemon_scan=replace(known.daemon_scan, addresses=addresses))
             return
     machines.append(new)
 
 
 def _with_addresses(candidate: NodeCandidate, resolved: Mapping[str, str]) -> NodeCandidate:
     addresses = (resolved.get(host, "") for host in candidate.hosts)
-    usable = (address for address in addresses if is_ip_address(address) and not is_local(address))
+    usable = (address for address in addresses if is_ip_address(address) and not is_loopback_or_wildcard(address))
     return replace(candidate, hosts=tuple(dict.fromkeys((*candidate.hosts, *usable))))
 
 

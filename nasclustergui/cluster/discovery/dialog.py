@@ -10,8 +10,8 @@ from collections.abc import Callable
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 
-from nasclustergui.cluster.discovery.findings import dismissal_text, gap_title, group_gaps, open_gaps
-from nasclustergui.cluster.discovery.plans import plan_dismiss, plan_restore
+from nasclustergui.cluster.discovery.findings import dismissal_text, gap_title, group_gaps, undismissed_gaps
+from nasclustergui.cluster.discovery.plans import plan_dismiss_warnings, plan_restore_warnings
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Plan
@@ -19,7 +19,7 @@ from nasclustergui.core.units import DASH
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.plans.form import message_row
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SIZE = QSize(680, 560)
@@ -37,7 +37,10 @@ class UncheckedServicesDialog(FormDialog):
         self, state: ClusterState, user: str, node: str, extend_profile: Callable[[], object], parent: QWidget
     ) -> None:
         """Create the dialog. If `node` is given, its daemons and ports are shown first."""
-        about = _("An unchecked cluster service prevents a GO in the reboot check until it is dismissed.")
+        about = _(
+            "A cluster service that the application does not check prevents a GO in the reboot check until you "
+            "dismiss its warning."
+        )
         super().__init__(
             title=_("Unchecked services"), description=about, profile=state.profile, size=_SIZE, parent=parent
         )
@@ -50,9 +53,9 @@ class UncheckedServicesDialog(FormDialog):
         self.add_to_profile_button.clicked.connect(lambda: extend_profile())
         entries = [*self._node_summary(node), *self._open_entries(), *self._dismissed_entries()]
         reason_field = self.add_field("reason", _("Reason for dismissing"), self.reason)
-        listing = FormScrollArea(box(col(*entries, FLEXIBLE_SPACE, gap=14)))
+        listing = FormScrollArea(as_widget(col(*entries, FLEXIBLE_SPACE, gap=14)))
         self.build_layout(stretched(listing), reason_field, buttons=(self.add_to_profile_button,))
-        self.add_to_profile_button.setVisible(any(gap.profile_can_fix for gap in state.gaps))
+        self.add_to_profile_button.setVisible(any(gap.profile_can_fix for gap in state.coverage_gaps))
         if not self.choices:
             reason_field.hide()
             self.review_button.hide()
@@ -60,7 +63,7 @@ class UncheckedServicesDialog(FormDialog):
 
     def make_plan(self) -> Plan:
         keys = [key for key, choice in self.choices.items() if choice.isChecked()]
-        return plan_dismiss(self._state, keys, self.reason.text(), self._user)
+        return plan_dismiss_warnings(self._state, keys, self.reason.text(), self._user)
 
     def validation_error(self) -> str:
         return super().validation_error() if self.choices else ""
@@ -72,27 +75,27 @@ class UncheckedServicesDialog(FormDialog):
         if scan is None or scan.error:
             title = _("Cannot list the services on {node}").format(node=node)
             return [message_row(Severity.UNKNOWN, title, scan.error if scan else "")]
-        daemons = ", ".join(sorted({daemon.process for daemon in scan.daemons})) or DASH
+        daemons = ", ".join(sorted({daemon.process_name for daemon in scan.daemons})) or DASH
         title = _("Cluster daemons on {node}: {daemons}").format(node=node, daemons=daemons)
-        ports = _("TCP ports: {ports}").format(ports=summarize_names(map(str, scan.ports), 30) or DASH)
+        ports = _("TCP ports: {ports}").format(ports=summarize_names(map(str, scan.listening_ports), 30) or DASH)
         return [message_row(Severity.INFO, title, ports)]
 
     def _open_entries(self) -> list[QWidget]:
         entries = []
-        for gaps in group_gaps(open_gaps(self._state)):
+        for gaps in group_gaps(undismissed_gaps(self._state)):
             first = gaps[0]
-            severity = Severity.UNKNOWN if first.blocks else Severity.INFO
-            choices = {gap.key: QCheckBox(gap.subject.replace("&", "&&")) for gap in gaps}
+            severity = Severity.UNKNOWN if first.blocks_reboot_of else Severity.INFO
+            choices = {gap.key: QCheckBox(gap.node_name.replace("&", "&&")) for gap in gaps}
             self.choices |= choices
             self.revalidate_on_change(*choices.values())
-            heading = message_row(severity, gap_title(gaps), join_sentences(first.reason, first.todo))
-            entries.append(box(col(heading, col(*choices.values(), gap=4, margins=(26, 0, 0, 0)), gap=6)))
+            heading = message_row(severity, gap_title(gaps), join_sentences(first.reason, first.advice))
+            entries.append(as_widget(col(heading, col(*choices.values(), gap=4, margins=(26, 0, 0, 0)), gap=6)))
         if not entries and not self._state.discovery.dismissals:
             entries.append(Label(_("No unchecked services found."), "body", "text_secondary", wrap=True))
         return entries
 
     def _dismissed_entries(self) -> list[QWidget]:
-        titles = {gap.key: gap_title([gap]) for gap in self._state.gaps}
+        titles = {gap.key: gap_title([gap]) for gap in self._state.coverage_gaps}
         entries = []
         for key, dismissal in sorted(self._state.discovery.dismissals.items()):
             title = titles.get(key) or _("{key}: dismissed, but no longer detected").format(key=key)
@@ -100,7 +103,7 @@ class UncheckedServicesDialog(FormDialog):
             restore.clicked.connect(lambda _checked=False, key=key: self._restore(key))
             self.restore_buttons[key] = restore
             entries.append(
-                box(
+                as_widget(
                     row(
                         stretched(message_row(Severity.INFO, title, dismissal_text(dismissal))),
                         col(restore, FLEXIBLE_SPACE),
@@ -111,4 +114,4 @@ class UncheckedServicesDialog(FormDialog):
 
     def _restore(self, key: str) -> None:
         self.reject()
-        self.plan_ready.emit(plan_restore(self._state, [key]))
+        self.plan_ready.emit(plan_restore_warnings(self._state, [key]))

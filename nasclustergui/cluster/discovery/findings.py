@@ -13,9 +13,9 @@ from typing import Any
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, Harm
-from nasclustergui.core.units import day_time
-from nasclustergui.machines.daemons.coverage import Gap, GapKind
+from nasclustergui.core.impact import FailureEffect, Harm
+from nasclustergui.core.units import format_day_and_time
+from nasclustergui.machines.daemons.coverage import CoverageGap, CoverageGapKind
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.session.discovery import Dismissal
 from nasclustergui.session.state import ClusterState
@@ -24,10 +24,10 @@ REVIEW_ACTION = "discovery.review"
 MAX_SCAN_AGE = 90.0  # seconds after which a scan is too old to rely on
 
 
-def open_gaps(state: ClusterState) -> list[Gap]:
+def undismissed_gaps(state: ClusterState) -> list[CoverageGap]:
     """Return the gaps that have not been dismissed, starting with those that prevent a GO."""
-    gaps = (gap for gap in state.gaps if gap.key not in state.discovery.dismissals)
-    return sorted(gaps, key=lambda gap: not gap.blocks)
+    gaps = (gap for gap in state.coverage_gaps if gap.key not in state.discovery.dismissals)
+    return sorted(gaps, key=lambda gap: not gap.blocks_reboot_of)
 
 
 def unscanned_nodes(state: ClusterState) -> list[str]:
@@ -49,20 +49,20 @@ def discovery_problems(state: ClusterState) -> Iterator[Problem]:
             text=error,
             action=Action("discovery.read", subject="", label=_("Refresh")),
             subject=node,
-            hidden_if_unreachable=node,
+            hidden_by_outage_of=node,
         )
-    for gaps in group_gaps(open_gaps(state)):
+    for gaps in group_gaps(undismissed_gaps(state)):
         first = gaps[0]
         yield Problem(
             key=f"discovery/{first.key}",
-            severity=Severity.UNKNOWN if first.blocks else Severity.INFO,
+            severity=Severity.UNKNOWN if first.blocks_reboot_of else Severity.INFO,
             title=gap_title(gaps),
             text=_explanation(first, state),
-            todo=tuple(
+            advice=tuple(
                 filter(
                     None,
                     (
-                        first.todo,
+                        first.advice,
                         _("Alternatively, dismiss it with a reason, in the window or with “nasclustergui discovery”."),
                     ),
                 )
@@ -70,46 +70,50 @@ def discovery_problems(state: ClusterState) -> Iterator[Problem]:
             action=Action(
                 REVIEW_ACTION, subject="", label=_("Add or dismiss…") if first.profile_can_fix else _("Dismiss…")
             ),
-            subject=first.subject if len(gaps) == 1 else first.service.name,
+            subject=first.node_name if len(gaps) == 1 else first.service.name,
         )
 
 
-def discovery_effects(state: ClusterState, nodes: Collection[str]) -> Iterator[Effect]:
+def discovery_effects(state: ClusterState, nodes: Collection[str]) -> Iterator[FailureEffect]:
     """Yield the unknown effects of rebooting these nodes. A dismissed gap is listed as harmless."""
     for node in unscanned_nodes(state):
         if node in nodes:
             title = _("{node} has not been scanned for services yet").format(node=node)
-            yield Effect(Harm.UNKNOWN, title, temporary=True)
+            yield FailureEffect(Harm.UNKNOWN, title, temporary=True)
     for node, error in _scan_errors(state).items():
         if node in nodes:
-            yield Effect(Harm.UNKNOWN, _scan_failed_title(node), error)
-    for gap in state.gaps:
-        if gap.blocks.isdisjoint(nodes):
+            yield FailureEffect(Harm.UNKNOWN, _scan_failed_title(node), error)
+    for gap in state.coverage_gaps:
+        if gap.blocks_reboot_of.isdisjoint(nodes):
             continue
         if dismissal := state.discovery.dismissals.get(gap.key):
-            yield Effect(Harm.NONE, gap_title([gap]), dismissal_text(dismissal))
+            yield FailureEffect(Harm.NONE, gap_title([gap]), dismissal_text(dismissal))
         else:
-            todo = join_sentences(gap.todo, _how_to_dismiss(gap.key))
-            yield Effect(Harm.UNKNOWN, gap_title([gap]), _explanation(gap, state), todo)
+            advice = join_sentences(gap.advice, _how_to_dismiss(gap.key))
+            yield FailureEffect(Harm.UNKNOWN, gap_title([gap]), _explanation(gap, state), advice)
 
 
 def dismissed_summary(state: ClusterState) -> str:
     """Return a note on the dismissed services that "Healthy" does not cover, or ""."""
-    names = [gap.service.name for gap in state.gaps if gap.blocks and gap.key in state.discovery.dismissals]
+    names = [
+        gap.service.name
+        for gap in state.coverage_gaps
+        if gap.blocks_reboot_of and gap.key in state.discovery.dismissals
+    ]
     return _("dismissed: {services}").format(services=summarize_names(names)) if names else ""
 
 
-def group_gaps(gaps: Iterable[Gap]) -> list[list[Gap]]:
+def group_gaps(gaps: Iterable[CoverageGap]) -> list[list[CoverageGap]]:
     """Group the gaps that differ only in their node."""
-    groups: dict[tuple[str, str, str], list[Gap]] = {}
+    groups: dict[tuple[str, str, str], list[CoverageGap]] = {}
     for gap in gaps:
-        groups.setdefault((gap.group, gap.reason, gap.todo), []).append(gap)
+        groups.setdefault((gap.key_prefix, gap.reason, gap.advice), []).append(gap)
     return list(groups.values())
 
 
-def gap_title(gaps: Sequence[Gap]) -> str:
+def gap_title(gaps: Sequence[CoverageGap]) -> str:
     """Return the title for gaps of one group."""
-    if gaps[0].kind is GapKind.UNCHECKED_SERVICE:
+    if gaps[0].kind is CoverageGapKind.UNCHECKED_SERVICE:
         title = _("{service} is running on {nodes} but is not checked")
     else:
         title = ngettext(
@@ -117,25 +121,25 @@ def gap_title(gaps: Sequence[Gap]) -> str:
             "{service} has members that are not in the profile: {nodes}",
             len(gaps),
         )
-    return title.format(service=gaps[0].service.name, nodes=summarize_names(gap.subject for gap in gaps))
+    return title.format(service=gaps[0].service.name, nodes=summarize_names(gap.node_name for gap in gaps))
 
 
 def dismissal_text(dismissal: Dismissal) -> str:
     text = _("Dismissed by {who} ({time}): {reason}")
-    return text.format(who=dismissal.by, time=day_time(dismissal.at), reason=dismissal.reason)
+    return text.format(who=dismissal.by, time=format_day_and_time(dismissal.at), reason=dismissal.reason)
 
 
-def gap_data(gap: Gap, dismissal: Dismissal | None) -> dict[str, Any]:
+def gap_data(gap: CoverageGap, dismissal: Dismissal | None) -> dict[str, Any]:
     """Return the gap as JSON data. The field names are stable."""
     return {
         "key": gap.key,
         "kind": gap.kind.value,
         "service": gap.service.id,
-        "node": gap.subject,
+        "node": gap.node_name,
         "title": gap_title([gap]),
         "text": gap.reason,
-        "todo": gap.todo,
-        "blocks": sorted(gap.blocks),
+        "todo": gap.advice,
+        "blocks": sorted(gap.blocks_reboot_of),
         "dismissed": dismissal and {"by": dismissal.by, "at": dismissal.at, "reason": dismissal.reason},
     }
 
@@ -146,14 +150,14 @@ def scan_data(scan: NodeDaemons | None) -> dict[str, Any]:
         return {"daemons": None, "ports": None}
     daemons = [
         {
-            "service": daemon.service,
-            "process": daemon.process,
+            "service": daemon.service_id,
+            "process": daemon.process_name,
             "unit": daemon.unit or None,
             "container": daemon.in_container,
         }
         for daemon in scan.daemons
     ]
-    return {"daemons": daemons, "ports": list(scan.ports)}
+    return {"daemons": daemons, "ports": list(scan.listening_ports)}
 
 
 def _scan_errors(state: ClusterState) -> dict[str, str]:
@@ -165,9 +169,9 @@ def _scan_failed_title(node: str) -> str:
     return _("Cannot list the services on {node}").format(node=node)
 
 
-def _explanation(gap: Gap, state: ClusterState) -> str:
+def _explanation(gap: CoverageGap, state: ClusterState) -> str:
     if state.discovery.dismissals_error:
-        return join_sentences(gap.reason, _("Cannot determine whether this has been dismissed."))
+        return join_sentences(gap.reason, _("Cannot determine whether this warning has been dismissed."))
     return gap.reason
 
 

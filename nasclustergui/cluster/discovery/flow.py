@@ -40,7 +40,7 @@ class DiscoveryFlow(Flow):
             return False
         from nasclustergui.cluster.discovery.dialog import UncheckedServicesDialog
 
-        self._open(
+        self._open_plan_dialog(
             UncheckedServicesDialog(
                 state=self._state,
                 user=self._session.user,
@@ -53,8 +53,8 @@ class DiscoveryFlow(Flow):
 
     def _extend_profile(self) -> None:
         if self._session.file is None:  # For example while a recording is played back; the notice then says so.
-            self.notice.emit(
-                DisplayState.INFO, self._session.profile.recording_notice or _("This cluster has no profile file.")
+            self.toast_requested.emit(
+                DisplayState.INFO, self._session.profile.playback_mode_message or _("This cluster has no profile file.")
             )
         else:
             self.profile_update_requested.emit()

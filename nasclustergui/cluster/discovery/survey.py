@@ -35,7 +35,7 @@ class DiscoveryResult:
     def services(self) -> list[tuple[ClusterService, list[str]]]:
         """Return the running services, each with its nodes."""
         pairs = (
-            (service, [machine.node.name for machine in self.machines if machine.scan.daemons_of(service.id)])
+            (service, [machine.node.name for machine in self.machines if machine.daemon_scan.daemons_of(service.id)])
             for service in known_services()
         )
         return [(service, nodes) for service, nodes in pairs if nodes]
@@ -47,14 +47,15 @@ def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachin
     new = [
         machine
         for machine in named
-        if machine.found_as is not None and (machine.error is None or machine.found_as.confirmed)
+        if machine.source_candidate is not None
+        and (machine.error is None or machine.source_candidate.is_current_member)
     ]
     extended = replace(profile, nodes=(*profile.nodes, *(machine.node for machine in new)))
     additions = []
     if new:
         additions.append(_("Nodes: {nodes}").format(nodes=", ".join(_node_label(machine.node) for machine in new)))
     notes = [note for machine in named for note in _machine_notes(machine)]
-    scans = {machine.node.name: machine.scan for machine in named if machine.error is None}
+    scans = {machine.node.name: machine.daemon_scan for machine in named if machine.error is None}
     for subsystem, module in discovery_modules():
         if hasattr(module, "extend_profile"):
             detections = {
@@ -89,18 +90,20 @@ def accept_host_key(profile: Profile, node: NodeProfile, error: HostKeyUnknown) 
 
 def _without_duplicates(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachine]:
     """Drop failed attempts at a second address of a visited machine, such as one on a storage network."""
-    visited = {host for machine in machines if machine.error is None for host in machine.hosts}
+    visited = {host for machine in machines if machine.error is None for host in machine.names_and_addresses}
     return [
         candidate
         for candidate in machines
-        if candidate.error is None or candidate.found_as is None or visited.isdisjoint(candidate.hosts)
+        if candidate.error is None
+        or candidate.source_candidate is None
+        or visited.isdisjoint(candidate.names_and_addresses)
     ]
 
 
 def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachine]:
     """Name the new machines after their host names and sort them by name."""
-    named = [machine for machine in machines if machine.found_as is None]
-    discovered = (machine for machine in machines if machine.found_as is not None)
+    named = [machine for machine in machines if machine.source_candidate is None]
+    discovered = (machine for machine in machines if machine.source_candidate is not None)
     for machine in sorted(discovered, key=lambda candidate: candidate.hostname or candidate.node.name):
         name = unused_node_name(machine.hostname or machine.node.name, (candidate.node.name for candidate in named))
         named.append(replace(machine, node=replace(machine.node, name=name)))
@@ -108,13 +111,13 @@ def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachi
 
 
 def _machine_notes(machine: DiscoveredMachine) -> list[str]:
-    if machine.error is None or machine.found_as is None:
+    if machine.error is None or machine.source_candidate is None:
         return list(machine.detection_errors.values())
     note = _("{service} lists {node}, which could not be scanned: {error}")
-    if not machine.found_as.confirmed:
+    if not machine.source_candidate.is_current_member:
         note = _("{service} lists {node}, which could not be scanned and was left out: {error}")
     error = str(machine.error).removeprefix(f"{machine.node.name}: ")
-    return [note.format(service=machine.found_as.found_by, node=_node_label(machine.node), error=error)]
+    return [note.format(service=machine.source_candidate.found_by_service, node=_node_label(machine.node), error=error)]
 
 
 def _node_label(node: NodeProfile) -> str:

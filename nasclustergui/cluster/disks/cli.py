@@ -13,8 +13,8 @@ from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.units import DASH, size
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.units import DASH, format_size
 from nasclustergui.machines.block_devices.model import BrickDiskSpec, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_wipe_disk
 from nasclustergui.machines.block_devices.text import describe_contents, state_label
@@ -24,8 +24,8 @@ from nasclustergui.session.session import Session
 def list_disks(session: Session, options: Namespace) -> Exit:
     """Print one line per disk, and the errors of the nodes that could not be surveyed."""
     require_known_nodes(session, options.names)
-    readers = {name: partial(session.machines.survey_disks, name) for name in options.names or session.nodes}
-    results = run_without_progress("disks", partial(gather, readers))
+    readers = {name: partial(session.nodes_manager.survey_disks, name) for name in options.names or session.nodes}
+    results = run_without_progress("disks", partial(gather_outcomes, readers))
     errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
     surveys = [result for result in results.values() if isinstance(result, DiskSurvey)]
     disks = [(survey.node, device) for survey in surveys for device in survey.devices]
@@ -45,7 +45,7 @@ def prepare(session: Session, options: Namespace) -> Exit:
     specs = [
         BrickDiskSpec(
             device=name,
-            mount_point=mount_point or survey.default_mount_point(survey.find(name)),
+            mount_point=mount_point or survey.default_mount_point(survey.require_device(name)),
             thin=options.thin,
             replaces_disk=options.replace,
         )
@@ -61,12 +61,12 @@ def wipe(session: Session, options: Namespace) -> Exit:
 
 def _read_survey(session: Session, node: str) -> DiskSurvey:
     require_known_nodes(session, [node], field="name")
-    return run_without_progress("disks", partial(session.machines.survey_disks, node))
+    return run_without_progress("disks", partial(session.nodes_manager.survey_disks, node))
 
 
 def _disk_line(node: str, device: SurveyedDevice) -> tuple[str, ...]:
     status = state_label(device.state)
-    return (node, device.path, size(device.size), device.serial or DASH, status, describe_contents(device))
+    return (node, device.path, format_size(device.size), device.serial or DASH, status, describe_contents(device))
 
 
 def _disk_data(node: str, device: SurveyedDevice) -> dict[str, object]:
@@ -77,7 +77,7 @@ def _disk_data(node: str, device: SurveyedDevice) -> dict[str, object]:
         "model": device.model,
         "serial": device.serial,
         "wwn": device.wwn,
-        "links": list(device.links),
+        "links": list(device.udev_symlinks),
         "state": device.state.value,
-        "evidence": [{"kind": finding.kind.value, "detail": finding.detail} for finding in device.evidence],
+        "evidence": [{"kind": finding.kind.value, "detail": finding.detail} for finding in device.findings],
     }

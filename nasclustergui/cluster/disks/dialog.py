@@ -45,13 +45,13 @@ class PrepareDiskDialog(FormDialog):
         )
 
     def _fill_defaults(self) -> None:
-        device = self._survey.find(self.disk_box.currentData())
+        device = self._survey.require_device(self.disk_box.currentData())
         self.mount_point.setText(self._survey.default_mount_point(device))
         if device.preparation is not None:
             self.thin_box.setChecked(device.preparation.thin)
 
     def make_plan(self) -> Plan:
-        device = self._survey.find(self.disk_box.currentData())
+        device = self._survey.require_device(self.disk_box.currentData())
         spec = BrickDiskSpec(
             device=device.path,
             mount_point=self.mount_point.text().strip().removesuffix("/"),

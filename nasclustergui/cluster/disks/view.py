@@ -61,7 +61,7 @@ class DiskActionBar(ActionBar):
         if isinstance(result, NasError):
             self._show_survey(None, _("The contents of the disks are unknown. {error}").format(error=result))
         else:
-            self._show_survey(result, "")
+            self._show_survey(result, unavailable_reason="")
 
     def _show_survey(self, survey: DiskSurvey | None, unavailable_reason: str) -> None:
         self.survey = survey
@@ -76,7 +76,7 @@ class DiskActionBar(ActionBar):
             self.prepare_button.set_enabled(False, self._unavailable_reason)
             self.wipe_button.set_enabled(False, self._unavailable_reason)
             return
-        device = survey.at_path(self._selected_path)
+        device = survey.device_at_path(self._selected_path)
         self.set_status(f"{device.name}: {describe_contents(device)}" if device else "")
         self.prepare_button.set_enabled(bool(survey.preparable_devices), _("This node has no blank disk."))
         wipe_blocker = _wipe_blocker(survey, device)
@@ -100,5 +100,5 @@ def _wipe_blocker(survey: DiskSurvey, device: SurveyedDevice | None) -> str:
     try:
         check_wipeable(survey, device)
     except InvalidInput as error:
-        return error.with_hint
+        return error.message_with_hint
     return ""

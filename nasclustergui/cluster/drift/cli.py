@@ -16,7 +16,7 @@ from nasclustergui.cluster.drift.table import drift_columns, drift_data, drift_e
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -40,7 +40,7 @@ def drift(session: Session, options: Namespace) -> Exit:
         print_json({"differences": [drift_data(item) for item in report.drifts]})
     else:
         _print_report(report)
-    severities = {item.severity for item in report.unignored}
+    severities = {item.severity for item in report.unignored_drifts}
     if severities - {Severity.UNKNOWN}:
         return Exit.FAILED
     return Exit.UNREACHABLE if severities else Exit.OK
@@ -51,7 +51,7 @@ def _run_with_follow_up(session: Session, plan: Plan, options: Namespace) -> Exi
     code = run_plan_command(session, plan, options)
     if code is Exit.OK and not (options.dry_run or options.script):
         for text, _action in filter(None, (item.next_action(plan) for item in subsystems())):
-            print_note(text)
+            print_stderr(text)
     return code
 
 

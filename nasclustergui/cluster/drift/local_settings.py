@@ -11,8 +11,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping
-from nasclustergui.core.store_kind import StoreKind, cluster_store
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.session import shared_settings
@@ -23,22 +23,22 @@ DRIFT_KEY = "settings/local"
 
 def read_local_settings_drift(cluster: Cluster, job: Job) -> tuple[Drift, ...]:
     """Report the local settings of a cluster that has a store by now. Raises NasError."""
-    store = cluster_store(cluster.profile)
+    store = cluster_store_kind(cluster.profile)
     if store is None or not (local := shared_settings.read_local(cluster.profile.name, prefix="")):
         return ()
     existing = (cluster.key_value_store().get(key, job=job) for key in local)
     shared = {item.key.decode(): item.text for item in existing if item is not None}
     explanation = _(
-        "They were saved before the cluster had {store}, and are no longer in effect. "
-        "Adopt them to share them with all administrators, or enforce to discard them."
+        "These settings were saved before the cluster had {store}, and are no longer in effect. "
+        "Adopt them to share them with all administrators, or use “Enforce” to discard them."
     )
     drift = Drift(
         key=DRIFT_KEY,
         setting=_("Settings on this workstation"),
         file_value=ngettext("{n} setting", "{n} settings", len(local)).format(n=len(local)),
         explanation=explanation.format(store=store.label),
-        enforce=partial(plan_discard_local_settings, local),
-        adopt=partial(plan_share_local_settings, local, shared, store),
+        enforce_plan_factory=partial(plan_discard_local_settings, local),
+        adopt_plan_factory=partial(plan_share_local_settings, local, shared, store),
     )
     return (drift,)
 
@@ -51,7 +51,7 @@ def plan_share_local_settings(
     for key, text in sorted(local.items()):
         if key not in shared:
             title = _("Write {key} to {store}").format(key=key, store=store.label)
-            steps.append(write_step(store, title, Txn.if_unchanged(Put(key, text), 0)))
+            steps.append(store_write_step(store, title, Txn.if_unchanged(Put(key, text), 0)))
         is_lost = shared.get(key, text) != text
         deletion = _delete_step(key, cluster)
         steps.append(replace(deletion, risk=Risk.CAUTION) if is_lost else as_bookkeeping(deletion))
@@ -64,16 +64,18 @@ def plan_share_local_settings(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        touches=("monitoring", "drift"),
+        affected_resources=("monitoring", "drift"),
     )
 
 
 def plan_discard_local_settings(local: Mapping[str, str], cluster: str) -> Plan:
     steps = tuple(replace(_delete_step(key, cluster), risk=Risk.CAUTION) for key in sorted(local))
-    return Plan(title=_("Discard this workstation's settings"), cluster=cluster, steps=steps, touches=("drift",))
+    return Plan(
+        title=_("Discard this workstation's settings"), cluster=cluster, steps=steps, affected_resources=("drift",)
+    )
 
 
 def _delete_step(key: str, cluster: str) -> Step:
     title = _("Delete {key} on this workstation").format(key=key)
-    step = shared_settings.put(title, key, value=None, store=None, cluster=cluster)
-    return replace(step, undo=None, undo_postconditions=(), undo_text=_("Cannot be undone"))
+    step = shared_settings.put_step(title, key, value=None, store=None, cluster=cluster)
+    return replace(step, undo_command=None, undo_postconditions=(), undo_text=_("Cannot be undone"))

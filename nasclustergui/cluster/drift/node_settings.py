@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resource_paths import resource_path
@@ -70,7 +70,7 @@ def read_node_drift(session: Session, job: Job) -> Iterator[Drift]:
     """Yield the drift of all nodes, including an entry for each node that does not respond."""
     config = read_central_config(session, job)
     command = shell(_READ_SETTINGS_SCRIPT, config.value(TIMEZONE_KEY), *PACKAGES)
-    results = gather({name: partial(_read_settings, session, name, command) for name in session.nodes}, job)
+    results = gather_outcomes({name: partial(_read_settings, session, name, command) for name in session.nodes}, job)
     for name, answer in results.items():
         if isinstance(answer, NasError):
             yield not_compared_drift(name, answer)
@@ -119,7 +119,7 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], config: CentralConfig)
         if key
         else next(item.timezone for item in machines.values() if item.timezone_checksum == most_common_checksum)
     )
-    reason = _("Its log timestamps are misleading, and scheduled jobs run at a different time.")
+    reason = _("The node's log timestamps are misleading, and its scheduled jobs run at a different time.")
     for node, machine in machines.items():
         desired_rules = machine.desired_timezone_checksum if key else ""
         if machine.timezone_checksum != (desired_rules or most_common_checksum):
@@ -130,8 +130,8 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], config: CentralConfig)
                 desired_value=zone,
                 running_value=machine.timezone,
                 explanation=reason,
-                enforce=partial(plan_set_timezone, node, zone, machine.timezone),
-                adopt=config.adopt_planner(TIMEZONE_KEY, machine.timezone),
+                enforce_plan_factory=partial(plan_set_timezone, node, zone, machine.timezone),
+                adopt_plan_factory=config.write_plan_factory(TIMEZONE_KEY, machine.timezone),
             )
 
 
@@ -140,7 +140,7 @@ def _unknown_timezone_drift(machines: Mapping[str, NodeSettings], zone: str) -> 
     nodes = [node for node, machine in machines.items() if not machine.desired_timezone_checksum]
     if zone and nodes:
         message = _("Time zone “{zone}” does not exist on {nodes}.").format(zone=zone, nodes=summarize_names(nodes))
-        hint = _("Correct the key, or install tzdata or tzdata-legacy.")
+        hint = _("Correct the cluster's time zone setting, or install tzdata or tzdata-legacy.")
         yield not_compared_drift(TIMEZONE_KEY.removeprefix(CONFIG_PREFIX), NasError(message, hint=hint))
 
 
@@ -159,26 +159,26 @@ def plan_set_timezone(node: str, zone: str, before: str, cluster: str) -> Plan:
         driver="nodes",
         risk=Risk.SAFE,
         undo_text=_("Reversible"),
-        undo=undo_command,
+        undo_command=undo_command,
     )
-    step = step.verified_by(_timezone_is(zone), undo=[_timezone_is(before)])
+    step = step.with_postconditions(_timezone_is(zone), after_undo=[_timezone_is(before)])
     consequence = Consequence(Severity.INFO, _("Running programs keep the old time zone until they are restarted"))
     undo = _("The previous time zone is restored.")
-    touches = (resource_path("node", node, "system"),)
+    affected_resources = (resource_path("node", node, "system"),)
     return Plan(
         title=step.title,
         cluster=cluster,
         steps=(step,),
         consequences=(consequence,),
-        undo=undo,
-        touches=touches,
-        seconds=1.0,
+        undo_text=undo,
+        affected_resources=affected_resources,
+        estimated_seconds=1.0,
         icon="clock",
     )
 
 
 def _timezone_is(zone: str) -> Postcondition:
-    same_rules = Command(("cmp", "--", "/etc/localtime", f"/usr/share/zoneinfo/{zone}"), root=False)
+    same_rules = Command(("cmp", "--", "/etc/localtime", f"/usr/share/zoneinfo/{zone}"), needs_root=False)
     return command_succeeds(_("The time zone is {zone}").format(zone=zone), same_rules)
 
 
@@ -221,7 +221,9 @@ def _read_samba_drift(
     servers = {name: SambaIdentity(machine.workgroup) for name, machine in machines.items() if machine.workgroup}
     if session.playback is None:  # Earlier recordings have only the workgroup.
         names = [name for name, machine in machines.items() if machine.workgroup is not None]
-        for name, answer in gather({name: partial(read_identity, session.nodes[name]) for name in names}, job).items():
+        for name, answer in gather_outcomes(
+            {name: partial(read_identity, session.nodes[name]) for name in names}, job
+        ).items():
             if isinstance(answer, NasError):
                 servers.pop(name, None)
                 yield not_compared_drift(f"Samba, {name}", answer)

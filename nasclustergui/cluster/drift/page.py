@@ -17,8 +17,8 @@ class DriftPage(Page):
         self.set_page_layout(PageLayout(_("Drift"), [Tab("drift", _("Drift"), section)]))
         self.set_subtitle(_("Where the nodes differ from the desired configuration"))
         section.plan_proposed.connect(self.plan_proposed)
-        section.notice.connect(self.notice)
-        section.command.connect(self.command)
+        section.toast_requested.connect(self.toast_requested)
+        section.command_requested.connect(self.command_requested)
 
     def run_action(self, action: str) -> bool:
         """Accept "alerts.drift", which only shows the page."""

@@ -10,12 +10,12 @@ import json
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from nasclustergui.core.clock import note_response_time
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.clock import note_response_timestamp
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.drift import Drift
-from nasclustergui.core.masking import HIDDEN, is_secret_name
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name
 from nasclustergui.recording.answers import dump_masked
-from nasclustergui.recording.file import parsing_recording
+from nasclustergui.recording.file import translate_parse_errors
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
 
@@ -39,18 +39,20 @@ def record_drift(recorder: Recorder, drifts: Iterable[Drift]) -> None:
 
 def replay_drift(playback: Playback) -> RecordedDrift | None:
     """Return the comparison that was made shortly before the playback position, or None if there was none."""
-    answer = playback.answer(SOURCE, REQUEST)
+    answer = playback.latest_answer(SOURCE, REQUEST)
     if answer is None or playback.clock.now() - answer.until > MAX_AGE:
         return None
-    note_response_time(answer.until)
-    with parsing_recording():
-        drifts = (from_plain(Drift, entry | {"enforce": None, "adopt": None}) for entry in json.loads(answer.body))
+    note_response_timestamp(answer.until)
+    with translate_parse_errors():
+        drifts = (from_json_data(Drift, entry | {"enforce": None, "adopt": None}) for entry in json.loads(answer.body))
         return RecordedDrift(tuple(drifts), answer.until)
 
 
 def _without_plans_and_secrets(drift: Drift) -> Drift:
-    drift = drift._replace(enforce=None, adopt=None)
+    drift = drift._replace(enforce_plan_factory=None, adopt_plan_factory=None)
     if is_secret_name(drift.setting):
-        ignored = drift.ignored and drift.ignored._replace(values=())
-        return drift._replace(desired_value=HIDDEN, file_value=HIDDEN, running_value=HIDDEN, ignored=ignored)
+        ignored = drift.ignore_entry and drift.ignore_entry._replace(values=())
+        return drift._replace(
+            desired_value=SECRET_MASK, file_value=SECRET_MASK, running_value=SECRET_MASK, ignore_entry=ignored
+        )
     return drift

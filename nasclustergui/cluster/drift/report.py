@@ -14,18 +14,18 @@ from nasclustergui.cluster.drift.node_settings import not_compared_drift
 from nasclustergui.cluster.drift.recording import RecordedDrift, record_drift, replay_drift
 from nasclustergui.cluster.reboot.drift import unit_drifts
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.drift import Drift, Ignored
+from nasclustergui.core.drift import Drift, DriftIgnoreEntry
 from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import plan_time
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.local.files import read_limited, save_text
 from nasclustergui.local.paths import data_dir
-from nasclustergui.recording.retention import cluster_folder
+from nasclustergui.recording.retention import cluster_recordings_dir
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session import shared_settings
 from nasclustergui.session.session import Session
@@ -53,9 +53,9 @@ class DriftReport(NamedTuple):
         raise NotFound(_("There is no drift with the ID “{key}”.").format(key=key), field="key")
 
     @property
-    def unignored(self) -> tuple[Drift, ...]:
+    def unignored_drifts(self) -> tuple[Drift, ...]:
         """The entries that are not ignored."""
-        return tuple(item for item in self.drifts if not item.ignored)
+        return tuple(item for item in self.drifts if not item.ignore_entry)
 
 
 def read_drift(session: Session, state: ClusterState, job: Job) -> DriftReport:
@@ -76,10 +76,10 @@ def _recorded_report(session: Session, state: ClusterState, recorded: RecordedDr
     """Return a recorded comparison. Only the sources that had drift are compared again, to obtain their plans."""
     sources = {drift.key.partition("/")[0] for drift in recorded.drifts}
     tasks = {item.name: item.run for item in _comparisons(session, state) if item.source in sources}
-    answers = (answer for answer in gather(tasks, job).values() if not isinstance(answer, NasError))
+    answers = (answer for answer in gather_outcomes(tasks, job).values() if not isinstance(answer, NasError))
     compared = {drift.key: drift for answer in answers for drift in answer}
     drifts = (_with_plans_of(drift, compared.get(drift.key, drift)) for drift in recorded.drifts)
-    return DriftReport(tuple(drifts), recorded.compared_at, cluster_store(session.profile))
+    return DriftReport(tuple(drifts), recorded.compared_at, cluster_store_kind(session.profile))
 
 
 def _with_plans_of(drift: Drift, other: Drift) -> Drift:
@@ -89,7 +89,7 @@ def _with_plans_of(drift: Drift, other: Drift) -> Drift:
     """
     if drift.values == other.values:
         drift = drift._replace(setting=other.setting, explanation=other.explanation)
-    return drift._replace(enforce=other.enforce, adopt=other.adopt)
+    return drift._replace(enforce_plan_factory=other.enforce_plan_factory, adopt_plan_factory=other.adopt_plan_factory)
 
 
 class _Comparison(NamedTuple):
@@ -114,24 +114,30 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
 
 def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     tasks: dict[str, Callable[[Job], Any]] = {item.name: item.run for item in _comparisons(session, state)}
-    results = gather({**tasks, KEY_PREFIX: lambda inner: shared_settings.read(session, KEY_PREFIX, inner)}, job)
+    results = gather_outcomes(
+        {**tasks, KEY_PREFIX: lambda inner: shared_settings.read(session, KEY_PREFIX, inner)}, job
+    )
     stored_settings = results.pop(KEY_PREFIX)
     ignored = (
-        {} if isinstance(stored_settings, NasError) else shared_settings.parse(stored_settings, "ignored/", Ignored)[0]
+        {}
+        if isinstance(stored_settings, NasError)
+        else shared_settings.parse(stored_settings, "ignored/", DriftIgnoreEntry)[0]
     )
     drifts: list[Drift] = []
     for name, answer in results.items():
         drifts += (not_compared_drift(name, answer),) if isinstance(answer, NasError) else answer
     since = _first_seen(session, drifts)
-    annotated = [item._replace(since=since.get(item.key), ignored=_ignore_entry(item, ignored)) for item in drifts]
-    annotated.sort(key=lambda item: (bool(item.ignored), -item.severity))
-    return DriftReport(tuple(annotated), wall_time(), cluster_store(session.profile))
+    annotated = [
+        item._replace(first_seen_at=since.get(item.key), ignore_entry=_ignore_entry(item, ignored)) for item in drifts
+    ]
+    annotated.sort(key=lambda item: (bool(item.ignore_entry), -item.severity))
+    return DriftReport(tuple(annotated), wall_time(), cluster_store_kind(session.profile))
 
 
 def _subsystem_drift(session: Session, state: ClusterState, subsystem: Subsystem[Any, Any], job: Job) -> list[Drift]:
     subsystem_state = state.state_of(subsystem)
-    if subsystem.has_state and (subsystem_state is None or subsystem.id in state.errors):
-        raise state.errors.get(subsystem.id) or NasError(_("No data has been read yet."))
+    if subsystem.has_state and (subsystem_state is None or subsystem.id in state.read_errors):
+        raise state.read_errors.get(subsystem.id) or NasError(_("No data has been read yet."))
     drifts: list[Drift] = []
     try:
         drifts.extend(subsystem.drifts(subsystem_state, session.manager(subsystem), session, job))
@@ -140,7 +146,7 @@ def _subsystem_drift(session: Session, state: ClusterState, subsystem: Subsystem
     return drifts
 
 
-def _ignore_entry(drift: Drift, known: Mapping[str, Ignored]) -> Ignored | None:
+def _ignore_entry(drift: Drift, known: Mapping[str, DriftIgnoreEntry]) -> DriftIgnoreEntry | None:
     """Return the ignore entry, but only if the values are still the ones that were ignored."""
     entry = known.get(drift.key)
     return entry if entry and entry.values == drift.values else None
@@ -150,7 +156,7 @@ def _first_seen(session: Session, drifts: Iterable[Drift]) -> Mapping[str, float
     """Return when this workstation first saw each drift. Old entries are kept while anything cannot be compared."""
     if session.playback is not None:
         return {}
-    path = data_dir() / "differences" / f"{cluster_folder(session.profile.name).name}.json"
+    path = data_dir() / "differences" / f"{cluster_recordings_dir(session.profile.name).name}.json"
     known: dict[str, float] = {}
     with suppress(OSError, ValueError):
         known = {
@@ -172,12 +178,12 @@ def _first_seen(session: Session, drifts: Iterable[Drift]) -> Mapping[str, float
 
 def plan_enforce(report: DriftReport, key: str, cluster: str) -> Plan:
     """Plan to apply the desired value to the node. Raises NotFound or InvalidInput."""
-    return _build_remedy(report.get(key), report.get(key).enforce, cluster)
+    return _build_remedy(report.get(key), report.get(key).enforce_plan_factory, cluster)
 
 
 def plan_adopt(report: DriftReport, key: str, cluster: str) -> Plan:
     """Plan to make the node's value the desired one. Raises NotFound or InvalidInput."""
-    return _build_remedy(report.get(key), report.get(key).adopt, cluster)
+    return _build_remedy(report.get(key), report.get(key).adopt_plan_factory, cluster)
 
 
 def _build_remedy(drift: Drift, build: Callable[[str], Plan] | None, cluster: str) -> Plan:
@@ -200,7 +206,7 @@ def plan_ignore(report: DriftReport, key: str, user: str, reason: str, cluster: 
         report,
         drift,
         title,
-        value=Ignored(user, plan_time(), reason.strip(), drift.values),
+        value=DriftIgnoreEntry(user, plan_time(), reason.strip(), drift.values),
         consequence=consequence,
         cluster=cluster,
     )
@@ -209,7 +215,7 @@ def plan_ignore(report: DriftReport, key: str, user: str, reason: str, cluster: 
 def plan_unignore(report: DriftReport, key: str, cluster: str) -> Plan:
     """Plan to stop ignoring a drift. Raises NotFound."""
     drift = report.get(key)
-    if drift.ignored is None:
+    if drift.ignore_entry is None:
         raise NotFound(_("This drift is not ignored."), field="key")
     title = _("Stop ignoring: {setting}").format(setting=drift.name)
     return _ignore_plan(
@@ -223,18 +229,23 @@ def plan_unignore(report: DriftReport, key: str, cluster: str) -> Plan:
 
 
 def _ignore_plan(
-    report: DriftReport, drift: Drift, title: str, value: Ignored | None, consequence: Consequence, cluster: str
+    report: DriftReport,
+    drift: Drift,
+    title: str,
+    value: DriftIgnoreEntry | None,
+    consequence: Consequence,
+    cluster: str,
 ) -> Plan:
     key = f"{KEY_PREFIX}ignored/{drift.key}"
-    step = shared_settings.put(title, key, value, before=drift.ignored, store=report.store, cluster=cluster)
+    step = shared_settings.put_step(title, key, value, before=drift.ignore_entry, store=report.store, cluster=cluster)
     undo = _("The previous value is restored.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
         consequences=(consequence,),
-        undo=undo,
-        touches=("drift",),
-        seconds=1.0,
+        undo_text=undo,
+        affected_resources=("drift",),
+        estimated_seconds=1.0,
         icon="git-compare",
     )

@@ -15,7 +15,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.keyvalue.central_config import NETBIOS_NAME_KEY, WORKGROUP_KEY, CentralConfig
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
@@ -47,7 +47,7 @@ def samba_drift(servers: Mapping[str, SambaIdentity], config: CentralConfig) -> 
     for drift in (*_workgroup_drift(servers, config), *_netbios_name_drift(servers, config)):
         if servers[drift.node].is_in_domain:
             reason = _("The node belongs to a Windows domain. Changing this name would break its membership.")
-            yield drift._replace(enforce=None, explanation=reason)
+            yield drift._replace(enforce_plan_factory=None, explanation=reason)
         else:
             yield drift
 
@@ -63,8 +63,8 @@ def _workgroup_drift(servers: Mapping[str, SambaIdentity], config: CentralConfig
                 desired_value=desired,
                 file_value=server.workgroup,
                 explanation=_("Windows clients look for the node in a different workgroup."),
-                enforce=partial(plan_set_samba_name, WORKGROUP_KEY, {node: server.workgroup}, desired),
-                adopt=config.adopt_planner(WORKGROUP_KEY, server.workgroup),
+                enforce_plan_factory=partial(plan_set_samba_name, WORKGROUP_KEY, {node: server.workgroup}, desired),
+                adopt_plan_factory=config.write_plan_factory(WORKGROUP_KEY, server.workgroup),
             )
 
 
@@ -85,8 +85,8 @@ def _netbios_name_drift(servers: Mapping[str, SambaIdentity], config: CentralCon
             desired_value=desired,
             file_value=name,
             explanation=_("All CTDB nodes must present the cluster's name to Windows clients."),
-            enforce=partial(plan_set_samba_name, NETBIOS_NAME_KEY, renamed, desired),
-            adopt=config.adopt_planner(NETBIOS_NAME_KEY, name),
+            enforce_plan_factory=partial(plan_set_samba_name, NETBIOS_NAME_KEY, renamed, desired),
+            adopt_plan_factory=config.write_plan_factory(NETBIOS_NAME_KEY, name),
         )
 
 
@@ -105,7 +105,7 @@ def plan_set_samba_name(key: str, current_names: Mapping[str, str], name: str, c
         title = _("Set the NetBIOS name of {node} to {name}")
         result = _("Samba is configured with the NetBIOS name {name}")
     parameter = _PARAMETERS[key]
-    script = compact_script("share", "set_samba_name.sh")
+    script = load_compact_script("share", "set_samba_name.sh")
     read_back = Command(("testparm", "-s", f"--parameter-name={parameter}"))
     steps = tuple(
         Step(
@@ -115,8 +115,8 @@ def plan_set_samba_name(key: str, current_names: Mapping[str, str], name: str, c
             driver="nodes",
             risk=Risk.CAUTION,
             undo_text=_("Reversible"),
-            undo=shell(script, parameter, previous),
-            postconditions=(command_succeeds(result.format(name=name), read_back, output=name.upper()),),
+            undo_command=shell(script, parameter, previous),
+            postconditions=(command_succeeds(result.format(name=name), read_back, expected_output=name.upper()),),
         )
         for node, previous in current_names.items()
     )
@@ -127,9 +127,9 @@ def plan_set_samba_name(key: str, current_names: Mapping[str, str], name: str, c
         cluster=cluster,
         steps=steps,
         consequences=(Consequence(Severity.INFO, reloads, _("Open files are unaffected.")),),
-        undo=_("The previous file is kept as smb.conf.old."),
-        touches=tuple(resource_path("node", node, "system") for node in current_names),
-        seconds=3.0 * len(steps),
+        undo_text=_("The previous file is kept as smb.conf.old."),
+        affected_resources=tuple(resource_path("node", node, "system") for node in current_names),
+        estimated_seconds=3.0 * len(steps),
         icon="file-text",
-        rollback=True,
+        rollback_on_failure=True,
     )

@@ -23,7 +23,7 @@ def drift_columns() -> Sequence[Column[Drift]]:
         Column(_("Running"), lambda drift: drift.running_value or None, width=190),
         Column(
             _("Since"),
-            lambda drift: exact_time(drift.since) if drift.since else None,
+            lambda drift: exact_time(drift.first_seen_at) if drift.first_seen_at else None,
             width=120,
             hide_below_width=900,
             sort_by=_first_seen,
@@ -33,12 +33,12 @@ def drift_columns() -> Sequence[Column[Drift]]:
 
 
 def _first_seen(drift: Drift) -> float | None:
-    return drift.since
+    return drift.first_seen_at
 
 
 def drift_status(drift: Drift) -> tuple[str, str]:
     """Return the display state and the label for the Status column."""
-    if drift.ignored:
+    if drift.ignore_entry:
         return DisplayState.STOPPED, _("Ignored")
     labels = {Severity.UNKNOWN: _("Unknown"), Severity.INFO: _("Information")}
     return drift.severity.name.lower(), labels.get(drift.severity, _("Drifted"))
@@ -47,8 +47,8 @@ def drift_status(drift: Drift) -> tuple[str, str]:
 def drift_explanation(drift: Drift) -> str:
     """Return the consequence of the drift, and who ignores it and why."""
     ignored_by = (
-        _("Ignored by {person}: {reason}").format(person=drift.ignored.by, reason=drift.ignored.reason)
-        if drift.ignored
+        _("Ignored by {person}: {reason}").format(person=drift.ignore_entry.by, reason=drift.ignore_entry.reason)
+        if drift.ignore_entry
         else ""
     )
     return join_sentences(drift.explanation, ignored_by)
@@ -60,6 +60,10 @@ def drift_data(drift: Drift) -> dict[str, Any]:
     result = {name: getattr(drift, field_name(Drift, name)) or None for name in names} | {
         "severity": drift.severity.name.lower()
     }
-    result["ways"] = [name for name, planner in (("enforce", drift.enforce), ("adopt", drift.adopt)) if planner]
-    ignored = drift.ignored
+    result["ways"] = [
+        name
+        for name, planner in (("enforce", drift.enforce_plan_factory), ("adopt", drift.adopt_plan_factory))
+        if planner
+    ]
+    ignored = drift.ignore_entry
     return result | {"ignored": ignored and {"by": ignored.by, "at": ignored.at, "reason": ignored.reason}}

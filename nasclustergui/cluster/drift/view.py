@@ -23,7 +23,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.plans.form import PlanForm
@@ -40,9 +40,9 @@ COMPARE_TIMEOUT_MS = 60_000
 class DriftSection(ActionTable):
     """The table of configuration drift. Update it with `set_state`."""
 
-    filter_hint = N_("Filter drift")
+    filter_placeholder = N_("Filter drift")
 
-    def __init__(self, session: Session, jobs: Jobs) -> None:
+    def __init__(self, session: Session, jobs: JobRunner) -> None:
         self._cluster_state = ClusterState(session.profile)
         # Compare again once every subsystem has been read after this Unix time; 0 if no comparison is due. The initial
         # value lies in the distant past, so the first comparison follows the first complete state.
@@ -51,44 +51,44 @@ class DriftSection(ActionTable):
             # The ID "edit" makes this the table's default action.
             RowAction(
                 id="edit",
-                button=True,
+                has_button=True,
                 text=_("Enforce…"),
                 icon="check",
-                make=plan_enforce,
-                applies_to=lambda drift: drift.enforce,
+                plan_or_dialog_factory=plan_enforce,
+                applies_to=lambda drift: drift.enforce_plan_factory,
             ),
             RowAction(
                 id="adopt",
-                button=True,
+                has_button=True,
                 text=_("Adopt…"),
                 icon="hand",
-                make=plan_adopt,
-                applies_to=lambda drift: drift.adopt,
+                plan_or_dialog_factory=plan_adopt,
+                applies_to=lambda drift: drift.adopt_plan_factory,
             ),
             RowAction(
                 id="show",
-                button=True,
+                has_button=True,
                 text=_("Show"),
                 icon="arrow-right",
-                make=None,
+                plan_or_dialog_factory=None,
                 applies_to=lambda drift: drift.repair_action,
             ),
             RowAction(
                 id="ignore",
-                group="ignore",
+                menu_group="ignore",
                 text=_("Ignore…"),
                 icon="bell-off",
-                make=IgnoreDriftDialog,
-                applies_to=lambda drift: not drift.ignored,
+                plan_or_dialog_factory=IgnoreDriftDialog,
+                applies_to=lambda drift: not drift.ignore_entry,
                 extra_args=(session.user,),
             ),
             RowAction(
                 id="unignore",
-                group="ignore",
+                menu_group="ignore",
                 text=_("Stop ignoring…"),
                 icon="bell",
-                make=plan_unignore,
-                applies_to=lambda drift: drift.ignored,
+                plan_or_dialog_factory=plan_unignore,
+                applies_to=lambda drift: drift.ignore_entry,
             ),
         )
         tree = build_table(_("Drift"), drift_columns(), flat=True)
@@ -97,10 +97,10 @@ class DriftSection(ActionTable):
             profile=session.profile,
             loading_text=_("Comparing…"),
             tree=tree,
-            rows=_rows,
+            rows_factory=_rows,
             actions=actions,
         )
-        self.report_query = self.add_query(
+        self.report_query = self.add_polled_query(
             lambda opened, job: read_drift(opened, self._cluster_state, job),
             self._show,
             self.stack,
@@ -110,17 +110,17 @@ class DriftSection(ActionTable):
         self._pane = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
         self._pane.hide()
         self.details_pane = self._pane
-        tree.row_changed.connect(self._show_details)
-        self.action_requested.connect(lambda _action, row: self.command.emit(row.data.repair_action.command))
+        tree.current_row_changed.connect(self._show_details)
+        self.action_requested.connect(lambda _action, row: self.command_requested.emit(row.data.repair_action.command))
 
     def set_state(self, state: ClusterState) -> None:
         """Take the latest cluster state, and compare again if a comparison is due."""
         self._cluster_state = state
-        pending = {subsystem.id for subsystem in state.unread} - state.errors.keys()
-        read_at = (at for name, at in state.read_at.items() if name not in state.errors)
+        pending = {subsystem.id for subsystem in state.never_read_subsystems} - state.read_errors.keys()
+        read_at = (at for name, at in state.read_at.items() if name not in state.read_errors)
         if self._refresh_after and not pending and all(at > self._refresh_after for at in read_at):
             self._refresh_after = 0.0
-            self.reader.changed.emit()
+            self.reader.invalidated.emit()
 
     def schedule_refresh(self) -> None:
         """Compare again as soon as every subsystem has been reread."""
@@ -137,7 +137,7 @@ class DriftSection(ActionTable):
             self._show_details()
 
     def status_text(self) -> str:
-        at = self.report_query.at
+        at = self.report_query.read_at
         return _("Compared at {time}").format(time=short_time(at)) if at else ""
 
     def _show_details(self) -> None:
@@ -150,7 +150,7 @@ class DriftSection(ActionTable):
             Fact(_("Desired"), drift.desired_value),
             Fact(_("On disk"), drift.file_value),
             Fact(_("Running"), drift.running_value),
-            Fact(_("Since"), exact_time(drift.since) if drift.since else ""),
+            Fact(_("Since"), exact_time(drift.first_seen_at) if drift.first_seen_at else ""),
             Fact(_("Explanation"), drift_explanation(drift)),
         ]
         self.facts.show_facts(facts, stale=self.report_query.error is not None)

@@ -14,7 +14,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.package_file import PackageFile
@@ -53,12 +53,12 @@ def forward(session: Session, options: Namespace) -> Exit:
     """Print Grafana's local URL, and keep it working until the command is interrupted."""
     grafana = run_query(session, "Grafana", partial(find_running_grafana, session))
     if not grafana.is_up_to_date:
-        print_note(_("Set up Grafana again to update its dashboards."))
+        print_stderr(_("Set up Grafana again to update its dashboards."))
     with closing(PortForward(grafana.service)) as port:
         url = port.url + DASHBOARDS_PATH
         print_result(options, {"url": url, "node": grafana.service.name}, [(url,)])
         sys.stdout.flush()
-        print_note(_("Open this URL in a browser. It works until you press Ctrl+C."))
+        print_stderr(_("Open this URL in a browser. It works until you press Ctrl+C."))
         return run_query(session, "Grafana", _wait_until_cancelled)
 
 

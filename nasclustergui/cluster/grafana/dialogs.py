@@ -15,7 +15,7 @@ from nasclustergui.subsystems.monitoring.grafana.plans import plan_push_dashboar
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.plans.package_source import PackageSourceFields
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+from nasclustergui.ui.widgets.parts import as_widget, col, combo, side_by_side
 
 _SIZE = QSize(680, 0)
 
@@ -39,7 +39,7 @@ class GrafanaSetupDialog(PlanForm):
         certificate = self.add_field(
             "certificate", _("Certificate"), self.certificate, _("A PEM file on the HAProxy nodes")
         )
-        balancer = box(col(side_by_side(bind, certificate)))
+        balancer = as_widget(col(side_by_side(bind, certificate)))
         self.build_form(self.add_field("node", _("Node"), self.node), self.source, balancer, self.reset_password)
         server = facts.grafana.server
         balancer.setVisible(facts.balancer is not None)
@@ -58,7 +58,7 @@ class GrafanaSetupDialog(PlanForm):
 
 class PushDashboardsDialog(PlanForm):
     def __init__(self, profile: Profile, parent: QWidget) -> None:
-        description = _("For a Grafana that exists already. It needs a data source with this cluster's metrics.")
+        description = _("For an existing Grafana server, which needs a data source with this cluster's metrics.")
         super().__init__(_("Push the dashboards"), description, profile, size=_SIZE, parent=parent)
         self._cluster_profile = profile
         self.url = QLineEdit(placeholderText="https://grafana.example.org")

@@ -16,7 +16,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -30,7 +30,7 @@ T = TypeVar("T")
 class GrafanaFlow(Flow):
     """Imports the feature on first use. Forwarded ports stay open until the cluster is closed."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._window = window
@@ -44,8 +44,8 @@ class GrafanaFlow(Flow):
             return False
         from nasclustergui.cluster.grafana import dialogs, plans, read
 
-        if notice := self._session.profile.recording_notice:
-            self.notice.emit(DisplayState.INFO, notice)
+        if notice := self._session.profile.playback_mode_message:
+            self.toast_requested.emit(DisplayState.INFO, notice)
         elif name == "grafana.setup":
             self._read(read.read_facts, self._show_setup)
         elif name == "grafana.open":
@@ -53,7 +53,7 @@ class GrafanaFlow(Flow):
         elif name == "grafana.remove":
             self._read(lambda session, job: plans.plan_removal(read.read_facts(session, job)), self.plan_ready.emit)
         else:
-            self._open(dialogs.PushDashboardsDialog(self._session.profile, self._window))
+            self._open_plan_dialog(dialogs.PushDashboardsDialog(self._session.profile, self._window))
         return True
 
     def close(self) -> None:
@@ -71,7 +71,7 @@ class GrafanaFlow(Flow):
                 handler(result)
 
         if self._reading is None:
-            self.notice.emit(DisplayState.INFO, _("Checking the nodes…"))
+            self.toast_requested.emit(DisplayState.INFO, _("Checking the nodes…"))
             self._reading = self._reader.read(self, work, partial(deliver, done), partial(deliver, self._show_error))
 
     def _show_error(self, error: NasError) -> None:
@@ -84,7 +84,7 @@ class GrafanaFlow(Flow):
         from nasclustergui.cluster.grafana import dialogs, plans
 
         try:
-            self._open(dialogs.GrafanaSetupDialog(facts, plans.current_frontend(facts), self._window))
+            self._open_plan_dialog(dialogs.GrafanaSetupDialog(facts, plans.current_frontend(facts), self._window))
         except NasError as error:
             show_error(self._window, error)
 
@@ -97,9 +97,11 @@ class GrafanaFlow(Flow):
             self._forwards[node] = PortForward(grafana.service)
         url = self._forwards[node].url + DASHBOARDS_PATH
         QDesktopServices.openUrl(QUrl(url))
-        self.notice.emit(DisplayState.INFO, _("Grafana is at {url} while this cluster is open.").format(url=url))
+        self.toast_requested.emit(
+            DisplayState.INFO, _("Grafana is at {url} while this cluster is open.").format(url=url)
+        )
         if not grafana.is_up_to_date:
             self._suggest_setup(_("Set up Grafana again to update its dashboards."))
 
     def _suggest_setup(self, text: str) -> None:
-        self.next_step.emit(text, _("Set up Grafana…"), "grafana.setup")
+        self.follow_up_suggested.emit(text, _("Set up Grafana…"), "grafana.setup")

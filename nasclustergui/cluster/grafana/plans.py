@@ -73,7 +73,7 @@ def _with_confirmation(plan: Plan) -> Plan:
         balancer_plans.confirm_step(title, step.node, step.file_change.new) for step in plan.steps if step.file_change
     )
     warnings = tuple(item for item in plan.consequences if item.severity >= Severity.WARN)
-    return replace(plan, steps=(*plan.steps, *confirmations), consequences=warnings, undo="")
+    return replace(plan, steps=(*plan.steps, *confirmations), consequences=warnings, undo_text="")
 
 
 def _preceded_by(plan: Plan, deletion: Plan | None) -> Plan:
@@ -85,7 +85,7 @@ def _preceded_by(plan: Plan, deletion: Plan | None) -> Plan:
         plan,
         steps=(*deletion.steps, *plan.steps),
         consequences=(*plan.consequences, *deletion.consequences),
-        touches=(*plan.touches, *deletion.touches),
+        affected_resources=(*plan.affected_resources, *deletion.affected_resources),
     )
 
 
@@ -93,14 +93,16 @@ def _followed_by(plan: Plan, follow_up: Plan | None) -> Plan:
     if follow_up is None:
         return plan
     follow_up = _with_confirmation(follow_up)
-    return replace(plan, follow_up=follow_up.recipe, consequences=(*plan.consequences, *follow_up.consequences))
+    return replace(
+        plan, follow_up_recipe=follow_up.rebuild_recipe, consequences=(*plan.consequences, *follow_up.consequences)
+    )
 
 
 def _current_balancer(facts: GrafanaFacts) -> BalancerSpec | None:
     """Raises NasError if Grafana has a load balancer whose configuration cannot be read."""
     if facts.balancer is None or not (facts.balancer.balancer(UNIT) or facts.grafana.spec.balancer_addresses):
         return None
-    config = balancer_plans.common_config(facts.balancer)
+    config = balancer_plans.require_common_config(facts.balancer)
     return read_spec(config, UNIT) if facts.balancer.balancer(UNIT) else None
 
 

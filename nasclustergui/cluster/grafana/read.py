@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
@@ -26,16 +26,16 @@ class GrafanaFacts(NamedTuple):
 
 
 class RunningGrafana(NamedTuple):
-    service: HttpNode
+    service: NodeHttpClient
     is_up_to_date: bool
 
 
 def read_facts(session: Session, job: Job) -> GrafanaFacts:
     monitoring = session.require_manager(MONITORING)
-    monitoring.expire()
+    monitoring.invalidate_cache()
     return GrafanaFacts(
         profile=session.profile,
-        grafana=read_grafana(session, monitoring.read(job), job, all_firewalls=True),
+        grafana=read_grafana(session, monitoring.read(job), job, read_all_firewalls=True),
         balancer=session.require_manager(BALANCER).read(job) if session.profile.balancers else None,
     )
 
@@ -44,6 +44,6 @@ def find_running_grafana(session: Session, job: Job) -> RunningGrafana:
     """Raises NotFound if it is not set up, or another NasError if it does not respond."""
     state = read_grafana(session, MonitoringState(), job)
     server = require_server(state)
-    service = HttpNode(session.nodes[server.node], PORT)
+    service = NodeHttpClient(session.nodes[server.node], PORT)
     service.request("/api/health", job)
     return RunningGrafana(service, is_up_to_date(server, state.spec))

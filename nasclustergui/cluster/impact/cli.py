@@ -28,7 +28,7 @@ HARM_MARKERS = {Harm.NONE: "+", Harm.REDUCED_REDUNDANCY: "~", Harm.DEGRADED: "~"
 def simulate(session: Session, options: Namespace) -> Exit:
     """Print the impact of losing the given nodes and disks, or the fault tolerance if none are given."""
     require_known_nodes(session, options.names)
-    state = run_without_progress("simulate-failure", session.read_in_full)
+    state = run_without_progress("simulate-failure", session.read_all_with_details)
     disks = [_parse_disk(state, text) for text in options.disk]
     if options.names or disks:
         simulation = simulate_failure(state, options.names, disks)
@@ -41,8 +41,8 @@ def simulate(session: Session, options: Namespace) -> Exit:
         if options.json:
             print_json(fault_tolerance_data(tolerance))
         else:
-            print_line(join_sentences(tolerance.text or _("Unknown"), tolerance.unknown))
-    return Exit.OK if state.states else Exit.UNREACHABLE
+            print_line(join_sentences(tolerance.text or _("Unknown"), tolerance.undetermined_text))
+    return Exit.OK if state.states_by_subsystem else Exit.UNREACHABLE
 
 
 def _parse_disk(state: ClusterState, text: str) -> tuple[str, str]:

@@ -11,13 +11,15 @@ from typing import Any, NamedTuple
 from nasclustergui.cluster.discovery.findings import discovery_effects
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.impact import Effect, FailureScenario, Harm, minimal_sets
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, minimal_sets
 from nasclustergui.core.units import short_time
-from nasclustergui.machines.model import Link
 from nasclustergui.registry import configured_subsystems
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
-MAX_READING_AGE = 60.0  # seconds after which a reading is too old to rely on; the longest refresh interval is 30
+MAX_READING_AGE_SECONDS = (
+    60.0  # seconds after which a reading is too old to rely on; the longest refresh interval is 30
+)
 REEVALUATION_INTERVAL = 10.0  # seconds after which unchanged readings are evaluated again, because they have aged
 
 
@@ -25,7 +27,7 @@ class SubsystemEffect(NamedTuple):
     """An effect and the id of the subsystem that reports it ("nodes" for the machines themselves)."""
 
     subsystem_id: str
-    effect: Effect
+    effect: FailureEffect
 
 
 def failure_effects(
@@ -34,7 +36,7 @@ def failure_effects(
     """Return all effects, most severe first. `disks` are (node, device) pairs. Offline nodes count as lost."""
     scenario = FailureScenario(frozenset(nodes), frozenset(disks), state.offline_nodes - frozenset(nodes))
     effects = [SubsystemEffect("nodes", effect) for effect in _offline_node_effects(state, scenario)]
-    effects += [SubsystemEffect("discovery", effect) for effect in discovery_effects(state, scenario.nodes)]
+    effects += [SubsystemEffect("discovery", effect) for effect in discovery_effects(state, scenario.failed_nodes)]
     for subsystem in configured_subsystems(state.profile):
         if subsystem.has_impact:
             effects += [
@@ -49,13 +51,13 @@ def failure_effects(
     return tuple(sorted(effects, key=lambda item: (-item.effect.harm, item.effect.temporary)))
 
 
-def critical_node_sets(state: ClusterState, losses: int) -> tuple[frozenset[str], ...]:
-    """Return the smallest sets of at most `losses` nodes whose loss causes an outage, or () if there are none.
+def critical_node_sets(state: ClusterState, max_failures: int) -> tuple[frozenset[str], ...]:
+    """Return the smallest sets of at most `max_failures` nodes whose loss causes an outage, or () if there are none.
 
     Only known effects are considered; `failure_effects` reports the unknown ones.
     """
     per_subsystem = (
-        subsystem.critical_node_sets(subsystem_state, losses)
+        subsystem.critical_node_sets(subsystem_state, max_failures)
         for subsystem, subsystem_state in state.subsystem_states
         if subsystem.has_impact
     )
@@ -65,9 +67,9 @@ def critical_node_sets(state: ClusterState, losses: int) -> tuple[frozenset[str]
 def impact_cache_key(state: ClusterState) -> tuple[Any, ...]:
     """Return a value that changes whenever a new or aged reading may change the result of `failure_effects`."""
     return (
-        [node.link for node in state.nodes.nodes],
+        [node.connection_state for node in state.nodes.nodes],
         wall_time() // REEVALUATION_INTERVAL,
-        state.errors,
+        state.read_errors,
         state.read_at,
         state.discovery,
     )
@@ -91,36 +93,38 @@ def effect_data(item: SubsystemEffect) -> dict[str, Any]:
         "harm": effect.harm.json_name,
         "title": effect.title,
         "text": effect.text,
-        "todo": effect.todo,
+        "todo": effect.advice,
         "last_copies": list(effect.last_good_bricks),
     }
 
 
-def _offline_node_effects(state: ClusterState, scenario: FailureScenario) -> Iterator[Effect]:
-    for name in sorted(scenario.nodes | {node for node, _device in scenario.disks}):
+def _offline_node_effects(state: ClusterState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    for name in sorted(scenario.failed_nodes | {node for node, _device in scenario.failed_disks}):
         node = state.nodes.node(name)
         if node is None or not node.online:
             reason, hint = (node.error, node.hint) if node is not None else ("", "")
             title = _("It is unknown what runs on {node}").format(node=name)
             text = reason or _("{node} has not responded yet.").format(node=name)
-            yield Effect(Harm.UNKNOWN, title, text, hint, temporary=node is None or node.link is Link.CONNECTING)
+            yield FailureEffect(
+                Harm.UNKNOWN, title, text, hint, temporary=node is None or node.connection_state is LinkState.CONNECTING
+            )
 
 
-def _unreadable_effects(state: ClusterState, subsystem_id: str, name: str) -> Iterator[Effect]:
+def _unreadable_effects(state: ClusterState, subsystem_id: str, name: str) -> Iterator[FailureEffect]:
     """Yield an unknown effect if the subsystem cannot be read or its last reading is too old."""
-    error = state.errors.get(subsystem_id)
+    error = state.read_errors.get(subsystem_id)
     read_at = state.read_at.get(subsystem_id)
     last_read = _("Last read at {time}.").format(time=short_time(read_at)) if read_at else ""
     if error is not None:
-        yield Effect(
+        yield FailureEffect(
             Harm.UNKNOWN,
             _("{service} status is unavailable").format(service=name),
             join_sentences(str(error), last_read),
             error.hint,
         )
-    elif subsystem_id not in state.states:
-        yield Effect(Harm.UNKNOWN, _("{service} has not been read yet").format(service=name), temporary=True)
-    elif read_at is None or wall_time() - read_at > MAX_READING_AGE:
-        yield Effect(
+    elif subsystem_id not in state.states_by_subsystem:
+        yield FailureEffect(Harm.UNKNOWN, _("{service} has not been read yet").format(service=name), temporary=True)
+    elif read_at is None or wall_time() - read_at > MAX_READING_AGE_SECONDS:
+        yield FailureEffect(
             Harm.UNKNOWN, _("The status of {service} is stale").format(service=name), last_read, temporary=True
         )

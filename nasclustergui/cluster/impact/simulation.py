@@ -9,12 +9,12 @@ from typing import Any
 from nasclustergui.cluster.impact import engine
 from nasclustergui.cluster.impact.engine import SubsystemEffect, critical_node_sets, failure_effects, oldest_read_time
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm, tolerance_text
+from nasclustergui.core.impact import FailureEffect, Harm, tolerated_failures_text
 from nasclustergui.session.state import ClusterState
 
 Disks = Collection[tuple[str, str]]
 # The display state, which selects icon and colour, of each level of harm. All other levels are "critical".
-HARM_STATES = {Harm.NONE: "ok", Harm.REDUCED_REDUNDANCY: "warn", Harm.DEGRADED: "warn", Harm.UNKNOWN: "unknown"}
+HARM_DISPLAY_STATES = {Harm.NONE: "ok", Harm.REDUCED_REDUNDANCY: "warn", Harm.DEGRADED: "warn", Harm.UNKNOWN: "unknown"}
 
 
 @dataclass(frozen=True)
@@ -22,14 +22,14 @@ class FailureSimulation:
     """The result of simulating the loss of nodes and disks.
 
     Attributes:
-        disks: The lost disks as (node, device) pairs.
+        failed_disks: The lost disks as (node, device) pairs.
         effects: The effects, most severe first. Never empty.
         harm_by_node: For each other affected node, the worst harm to something that it hosts.
         read_at: Unix time of the oldest underlying reading, or None if nothing has been read.
     """
 
-    nodes: frozenset[str] = frozenset()
-    disks: frozenset[tuple[str, str]] = frozenset()
+    failed_nodes: frozenset[str] = frozenset()
+    failed_disks: frozenset[tuple[str, str]] = frozenset()
     effects: tuple[SubsystemEffect, ...] = ()
     harm_by_node: Mapping[str, Harm] = field(default_factory=dict)
     read_at: float | None = None
@@ -38,7 +38,9 @@ class FailureSimulation:
     def title(self) -> str:
         """A heading that names the failed nodes and disks."""
         return _("Without {names}").format(
-            names=summarize_names((*sorted(self.nodes), *(f"{node}:{disk}" for node, disk in sorted(self.disks))))
+            names=summarize_names(
+                (*sorted(self.failed_nodes), *(f"{node}:{disk}" for node, disk in sorted(self.failed_disks)))
+            )
         )
 
 
@@ -47,16 +49,16 @@ class FaultTolerance:
     """Which node failures the cluster currently tolerates.
 
     Attributes:
-        state: The display state: "ok", "warn" if there is a single point of failure, or "unknown".
+        display_state: The display state: "ok", "warn" if there is a single point of failure, or "unknown".
         text: A sentence without a full stop, or "" if nothing is known.
-        unknown: A text that lists what could not be determined, or "".
-        critical_sets: The smallest sets of one or two nodes whose loss causes an outage.
+        undetermined_text: A text that lists what could not be determined, or "".
+        critical_node_sets: The smallest sets of one or two nodes whose loss causes an outage.
     """
 
-    state: str = "unknown"
+    display_state: str = "unknown"
     text: str = ""
-    unknown: str = ""
-    critical_sets: tuple[frozenset[str], ...] = ()
+    undetermined_text: str = ""
+    critical_node_sets: tuple[frozenset[str], ...] = ()
     read_at: float | None = None
 
 
@@ -64,11 +66,11 @@ def simulate_failure(state: ClusterState, nodes: Collection[str], disks: Disks =
     effects = failure_effects(state, nodes, disks)
     harm_by_node: dict[str, Harm] = {}
     for _subsystem_id, effect in effects:
-        harm_by_node |= {node: max(effect.harm, harm_by_node.get(node, Harm.NONE)) for node in effect.related_nodes}
-    effects = effects or (SubsystemEffect("nodes", Effect(Harm.NONE, _("Nothing else depends on it"))),)
+        harm_by_node |= {node: max(effect.harm, harm_by_node.get(node, Harm.NONE)) for node in effect.surviving_nodes}
+    effects = effects or (SubsystemEffect("nodes", FailureEffect(Harm.NONE, _("Nothing else is affected"))),)
     return FailureSimulation(
-        nodes=frozenset(nodes),
-        disks=frozenset(disks),
+        failed_nodes=frozenset(nodes),
+        failed_disks=frozenset(disks),
         effects=effects,
         harm_by_node=harm_by_node,
         read_at=oldest_read_time(state),
@@ -91,7 +93,7 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
     online = [node.name for node in state.nodes.nodes if node.online]
     unknown = [item.effect.title for item in failure_effects(state, online) if item.effect.harm is Harm.UNKNOWN]
     critical_sets = critical_node_sets(state, 2)
-    text = tolerance_text(critical_sets, len(state.nodes.nodes))
+    text = tolerated_failures_text(critical_sets, len(state.nodes.nodes))
     if unknown:
         return FaultTolerance(
             "unknown",
@@ -101,10 +103,10 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
         )
     has_single_point_of_failure = any(len(nodes) == 1 for nodes in critical_sets)
     return FaultTolerance(
-        state="warn" if has_single_point_of_failure else "ok",
+        display_state="warn" if has_single_point_of_failure else "ok",
         text=text,
-        unknown="",
-        critical_sets=critical_sets,
+        undetermined_text="",
+        critical_node_sets=critical_sets,
         read_at=oldest_read_time(state),
     )
 
@@ -112,8 +114,8 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
 def simulation_data(simulation: FailureSimulation) -> dict[str, Any]:
     """Return the simulation as JSON data. The field names are stable."""
     return {
-        "nodes": sorted(simulation.nodes),
-        "disks": [{"node": node, "device": device} for node, device in sorted(simulation.disks)],
+        "nodes": sorted(simulation.failed_nodes),
+        "disks": [{"node": node, "device": device} for node, device in sorted(simulation.failed_disks)],
         "harm": simulation.effects[0].effect.harm.json_name,
         "effects": [engine.effect_data(item) for item in simulation.effects],
         "hits": [{"node": node, "harm": harm.json_name} for node, harm in sorted(simulation.harm_by_node.items())],
@@ -125,7 +127,7 @@ def fault_tolerance_data(tolerance: FaultTolerance) -> dict[str, Any]:
     """Return the fault tolerance as JSON data. The field names are stable."""
     return {
         "survives": tolerance.text,
-        "not_known": tolerance.unknown,
-        "breaking": [sorted(nodes) for nodes in tolerance.critical_sets],
+        "not_known": tolerance.undetermined_text,
+        "breaking": [sorted(nodes) for nodes in tolerance.critical_node_sets],
         "read_at": tolerance.read_at,
     }

@@ -17,11 +17,11 @@ from nasclustergui.cluster.incident.collect import (
 )
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.recording import OPTIONAL_PARTS
 from nasclustergui.recording.anonymize import Anonymizer
 from nasclustergui.recording.bundle import translate_write_errors
@@ -65,10 +65,10 @@ def _record_current_state(session: Session, until: float) -> Iterator[list[Path]
         with translate_write_errors(path):
             file = RecordingFile.create(path, recording_metadata(session.profile))
         with closing(Recorder(lambda _now: file)) as recorder:
-            session.record(recorder)
+            session.start_recording(recorder)
             run_without_progress("read", session.read_all)
             with translate_write_errors(path):
-                recorder.write()
+                recorder.flush()
             yield [path]
 
 
@@ -80,14 +80,14 @@ def _print_summary(
     parts = {name: part_size for name, part_size in sizes.items() if name not in options.without}
     names = anonymizer.replacements if anonymizer else {}
     if anonymizer and (unreplaced_note := unreplaced_words_note(anonymizer)):
-        print_note(unreplaced_note)
+        print_stderr(unreplaced_note)
     if options.json:
         missing = [str(error) for error in collected.log_errors]
         print_json({"file": str(target), "size": file_size, "parts": parts, "names": names, "missing": missing})
         return
-    part_list = ", ".join(f"{name} {size(part_size)}" for name, part_size in parts.items())
-    print_line(_("{file}: {size} ({parts})").format(file=target, size=size(file_size), parts=part_list))
+    part_list = ", ".join(f"{name} {format_size(part_size)}" for name, part_size in parts.items())
+    print_line(_("{file}: {size} ({parts})").format(file=target, size=format_size(file_size), parts=part_list))
     for old, new in names.items():
         print_line(f"{new}\t{old}")
     for error in collected.log_errors:
-        print_note(str(error))
+        print_stderr(str(error))

@@ -54,12 +54,12 @@ def parse_past_time(text: str, session: Session) -> float:
 
 def latest_time(session: Session) -> float:
     """Return the latest Unix time that a range may include. A recording extends beyond the playback position."""
-    return wall_time() + 60 if session.playback is None else session.playback.clock.last
+    return wall_time() + 60 if session.playback is None else session.playback.clock.end_time
 
 
 def unreplaced_words_note(anonymizer: Anonymizer) -> str:
     """Return a sentence naming the words that could not be replaced, or ""."""
-    words = ", ".join(anonymizer.kept_words)
+    words = ", ".join(anonymizer.unreplaceable_words)
     return (
         _("These words were not replaced because the application needs them: {words}.").format(words=words)
         if words
@@ -83,20 +83,20 @@ def collect_incident(
     """
     if session.recorder is not None and until > wall_time() - 60:
         with suppress(OSError, sqlite3.Error, NasError):  # if the disk is full, use what was written earlier
-            session.recorder.write()
+            session.recorder.flush()
     draft = BundleDraft(
         profile=session.profile,
         since=since,
         until=until,
         sources=[*source_recordings(session), *extra_recordings],
-        audit=session.audit.path,
+        audit_path=session.audit.path,
     )
     if session.playback is not None:  # a recording already contains its logs, if any
         return CollectedIncident(draft)
     try:
         logs = fetch_logs([session.nodes[name] for name in session.nodes.online_names()], since, until, job)
-        draft.add(logs.answers, logs.streams)
-        job.check()
+        draft.add(logs.source_listings, logs.streams)
+        job.raise_if_cancelled()
     except BaseException:
         draft.close()
         raise

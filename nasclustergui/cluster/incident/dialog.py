@@ -19,17 +19,17 @@ from nasclustergui.cluster.incident.collect import (
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import size
-from nasclustergui.recording import LOGS, SUFFIX
-from nasclustergui.recording.audit_stream import AUDIT
-from nasclustergui.recording.bundle import PARTS, READINGS, BundlePart
-from nasclustergui.recording.etcd_recorder import ETCD
+from nasclustergui.core.units import format_size
+from nasclustergui.recording import LOGS_STREAM, RECORDING_SUFFIX
+from nasclustergui.recording.audit_stream import AUDIT_STREAM
+from nasclustergui.recording.bundle import BUNDLE_PARTS, RESPONSES_PART, BundlePart
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.event_stream import EVENT_STREAM
-from nasclustergui.recording.recorder import METRICS
+from nasclustergui.recording.recorder import METRICS_STREAM
 from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.dialogs.frame import SmallDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
@@ -51,12 +51,12 @@ _JOB_RESOURCES = ("incident",)
 
 def part_labels() -> dict[str, str]:
     return {
-        READINGS: _("Node and service status, with versions"),
-        METRICS: _("Metrics"),
+        RESPONSES_PART: _("Node and service status, with versions"),
+        METRICS_STREAM: _("Metrics"),
         EVENT_STREAM: _("Events"),
-        ETCD: _("Shared configuration and its changes"),
-        LOGS: _("Logs"),
-        AUDIT: _("Audit log"),
+        ETCD_SOURCE: _("Shared configuration and its changes"),
+        LOGS_STREAM: _("Logs"),
+        AUDIT_STREAM: _("Audit log"),
     }
 
 
@@ -71,7 +71,7 @@ class IncidentDialog(SmallDialog):
     """
 
     def __init__(
-        self, session: Session, jobs: Jobs, time_range: tuple[float, float], parent: QWidget | None = None
+        self, session: Session, jobs: JobRunner, time_range: tuple[float, float], parent: QWidget | None = None
     ) -> None:
         subtitle = _("Creates one file that the recipient can open in this application. It never contains secrets.")
         super().__init__(_("Export incident bundle"), subtitle, session.profile, 600, parent=parent)
@@ -93,7 +93,9 @@ class IncidentDialog(SmallDialog):
         self.close_button = button(_("Cancel"), on_click=self.reject)
         self.save_button = button(_("Save…"), "primary", "save", on_click=self._on_save)
         self._timer = QTimer(self, singleShot=True, interval=DEBOUNCE_MS)
-        self.compose(self._body(), row(self.copy_button, FLEXIBLE_SPACE, self.close_button, self.save_button))
+        self.set_body_and_footer(
+            self._body(), row(self.copy_button, FLEXIBLE_SPACE, self.close_button, self.save_button)
+        )
         self._connect()
         self._collect()
 
@@ -119,7 +121,7 @@ class IncidentDialog(SmallDialog):
         self._timer.timeout.connect(self._collect)
         for name, part in self.part_boxes.items():
             part.setChecked(True)
-            part.setEnabled(name != READINGS)
+            part.setEnabled(name != RESPONSES_PART)
 
     # ---- Collecting
 
@@ -127,14 +129,14 @@ class IncidentDialog(SmallDialog):
         """Return the range as Unix times, or None after marking an invalid field."""
         times = []
         for field, edit, initial in zip(self._fields, (self.since, self.until_edit), self._initial_range, strict=True):
-            field.set_invalid("")
+            field.set_error_text("")
             try:
                 is_unchanged = edit.text() == _format_time(initial)
                 times.append(initial if is_unchanged else parse_past_time(edit.text(), self._session))
             except InvalidInput as error:
-                field.set_invalid(str(error))
+                field.set_error_text(str(error))
         if len(times) == 2 and times[0] >= times[1]:
-            self._fields[1].set_invalid(_("The end must be after the start."))
+            self._fields[1].set_error_text(_("The end must be after the start."))
         elif len(times) == 2:
             return times[0], times[1]
         return None
@@ -155,7 +157,7 @@ class IncidentDialog(SmallDialog):
             text.set_text("…" if time_range else "")
         self.fit_to_content()
         if time_range is not None:
-            job = self._job = Job("incident", quiet=True)
+            job = self._job = Job("incident", unlisted=True)
             work = partial(collect_incident, self._session, *time_range)
             self._jobs.submit(self, job, work, partial(self._on_collected, job), partial(self._on_failed, job))
 
@@ -166,7 +168,7 @@ class IncidentDialog(SmallDialog):
         self._collected = collected
         self._job = None
         available = {part.id: part for part in collected.draft.parts()}
-        for name in PARTS:
+        for name in BUNDLE_PARTS:
             self._show_part(name, available.get(name))
         self.save_button.set_enabled(True)
         self._banner.hide()
@@ -177,11 +179,11 @@ class IncidentDialog(SmallDialog):
     def _show_part(self, name: str, part: BundlePart | None) -> None:
         box = self.part_boxes[name]
         is_available = part is not None
-        if name != READINGS and is_available != box.isEnabled():  # otherwise, the user's choice is kept
+        if name != RESPONSES_PART and is_available != box.isEnabled():  # otherwise, the user's choice is kept
             box.setEnabled(is_available)
             box.setChecked(is_available)
-        truncated = self._collected is not None and name == LOGS and self._collected.logs_truncated
-        text = size(part.size) if part is not None else _("none")
+        truncated = self._collected is not None and name == LOGS_STREAM and self._collected.logs_truncated
+        text = format_size(part.size) if part is not None else _("none")
         self._sizes[name].set_text(_("{size}, newest entries only").format(size=text) if truncated else text)
 
     def _on_failed(self, job: Job, error: Exception) -> None:
@@ -205,11 +207,11 @@ class IncidentDialog(SmallDialog):
         assert self._collected is not None
         name = "cluster" if self.anonymize_box.isChecked() else self._session.profile.name.replace("/", "-")
         began = time.strftime("%Y-%m-%d %H%M", time.localtime(self._collected.draft.since))
-        self._choose_file(f"{name} {began}{SUFFIX}")
+        self._choose_file(f"{name} {began}{RECORDING_SUFFIX}")
 
     def _choose_file(self, proposed: str) -> None:
-        path, _kind = QFileDialog.getSaveFileName(self, _("Export incident bundle"), proposed, f"*{SUFFIX}")
-        full_path = path if path.lower().endswith(SUFFIX) else path + SUFFIX
+        path, _kind = QFileDialog.getSaveFileName(self, _("Export incident bundle"), proposed, f"*{RECORDING_SUFFIX}")
+        full_path = path if path.lower().endswith(RECORDING_SUFFIX) else path + RECORDING_SUFFIX
         if path and full_path != path and Path(full_path).exists():
             self._choose_file(full_path)  # Qt only confirmed overwriting for the name without the suffix
         elif path:
@@ -230,7 +232,7 @@ class IncidentDialog(SmallDialog):
             self.copy_button.setVisible(bool(self._name_mapping))
             self.close_button.setText(_("Close"))
             kept = unreplaced_words_note(anonymizer) if anonymizer else ""
-            finish("warn" if kept else "ok", _("Saved: {file}").format(file=path), kept or size(file_size))
+            finish("warn" if kept else "ok", _("Saved: {file}").format(file=path), kept or format_size(file_size))
 
         def finish(state: str, title: str, text: str) -> None:
             self._saving = False
@@ -245,12 +247,12 @@ class IncidentDialog(SmallDialog):
             title, hint, _details = describe_error(error)
             finish("warn", title, hint)
 
-        self._jobs.submit_quiet(
+        self._jobs.submit_unlisted(
             owner=self,
             work=lambda: draft.save(path, excluded, anonymizer),
-            done=saved,
-            failed=failed,
-            touches=_JOB_RESOURCES,
+            on_done=saved,
+            on_failed=failed,
+            affected_resources=_JOB_RESOURCES,
         )
 
     def _copy(self) -> None:
@@ -266,7 +268,7 @@ class IncidentDialog(SmallDialog):
 
     def _close_draft(self, collected: CollectedIncident) -> None:
         if self._saving:
-            self._jobs.submit_quiet(self, collected.draft.close, touches=_JOB_RESOURCES)
+            self._jobs.submit_unlisted(self, collected.draft.close, affected_resources=_JOB_RESOURCES)
         else:
             collected.draft.close()
 

@@ -6,7 +6,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 
 EXPORT_ACTION = "incident.save"
@@ -20,7 +20,7 @@ def export_incident_command(at: float) -> str:
 class IncidentFlow(Flow):
     """Handles the action that exports an incident bundle."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._jobs = jobs

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from nasclustergui.cluster.impact.engine import failure_effects
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.state import ClusterState
@@ -30,7 +30,7 @@ def client_consequence(state: ClusterState, nodes: Sequence[str]) -> Consequence
         title = (
             _("The effect on clients is unknown") if is_unknown else _("Taking a node down now would stop a service")
         )
-        return Consequence(Severity.UNKNOWN, title, _("A node is not taken down as long as that is the case."))
+        return Consequence(Severity.UNKNOWN, title, _("No node is taken down until this is resolved."))
     listed = list({effect.title: effect for effect in effects}.values())[:MAX_LISTED_EFFECTS]
     sentences = [sentence for effect in listed for sentence in (effect.title, effect.text)]
     direct = _("Clients that are connected to the node itself, for example over SMB or NFS, can be interrupted.")
@@ -41,5 +41,5 @@ def client_consequence(state: ClusterState, nodes: Sequence[str]) -> Consequence
     return Consequence(Severity.OK, _("Volumes and services stay available to clients"), text)
 
 
-def _switchover_effect(avoided: Effect) -> Effect:
-    return Effect(Harm.DEGRADED, avoided.title, _("Another node takes over first, with a short interruption."))
+def _switchover_effect(avoided: FailureEffect) -> FailureEffect:
+    return FailureEffect(Harm.DEGRADED, avoided.title, _("Another node takes over first, with a short interruption."))

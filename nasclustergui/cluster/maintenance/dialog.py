@@ -16,7 +16,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, row
 
 
 class MaintenanceDialog(NodeCheckDialog):
@@ -29,7 +29,7 @@ class MaintenanceDialog(NodeCheckDialog):
         )
         super().__init__(
             title=_("Rolling maintenance"),
-            about=about,
+            description=about,
             read_facts=read_facts,
             profile=profile,
             size=QSize(760, 600),
@@ -49,7 +49,7 @@ class MaintenanceDialog(NodeCheckDialog):
         command = Field(
             _("Command"), self.command, _("Optional. Runs as root on each node before the upgrade and reboot.")
         )
-        work = box(row(self.upgrade_box, self.reboot_box, self.pause_box, FLEXIBLE_SPACE))
+        work = as_widget(row(self.upgrade_box, self.reboot_box, self.pause_box, FLEXIBLE_SPACE))
         self.lay_out_and_check(Label(_("Nodes"), "heading"), check_box_grid(self.nodes.values()), work, command)
 
     def set_facts(self, facts: MaintenanceFacts) -> None:
@@ -57,7 +57,7 @@ class MaintenanceDialog(NodeCheckDialog):
 
     def validation_error(self) -> str:
         if self.facts is None:
-            return self.pending_reason()
+            return self.missing_facts_reason()
         try:
             plan = self.make_plan()
         except NasError as error:

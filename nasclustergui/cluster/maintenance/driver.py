@@ -6,7 +6,7 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 
-from nasclustergui.cluster.maintenance.model import MaintenancePhase, NodeTurn
+from nasclustergui.cluster.maintenance.model import MaintenancePhase, NodeMaintenanceProgress
 from nasclustergui.cluster.reboot.checks import run_live_checks
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, answer_for_effect, decide_reboot
 from nasclustergui.core.clock import wall_time
@@ -16,7 +16,7 @@ from nasclustergui.core.errors import NasError, NodeError, PlanOutdated
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count, duration
+from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.health import is_reachable
@@ -27,15 +27,15 @@ from nasclustergui.subsystems.gluster.safety import up_to_date_bricks
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 DRIVER = "maintenance"
-REBOOT = Command(("systemctl", "reboot"))
+REBOOT_COMMAND = Command(("systemctl", "reboot"))
 POLL_INTERVAL = 2.0  # seconds
 # a failure counts only after this many seconds and polls; see `PersistentCondition`
 MIN_FAILURE_SECONDS = 15.0
 MIN_FAILURE_POLLS = 4
 RECOVERY_TIMEOUT = 1200.0  # seconds allowed for a boot, or for a recovery without progress
 MAX_ETCD_LAG = 1000  # etcd log entries that a member may lag behind
-_READ_BOOT_ID = Command(("cat", "/proc/sys/kernel/random/boot_id"), timeout=5.0, root=False)
-_FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row_state` that mean: not known to work
+_READ_BOOT_ID = Command(("cat", "/proc/sys/kernel/random/boot_id"), timeout=5.0, needs_root=False)
+_FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row_severity` that mean: not known to work
 ComponentNames = Mapping[tuple[str, str], str]  # display name by (node, component key)
 
 
@@ -62,12 +62,12 @@ class MaintenanceDriver:
     """The plan driver for maintenance steps.
 
     Everything that worked on a node before its maintenance must work afterwards, and the other nodes must keep working
-    throughout. For each step, the executor calls `check` before the command, `run` for the command, and `follow` to
-    wait for its effect if the step asks for that. A step without a node is the gate: it runs no command, and only waits
-    until the reboot check answers GO.
+    throughout. For each step, the executor calls `check_precondition` before the command, `run` for the command, and
+    `wait_for_task` to wait for its effect if the step asks for that. A step without a node is the gate: it runs no
+    command, and only waits until the reboot check answers GO.
 
     Attributes:
-        turn: The node that was worked on last and its phase, for the window. Outdated once its job has ended.
+        node_progress: The node that was worked on last and its phase, for the window. Outdated once its job has ended.
     """
 
     runs_on_workstation = True
@@ -75,42 +75,44 @@ class MaintenanceDriver:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._state_before: ClusterState | None = None
-        self.turn: NodeTurn | None = None
+        self.node_progress: NodeMaintenanceProgress | None = None
 
     def _enter_phase(self, node: str, job: Job, phase: MaintenancePhase) -> None:
-        turn = self.turn
+        turn = self.node_progress
         started_at = turn.started_at if turn is not None and (turn.node, turn.job) == (node, job) else wall_time()
-        self.turn = NodeTurn(node=node, job=job, started_at=started_at, phase=phase)
+        self.node_progress = NodeMaintenanceProgress(node=node, job=job, started_at=started_at, phase=phase)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Wait for a GO for the node. Raises PlanOutdated if the answer remains NO."""
         if not step.node:
-            self._enter_phase(step.args["node"], job, MaintenancePhase.PREPARING)
-        if step.check:
+            self._enter_phase(step.driver_args["node"], job, MaintenancePhase.PREPARING)
+        if step.precondition:
             state = self._wait_for_go(
-                step.args["node"],
+                step.driver_args["node"],
                 job,
-                will_reboot=step.args.get("reboots") != "no",
-                will_switch_over="switches_over" in step.args,
+                will_reboot=step.driver_args.get("reboots") != "no",
+                will_switch_over="switches_over" in step.driver_args,
             )
             if not step.node:  # the gate step before the drain
                 self._state_before = state
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        if not node:  # the gate step, whose work was done in `check`
+        if not node:  # the gate step, whose work was done in `check_precondition`
             return Result(0, stdout="")
-        self._enter_phase(node, job, MaintenancePhase.REBOOTING if command == REBOOT else MaintenancePhase.WORKING)
+        self._enter_phase(
+            node, job, MaintenancePhase.REBOOTING if command == REBOOT_COMMAND else MaintenancePhase.WORKING
+        )
         try:
-            return self._session.machines.run(node, command, job)
+            return self._session.nodes_manager.run(node, command, job)
         except NodeError as error:
-            if command != REBOOT or not error.sent:
+            if command != REBOOT_COMMAND or not error.may_have_been_sent:
                 raise
-            return Result(0, stdout="")  # the node went down before replying; `follow` confirms the reboot
+            return Result(0, stdout="")  # the node went down before replying; `wait_for_task` confirms the reboot
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Wait until the node has booted, if the step has its old boot id as "boot", and until it has recovered."""
-        node = step.args["node"]
-        if boot := step.args.get("boot"):
+        node = step.driver_args["node"]
+        if boot := step.driver_args.get("boot"):
             self._wait_for_boot(node, boot, job)
         self._enter_phase(node, job, MaintenancePhase.RECOVERING)
         self._wait_for_recovery(node, job)
@@ -120,14 +122,14 @@ class MaintenanceDriver:
         """Read the cluster state. If no node responds at all, assume a network problem on our side and keep trying."""
         deadline = time.monotonic() + RECOVERY_TIMEOUT
         while True:
-            self._session.expire()  # discard cached data
-            state = self._session.read_in_full(job)
+            self._session.invalidate_cache()  # discard cached data
+            state = self._session.read_all_with_details(job)
             if any(node.online for node in state.nodes.nodes):
                 return state
             if time.monotonic() > deadline:
                 hint = _("Check this workstation's network, then the switch and power supply that the nodes share.")
                 raise NasError(join_sentences(_("No node is responding")), hint=hint)
-            job.report(_("No node is responding"))
+            job.report_progress(_("No node is responding"))
             job.sleep(POLL_INTERVAL)
 
     def _wait_for_go(self, node: str, job: Job, *, will_reboot: bool, will_switch_over: bool) -> ClusterState:
@@ -140,16 +142,18 @@ class MaintenanceDriver:
                 state, (node,), LockStatus(), {(node,): checks.reasons}, after_switchover=will_switch_over
             )
             if decision.answer is RebootAnswer.GO:
-                job.seconds_left = None
+                job.seconds_left_range = None
                 return state
             if refused.update(decision.answer is RebootAnswer.NO):
                 raise _refusal_error(decision)
-            job.report(_("Waiting before {node}: {reason}").format(node=node, reason=decision.reasons[0].effect.title))
-            job.seconds_left = decision.time_left
+            job.report_progress(
+                _("Waiting to take down {node}: {reason}").format(node=node, reason=decision.reasons[0].effect.title)
+            )
+            job.seconds_left_range = decision.seconds_left_range
             job.sleep(POLL_INTERVAL)
 
     def _wait_for_boot(self, node: str, old_boot_id: str, job: Job) -> None:
-        job.report(_("{node} is booting").format(node=node))
+        job.report_progress(_("{node} is booting").format(node=node))
         deadline = time.monotonic() + RECOVERY_TIMEOUT
         while True:
             with suppress(NodeError):
@@ -158,8 +162,8 @@ class MaintenanceDriver:
             if time.monotonic() > deadline:
                 text = _("{node} has not come back since its reboot {time} ago.")
                 hint = _("Check its console, and resume the maintenance once it is back.")
-                raise NasError(text.format(node=node, time=duration(RECOVERY_TIMEOUT)), hint=hint)
-            self._session.nodes.retry_early((node,))
+                raise NasError(text.format(node=node, time=format_duration(RECOVERY_TIMEOUT)), hint=hint)
+            self._session.nodes.retry_unless_refused((node,))
             job.sleep(POLL_INTERVAL / 2)
 
     def _wait_for_recovery(self, node: str, job: Job) -> None:
@@ -187,7 +191,7 @@ class MaintenanceDriver:
                 or self._not_recovered(before, state, node, job)
             )
             if not pending:
-                job.seconds_left = None
+                job.seconds_left_range = None
                 return
             if pending != last_pending:
                 last_pending = pending
@@ -197,7 +201,7 @@ class MaintenanceDriver:
                     node=node, problems=pending
                 )
                 raise NasError(text, hint=_("Fix this, then resume the maintenance."))
-            job.report(_("{node} is online, waiting for: {pending}").format(node=node, pending=pending))
+            job.report_progress(_("{node} is online, waiting for: {pending}").format(node=node, pending=pending))
             job.sleep(POLL_INTERVAL)
 
     def _not_recovered(self, before: ClusterState | None, state: ClusterState, node: str, job: Job) -> str:
@@ -224,7 +228,7 @@ class MaintenanceDriver:
 def _refusal_error(decision: RebootDecision) -> PlanOutdated:
     effects = [reason.effect for reason in decision.reasons if answer_for_effect(reason.effect) is RebootAnswer.NO]
     text = join_sentences(decision.title, *(effect.title for effect in effects[:3]))
-    return PlanOutdated(text, hint=join_sentences(effects[0].todo, decision.remedy_hint, _("Then try again.")))
+    return PlanOutdated(text, hint=join_sentences(effects[0].advice, decision.remedy_hint, _("Then try again.")))
 
 
 def working_components(state: ClusterState) -> ComponentNames:
@@ -237,11 +241,13 @@ def working_components(state: ClusterState) -> ComponentNames:
 
 def node_components(state: ClusterState, node: str, working_only: bool = False) -> ComponentNames:
     """Return the node's components, or only the working ones. Virtual IPs are left out because they move."""
-    components = (component for component in state.components_on(node) if component.name and not component.virtual_ip)
+    components = (
+        component for component in state.components_on(node) if component.name and not component.is_virtual_ip
+    )
     included = (
         item
         for item in components
-        if not working_only or not (item.unresponsive or item.stale or item.row_state in _FAILED_STATES)
+        if not working_only or not (item.unresponsive or item.stale or item.row_severity in _FAILED_STATES)
     )
     return {(node, component.key): f"{component.name} ({node})" for component in included}
 
@@ -261,12 +267,16 @@ def _gluster_lag(state: ClusterState, node: str) -> str:
     pool = state.fresh_state_of(GLUSTER)
     for volume in pool.volumes if pool is not None else ():
         own_sets = [
-            brick_set for brick_set in volume.sets if any((brick.node or brick.host) == node for brick in brick_set)
+            brick_set
+            for brick_set in volume.brick_sets
+            if any((brick.node or brick.host) == node for brick in brick_set)
         ]
         if not own_sets or volume.status is not VolumeStatus.STARTED or volume.type is VolumeType.DISTRIBUTE:
             continue
         # an orphaned brick's process is running, but glusterd reports it as offline
-        if orphaned_brick := next((brick.name for brick_set in own_sets for brick in brick_set if brick.orphaned), ""):
+        if orphaned_brick := next(
+            (brick.name for brick_set in own_sets for brick in brick_set if brick.has_orphaned_process), ""
+        ):
             return orphaned_brick
         if any(brick.heal_pending is None for brick_set in own_sets for brick in brick_set if brick.online):
             return _("heal status of {volume}").format(volume=volume.name)
@@ -276,7 +286,7 @@ def _gluster_lag(state: ClusterState, node: str) -> str:
         if not all(is_clean for brick, is_clean in clean if (brick.node or brick.host) == node):
             n = volume.heal_pending or 0
             text = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", n)
-            return text.format(n=count(n), volume=volume.name)
+            return text.format(n=format_count(n), volume=volume.name)
     return ""
 
 

@@ -13,8 +13,8 @@ from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, serialize_drain
-from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, Drain
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState, parse_drain, serialize_drain
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, DrainMarker
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleSteps
 
@@ -28,7 +28,7 @@ class MaintenanceWork:
     reboot: bool = False
 
     @property
-    def title(self) -> str:
+    def title_template(self) -> str:
         """A title with a `{node}` placeholder."""
         if self.command and self.upgrade:
             upgrade_and_reboot_title = _("Run a command, upgrade and reboot {node}")
@@ -72,14 +72,14 @@ class MaintenanceFacts:
 
     state: ClusterState
     boot_ids: Mapping[str, str] = field(default_factory=dict)
-    drains: Mapping[str, DrainKey] = field(default_factory=dict)
+    drains: Mapping[str, DrainKeyState] = field(default_factory=dict)
     records: Mapping[str, MaintenanceRecord] | None = None
     user: str = ""
     live_check_effects: Mapping[str, tuple[SubsystemEffect, ...]] = field(default_factory=dict)
     checked_boot_readiness: bool = True
     store: StoreKind = StoreKind.ETCD
 
-    def switchover(self, node: str) -> LifecycleSteps:
+    def switchover_steps(self, node: str) -> LifecycleSteps:
         """Return the steps that move the node's primary roles to other nodes."""
         if node not in self._switchover_cache:
             parts = [
@@ -107,7 +107,7 @@ class MaintenancePhase(StrEnum):
 
 
 @dataclass(frozen=True)
-class NodeTurn:
+class NodeMaintenanceProgress:
     """The node on which a maintenance job is working, since the Unix time `started_at`."""
 
     node: str
@@ -127,11 +127,11 @@ def record_key(node: str) -> str:
 
 def serialize_record(node: str, record: MaintenanceRecord, user: str) -> str:
     """Serialize a record. User, time and reason use the same fields as a drain record."""
-    reason = record.work.title.format(node=node)
+    reason = record.work.title_template.format(node=node)
     command = record.work.command
     extra_fields = {"command": sha256(command.encode()).hexdigest()[:12] if command else "", "boot": record.boot_id}
     return json.dumps(
-        json.loads(serialize_drain(Drain(node, user, record.at, reason))) | asdict(record.work) | extra_fields
+        json.loads(serialize_drain(DrainMarker(node, user, record.at, reason))) | asdict(record.work) | extra_fields
     )
 
 

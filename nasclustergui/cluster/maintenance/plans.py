@@ -5,7 +5,8 @@ any administrator can resume it.
 
 In the steps, `check="go"` makes the maintenance driver wait for a GO from the reboot check before the command (the
 gate), and `follow="back"` makes it wait afterwards until the node has recovered. `replannable` lets the executor
-rebuild a plan from fresh facts, and the `Recipe` in `follow_up` is the deferred call that builds the next node's plan.
+rebuild a plan from fresh facts, and the `Recipe` in `follow_up_recipe` is the deferred call that builds the next node's
+plan.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from enum import StrEnum
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.maintenance.client_impact import client_consequence
-from nasclustergui.cluster.maintenance.driver import DRIVER, REBOOT
+from nasclustergui.cluster.maintenance.driver import DRIVER, REBOOT_COMMAND
 from nasclustergui.cluster.maintenance.model import (
     MaintenanceFacts,
     MaintenanceRecord,
@@ -25,9 +26,9 @@ from nasclustergui.cluster.maintenance.model import (
     serialize_record,
     silence_id,
 )
-from nasclustergui.cluster.membership.join.preflight import merge_lifecycle_steps
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import drain_node_steps
+from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
 from nasclustergui.cluster.reboot.decision import RebootAnswer, decide_reboot
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command
@@ -36,20 +37,20 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping
-from nasclustergui.core.postcondition import Postcondition, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.keyvalue.nodes import drain as drains
-from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.keyvalue.nodes.model import DrainMarker
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_end_silence, plan_silence
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_end_silence, plan_silence
 from nasclustergui.subsystems.monitoring.model import Silence
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
@@ -73,33 +74,33 @@ def maintenance_order(facts: MaintenanceFacts, names: Collection[str]) -> tuple[
     """
     state = facts.state
     swarm = state.state_of(DOCKER)
-    leaders = {state.leader, swarm.leader.node if swarm is not None and swarm.leader else ""}
+    leaders = {state.leader, swarm.leader.profile_node if swarm is not None and swarm.leader else ""}
     chosen = [node.name for node in state.profile.nodes if node.name in names]
 
     def duties(node: str) -> tuple[bool, ...]:
-        holds_virtual_ip = any(part.virtual_ip for part in state.components_on(node))
-        return node in leaders, bool(facts.switchover(node).steps), holds_virtual_ip
+        holds_virtual_ip = any(part.is_virtual_ip for part in state.components_on(node))
+        return node in leaders, bool(facts.switchover_steps(node).steps), holds_virtual_ip
 
     return tuple(sorted(chosen, key=duties))
 
 
 def plan_maintenance(
-    facts: MaintenanceFacts, names: Collection[str], work: MaintenanceWork, pause: bool = False
+    facts: MaintenanceFacts, names: Collection[str], work: MaintenanceWork, pause_after_first: bool = False
 ) -> Plan:
     """Plan maintenance of the nodes, each starting once the previous one has recovered.
 
-    With `pause`, only the first node is planned, and the others wait until the maintenance is resumed. Raises
-    InvalidInput if no nodes or no work are given.
+    With `pause_after_first`, only the first node is planned, and the others wait until the maintenance is resumed.
+    Raises InvalidInput if no nodes or no work are given.
     """
     nodes = maintenance_order(facts, names)
     if not nodes:
         raise InvalidInput(_("Select at least one node."), field="names")
     if not (work.command.strip() or work.upgrade or work.reboot):
         raise InvalidInput(_("Select the work to do: a reboot, an upgrade or a command."), field="work")
-    return replannable(_plan_next_node)(facts, nodes, work, pause, _Stage.START)
+    return replannable(_plan_next_node)(facts, nodes, work, pause_after_first, _Stage.START)
 
 
-def plan_resume_maintenance(facts: MaintenanceFacts, pause: bool = False) -> Plan:
+def plan_resume_maintenance(facts: MaintenanceFacts, pause_after_first: bool = False) -> Plan:
     """Plan to resume the recorded maintenance. Raises AlreadyInEffect if there is none."""
     records = facts.records or {}
     pending = maintenance_order(facts, records)
@@ -110,7 +111,7 @@ def plan_resume_maintenance(facts: MaintenanceFacts, pause: bool = False) -> Pla
         text = _("The command is not stored. Enter it again for the remaining nodes: {nodes}.")
         raise InvalidInput(text.format(nodes=", ".join(ordered)), field="names")
     same_work = tuple(name for name in ordered if records[name].work == records[ordered[0]].work)
-    return replannable(_plan_next_node)(facts, same_work, records[same_work[0]].work, pause, _Stage.RESUME)
+    return replannable(_plan_next_node)(facts, same_work, records[same_work[0]].work, pause_after_first, _Stage.RESUME)
 
 
 @replannable
@@ -127,8 +128,10 @@ def plan_end_maintenance(facts: MaintenanceFacts) -> Plan:
         Severity.INFO, _("The pending work on {nodes} is discarded").format(nodes=summarize_names(names))
     )
     title = _("End maintenance")
-    touches = tuple(resource_path("node", name) for name in names)
-    return Plan(title, facts.state.profile.name, tuple(steps), (consequence,), touches=touches, icon=ICON)
+    affected_resources = tuple(resource_path("node", name) for name in names)
+    return Plan(
+        title, facts.state.profile.name, tuple(steps), (consequence,), affected_resources=affected_resources, icon=ICON
+    )
 
 
 def _plan_next_node(
@@ -137,16 +140,16 @@ def _plan_next_node(
     """Plan the first node's turn. A switchover before it is a plan of its own, so that it can be rolled back."""
     plan = _plan_node_work(facts, nodes, work, pause, stage)
     gate = plan.steps[0]
-    switchover_steps = facts.switchover(nodes[0]).steps
-    if not switchover_steps or gate.check != "go":  # without a gate, the plan only waits for the node's recovery
+    switchover_steps = facts.switchover_steps(nodes[0]).steps
+    if not switchover_steps or gate.precondition != "go":  # without a gate, the plan only waits for the node's recovery
         return plan
     arguments = (replace(facts, live_check_effects={}), nodes, work, pause, stage)
     return replace(
         plan,
         title=_("{title} (switchover first)").format(title=plan.title),
-        steps=(replace(gate, args={**gate.args, "switches_over": "yes"}), *switchover_steps),
-        rollback=True,
-        follow_up=Recipe(_plan_node_work, arguments, {}, plan_time()),
+        steps=(replace(gate, driver_args={**gate.driver_args, "switches_over": "yes"}), *switchover_steps),
+        rollback_on_failure=True,
+        follow_up_recipe=Recipe(_plan_node_work, arguments, {}, plan_time()),
     )
 
 
@@ -179,7 +182,7 @@ def _plan_node_work(
         steps += subsystem.steps_after_maintenance(reading, node)
     if facts.records is not None:
         steps.append(_delete_records_step((node,), facts.store))
-    title = work.title.format(node=node)
+    title = work.title_template.format(node=node)
     follow_up = None
     if rest and not pause:
         title = _("{title}, then {nodes}").format(title=title, nodes=summarize_names(rest))
@@ -190,13 +193,13 @@ def _plan_node_work(
         cluster=facts.state.profile.name,
         steps=tuple(steps),
         consequences=consequences,
-        touches=tuple(resource_path("node", name) for name in nodes),
-        cancel_effect=_(
-            "The drain and the silence end. Work already started on the node continues, and no further nodes "
-            "are changed."
+        affected_resources=tuple(resource_path("node", name) for name in nodes),
+        cancel_effect_text=_(
+            "The node's drain and alert silence end. "
+            "Work already started on the node continues, and no further nodes are changed."
         ),
         icon=ICON,
-        follow_up=follow_up,
+        follow_up_recipe=follow_up,
     )
 
 
@@ -204,14 +207,14 @@ def _node_steps(
     facts: MaintenanceFacts, nodes: tuple[str, ...], work: MaintenanceWork, is_start: bool
 ) -> Iterator[Step]:
     node = nodes[0]
-    reboot_check = Command(("nasclustergui", "node", "may-reboot", node), root=False)
+    reboot_check = Command(("nasclustergui", "node", "may-reboot", node), needs_root=False)
     yield Step(
         _("Wait until {node} can be taken down").format(node=node),
         node="",
         command=reboot_check,
         driver=DRIVER,
-        check="go",
-        args=_gate_args(node, work),
+        precondition="go",
+        driver_args=_gate_args(node, work),
     )
     if is_start and facts.records is not None:
         put = Txn.unconditional(
@@ -220,10 +223,10 @@ def _node_steps(
         title = _("Record the pending maintenance of {nodes} in {store}").format(
             store=facts.store.label, nodes=summarize_names(nodes)
         )
-        yield as_bookkeeping(write_step(facts.store, title, put))
+        yield as_bookkeeping(store_write_step(facts.store, title, put))
     temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
     until = _("Reverted when this node's maintenance ends")
-    yield from (replace(step, undo_text=until) if step.undo is not None else step for step in temporary_steps)
+    yield from (replace(step, undo_text=until) if step.undo_command is not None else step for step in temporary_steps)
     yield from _work_steps(node, work, facts.boot_ids[node])
     yield from cleanup_steps(temporary_steps)
 
@@ -237,9 +240,9 @@ def _work_steps(node: str, work: MaintenanceWork, boot_id: str) -> Iterator[Step
         commands.append((_("Update the package lists on {node}"), Command((*_APT, "update"), timeout=None)))
         commands.append((_("Upgrade the packages on {node}"), Command((*_APT, "upgrade"), timeout=None)))
     if work.reboot:
-        commands.append((_("Reboot {node}"), REBOOT))
+        commands.append((_("Reboot {node}"), REBOOT_COMMAND))
     for n, (title, command) in enumerate(commands, 1):
-        args = _gate_args(node, work) | ({"boot": boot_id} if command is REBOOT else {})
+        args = _gate_args(node, work) | ({"boot": boot_id} if command is REBOOT_COMMAND else {})
         follow = "back" if n == len(commands) else ""
         title = title.format(node=node)
         step = Step(
@@ -248,11 +251,11 @@ def _work_steps(node: str, work: MaintenanceWork, boot_id: str) -> Iterator[Step
             command=command,
             driver=DRIVER,
             risk=Risk.CAUTION,
-            check="go",
-            follow=follow,
-            args=args,
+            precondition="go",
+            background_task=follow,
+            driver_args=args,
         )
-        yield step.verified_by(_recovery_postcondition(node)) if follow else step
+        yield step.with_postconditions(_recovery_postcondition(node)) if follow else step
 
 
 def _gate_args(node: str, work: MaintenanceWork) -> dict[str, str]:
@@ -264,16 +267,24 @@ def _gate_args(node: str, work: MaintenanceWork) -> dict[str, str]:
 
 
 def _recovery_postcondition(node: str) -> Postcondition:
-    return observed_by_follow(_("Everything that worked on {node} works again and has caught up").format(node=node))
+    return verified_by_task_waiter(
+        _("Everything that worked on {node} works again and has caught up").format(node=node)
+    )
 
 
 def _recovery_steps(node: str, risk: Risk) -> Iterator[Step]:
     """Yield the step for a node that was already rebooted before the maintenance was interrupted."""
     title = _("Wait until {node} has fully recovered").format(node=node)
-    command = Command(("uptime",), root=False)
+    command = Command(("uptime",), needs_root=False)
     yield Step(
-        title=title, node=node, command=command, driver=DRIVER, risk=risk, follow="back", args={"node": node}
-    ).verified_by(_recovery_postcondition(node))
+        title=title,
+        node=node,
+        command=command,
+        driver=DRIVER,
+        risk=risk,
+        background_task="back",
+        driver_args={"node": node},
+    ).with_postconditions(_recovery_postcondition(node))
 
 
 def _was_rebooted(facts: MaintenanceFacts, node: str) -> bool:
@@ -285,11 +296,11 @@ def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> t
     """Return the steps that drain the node."""
     etcd = facts.state.fresh_state_of(ETCD)
     lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.DRAIN)
-    if facts.records is None or facts.store in facts.state.errors:
+    if facts.records is None or facts.store in facts.state.read_errors:
         return lifecycle.steps
     if node in facts.drains:
         return ()
-    drain = Drain(node, facts.user, plan_time(), work.title.format(node=node))
+    drain = DrainMarker(node, facts.user, plan_time(), work.title_template.format(node=node))
     record_step, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle, store=facts.store), drain)
     return (as_bookkeeping(record_step), *others)
 
@@ -301,17 +312,17 @@ def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
     if key is not None and key.drain is not None and record is not None and (key.drain.created_at or 0.0) >= record.at:
         yield drains.undrain_step(node, key, facts.store)
         lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.UNDRAIN)
-        yield from lifecycle.steps_preserving(key.drain.existing_settings)
+        yield from lifecycle.steps_preserving(key.drain.pre_drain_settings)
 
 
 def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> tuple[Step, ...]:
     monitoring = facts.state.fresh_state_of(MONITORING)
     if monitoring is None:
         return ()
-    reason = work.title.format(node=node)
+    reason = work.title_template.format(node=node)
     silence = Silence(
         id=silence_id(node),
-        key_prefixes=(),
+        problem_key_prefixes=(),
         nodes=(node,),
         starts_at=plan_time(),
         ends_at=plan_time() + SILENCE_DURATION,
@@ -337,7 +348,9 @@ def _delete_records_step(nodes: Collection[str], store: StoreKind) -> Step:
     title = _("Remove the maintenance record of {nodes} from {store}").format(
         store=store.label, nodes=summarize_names(nodes)
     )
-    return as_bookkeeping(write_step(store, title, Txn.unconditional(*[Delete(record_key(name)) for name in nodes])))
+    return as_bookkeeping(
+        store_write_step(store, title, Txn.unconditional(*[Delete(record_key(name)) for name in nodes]))
+    )
 
 
 def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) -> Iterator[Consequence]:
@@ -345,7 +358,7 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
     checked: dict[tuple[str, ...], tuple[SubsystemEffect, ...]] = {
         (node,): reasons for node, reasons in facts.live_check_effects.items()
     }
-    switchovers = {node: facts.switchover(node) for node in nodes}
+    switchovers = {node: facts.switchover_steps(node) for node in nodes}
     decisions = [
         decide_reboot(facts.state, (node,), LockStatus(), checked, after_switchover=bool(switchover.steps))
         for node, switchover in switchovers.items()
@@ -361,7 +374,9 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
         )
         if decision.answer is RebootAnswer.GO and decision.nodes not in checked:
             title = _("Reboot check for {node}: no obstacles so far").format(node=decision.nodes[0])
-            later = _("Liveness and boot readiness are checked when its turn comes.")
+            later = _(
+                "When it is this node's turn, the application checks that the services respond and would start at boot."
+            )
             yield Consequence(Severity.INFO, title, join_sentences(while_down, later))
         else:
             yield Consequence(_SEVERITY[decision.answer], title, while_down)

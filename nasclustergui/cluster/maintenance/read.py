@@ -9,16 +9,16 @@ from typing import Any
 
 from nasclustergui.cluster.maintenance.driver import DRIVER, MaintenanceDriver, read_boot_id
 from nasclustergui.cluster.maintenance.model import MaintenanceFacts, parse_record
-from nasclustergui.cluster.membership.join.preflight import profile_node
+from nasclustergui.cluster.membership.join.preflight import require_profile_node
 from nasclustergui.cluster.membership.leave.read import current_user
 from nasclustergui.cluster.reboot.checks import run_live_checks
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.recipe import Replanner
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.keyvalue.grouping import group_entries
-from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState, parse_drain
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.session.session import Session
 
@@ -33,19 +33,19 @@ def read_maintenance_facts(
     Raises InvalidInput for an unknown node, and StoreError if the records cannot be read.
     """
     for name in names:
-        profile_node(session, name)
+        require_profile_node(session, name)
     if DRIVER not in session.drivers.builtin:
         session.drivers.builtin[DRIVER] = MaintenanceDriver(session)
         session.plan_input_readers[MaintenanceFacts] = partial(_reread_facts, session)
-    session.expire()  # discard cached data
+    session.invalidate_cache()  # discard cached data
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         f"boot {name}": partial(read_boot_id, session, name) for name in session.nodes
     }
-    tasks["state"] = session.read_in_full
-    if store := cluster_store(session.profile):
+    tasks["state"] = session.read_all_with_details
+    if store := cluster_store_kind(session.profile):
         tasks["keys"] = lambda inner: session.key_value_store().get_prefix(NODES_PREFIX, job=inner).items
-    results: dict[str, Any] = gather(tasks, job)
+    results: dict[str, Any] = gather_outcomes(tasks, job)
     for name in ("state", "keys"):
         if isinstance(answer := results.get(name), NasError):
             raise answer
@@ -67,7 +67,7 @@ def read_maintenance_facts(
     records = {}
     for name, keys in group_entries(results["keys"], NODES_PREFIX).items():
         if drain := keys.get("drain"):
-            drains[name] = DrainKey(parse_drain(name, drain.text), drain.mod_revision, drain.text)
+            drains[name] = DrainKeyState(parse_drain(name, drain.text), drain.mod_revision, drain.text)
         if (entry := keys.get("maintenance")) and (record := parse_record(name, entry.text)):
             records[name] = record
     return replace(facts, drains=drains, records=records, store=store)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.alerts.grouping import began_before, responsible_nodes
 from nasclustergui.cluster.maintenance.driver import DRIVER, MaintenanceDriver
 from nasclustergui.cluster.maintenance.model import MaintenancePhase, silence_id
@@ -46,12 +46,12 @@ class RunningMaintenance:
 
 def find_running_maintenance(session: Session, state: ClusterState) -> RunningMaintenance | None:
     """Return the maintenance that this session or another administrator is running. Does no I/O."""
-    return _own_maintenance(session) or others_maintenance(session.guard.lock_status, state)
+    return _own_maintenance(session) or others_maintenance(session.cluster_lock.lock_status, state)
 
 
 def _own_maintenance(session: Session) -> RunningMaintenance | None:
     driver = session.drivers.builtin.get(DRIVER)
-    turn = driver.turn if isinstance(driver, MaintenanceDriver) else None
+    turn = driver.node_progress if isinstance(driver, MaintenanceDriver) else None
     if turn is None or turn.job.state is not JobState.RUNNING:
         return None
     title = {
@@ -64,7 +64,7 @@ def _own_maintenance(session: Session) -> RunningMaintenance | None:
     return RunningMaintenance(
         node=turn.node,
         title=title.format(node=turn.node, step=turn.job.step_number, steps=turn.job.step_count),
-        text=join_sentences(turn.job.step),
+        text=join_sentences(turn.job.activity_text),
         started_at=turn.started_at,
         may_be_down=turn.phase is not MaintenancePhase.PREPARING,
     )
@@ -90,7 +90,7 @@ def others_maintenance(lock: LockStatus, state: ClusterState) -> RunningMaintena
         node=node,
         title=_("{node} is in maintenance").format(node=node),
         text=holder.description,
-        started_at=holder.started or None,
+        started_at=holder.started_at or None,
         # the plan silences the node just before the work begins
         may_be_down=any(silence.id == silence_id(node) and silence.ends_at > wall_time() for silence in silences),
     )
@@ -108,7 +108,7 @@ def with_maintenance(problems: tuple[Problem, ...], maintenance: RunningMaintena
         subject=maintenance.node,
         since=maintenance.started_at,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,  # ranks above the healing that it causes
-        planned=True,
+        due_to_maintenance=True,
     )
     adjusted = (
         _as_expected(problem, maintenance) if _is_expected(problem, maintenance) else problem
@@ -125,7 +125,7 @@ def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
     if problem.unreachable_node:
         return problem.unreachable_node == maintenance.node
     # A problem that sets `nodes` only reports lost redundancy. That may be critical, but every reboot causes it.
-    is_harmless = problem.severity < Severity.CRITICAL or bool(problem.nodes)
+    is_harmless = problem.severity < Severity.CRITICAL or bool(problem.responsible_nodes)
     return is_harmless and responsible_nodes(problem) == {maintenance.node}
 
 
@@ -133,15 +133,21 @@ def _as_expected(problem: Problem, maintenance: RunningMaintenance) -> Problem:
     """Return the problem as information that is silenced (`quiet`) and attributed to the maintenance (`planned`)."""
     reason = _("Expected during the maintenance of {node}.").format(node=maintenance.node)
     return replace(
-        problem, severity=Severity.INFO, text=reason, todo=(), action=None, silence_reason=reason, planned=True
+        problem,
+        severity=Severity.INFO,
+        text=reason,
+        advice=(),
+        action=None,
+        silence_reason=reason,
+        due_to_maintenance=True,
     )
 
 
 def mark_expected_events(
-    events: Iterable[Event], maintenance: RunningMaintenance | None, nodes: EventNodes
+    events: Iterable[Event], maintenance: RunningMaintenance | None, nodes: EventNodeMatcher
 ) -> Iterator[Event]:
     """Report the failures of the node in maintenance as work in progress."""
     absent = frozenset({maintenance.node}) if maintenance is not None and maintenance.may_be_down else None
     for event in events:
-        is_expected = event.severity > Severity.BUSY and nodes.affected(event) == absent
+        is_expected = event.severity > Severity.BUSY and nodes.affected_nodes(event) == absent
         yield replace(event, severity=Severity.BUSY) if is_expected else event

@@ -12,7 +12,7 @@ from nasclustergui.cluster.maintenance.dialog import MaintenanceDialog
 from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceWork
 from nasclustergui.cluster.maintenance.plans import plan_end_maintenance, plan_maintenance, plan_resume_maintenance
 from nasclustergui.cluster.maintenance.read import read_maintenance_facts
-from nasclustergui.cluster.membership.join import preflight
+from nasclustergui.cluster.membership.join import heartbeat_login, preflight
 from nasclustergui.cluster.membership.join.dialogs.join_node import HeartbeatDialog, JoinDialog
 from nasclustergui.cluster.membership.join.plans import plan_undo_join
 from nasclustergui.cluster.membership.leave.dialogs import (
@@ -33,7 +33,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -41,7 +41,7 @@ from nasclustergui.ui.theme.states import DisplayState
 class NodeFlow(Flow):
     """Opens the dialogs and plans of node actions for one open cluster. `dialog` is the open dialog, or None."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._jobs = jobs
@@ -74,12 +74,17 @@ class NodeFlow(Flow):
     def _join(self, node: str) -> None:
         session = self._session
         inspect = partial(preflight.inspect_node, session, node)
-        prepare = partial(preflight.prepare_join, session)
+        prepare = partial(heartbeat_login.check_login_and_plan_join, session)
         dialog = JoinDialog(
-            node=node, inspect=inspect, prepare=prepare, jobs=self._jobs, profile=session.profile, parent=self._window
+            node=node,
+            inspect=inspect,
+            plan_factory=prepare,
+            jobs=self._jobs,
+            profile=session.profile,
+            parent=self._window,
         )
         dialog.plan_ready.connect(lambda plan: self._joins.update({plan.title: node}))
-        self._open(dialog)
+        self._open_plan_dialog(dialog)
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         """After a future manager has joined, offer to promote it to an etcd member."""
@@ -90,17 +95,17 @@ class NodeFlow(Flow):
         has_joined = error is None and job.state is not JobState.CANCELLED
         if has_joined and profile_node is not None and profile_node.role == NodeRole.MANAGER:
             text = _("{node} has joined as a worker. The next step is to promote it.").format(node=node)
-            self.next_step.emit(text, _("Promote…"), f"roles.promote:{node}")
+            self.follow_up_suggested.emit(text, _("Promote…"), f"roles.promote:{node}")
 
     def _heartbeat(self, node: str) -> None:
         session = self._session
         inspect = partial(preflight.inspect_node, session, node)
-        install = partial(preflight.prepare_heartbeat, session)
-        self._open(
+        install = partial(heartbeat_login.check_login_and_plan_heartbeat, session)
+        self._open_plan_dialog(
             HeartbeatDialog(
                 node=node,
                 inspect=inspect,
-                install=install,
+                plan_factory=install,
                 jobs=self._jobs,
                 profile=session.profile,
                 parent=self._window,
@@ -109,7 +114,7 @@ class NodeFlow(Flow):
 
     def _drain(self, node: str) -> None:
         inspect = partial(self._read_for_dialog, read_drain_facts, node)
-        self._open(
+        self._open_plan_dialog(
             DrainNodeDialog(
                 node=node, user=current_user(), read_facts=inspect, profile=self._session.profile, parent=self._window
             )
@@ -117,7 +122,7 @@ class NodeFlow(Flow):
 
     def _remove(self, node: str) -> None:
         inspect = partial(self._read_for_dialog, read_removal_facts, node)
-        self._open(RemoveNodeDialog(node, inspect, self._session.profile, self._window))
+        self._open_plan_dialog(RemoveNodeDialog(node, inspect, self._session.profile, self._window))
 
     def _undo_join(self, node: str) -> None:
         def plan(job: Job) -> Plan:
@@ -137,7 +142,7 @@ class NodeFlow(Flow):
 
     def _maintain(self, node: str) -> None:
         inspect = partial(self._read_for_dialog, lambda session, _node, job: read_maintenance_facts(session, job), node)
-        self._open(MaintenanceDialog(node, inspect, self._session.profile, self._window))
+        self._open_plan_dialog(MaintenanceDialog(node, inspect, self._session.profile, self._window))
 
     def _upgrade(self, node: str) -> None:
         self._maintain(node)
@@ -155,7 +160,7 @@ class NodeFlow(Flow):
     def _prepare_reboot(self, node: str) -> None:
         def plan(job: Job) -> Plan:
             session = self._session
-            answer, _checks = check_reboot_live(session, session.read_in_full(job), (node,), job)
+            answer, _checks = check_reboot_live(session, session.read_all_with_details(job), (node,), job)
             return plan_prepare_reboot(answer, session.profile.name)
 
         self._propose_plan(node, plan)
@@ -165,8 +170,8 @@ class NodeFlow(Flow):
 
     def _propose_plan(self, node: str, build: Callable[[Job], Plan]) -> None:
         """Check the node in the background and show the plan, without a dialog."""
-        self.notice.emit(DisplayState.BUSY, _("Checking {node}…").format(node=node))
-        job = Job(_("Check {node}").format(node=node), quiet=True)
+        self.toast_requested.emit(DisplayState.BUSY, _("Checking {node}…").format(node=node))
+        job = Job(_("Check {node}").format(node=node), unlisted=True)
         self._jobs.submit(self, job, build, self.plan_ready.emit, lambda error: show_error(self._window, error))
 
     def _read_for_dialog(

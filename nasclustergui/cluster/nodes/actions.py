@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.cluster.discovery.findings import REVIEW_ACTION
 from nasclustergui.core.i18n import _
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.keyvalue.nodes.hooks import node_records
 from nasclustergui.machines.model import NodeState
 from nasclustergui.registry import subsystems
@@ -53,7 +53,7 @@ def join_unavailable_reason(state: ClusterState, node: NodeState) -> str:
 
 
 def heartbeat_unavailable_reason(state: ClusterState, node: NodeState) -> str:
-    if cluster_store(state.profile) is None:
+    if cluster_store_kind(state.profile) is None:
         return _("The cluster's profile has neither etcd nor Consul.")
     return "" if node.online else _("{node} is not responding.").format(node=node.name)
 
@@ -112,10 +112,10 @@ def removal_unavailable_reason(state: ClusterState, node: NodeState) -> str:
 
 
 def _store_unavailable_reason(state: ClusterState) -> str:
-    store = cluster_store(state.profile)
+    store = cluster_store_kind(state.profile)
     if store is None:
         return _("The profile has neither etcd nor Consul, so this cannot be recorded.")
-    records = node_records(state, fresh=True)
+    records = node_records(state, none_if_stale=True)
     if records is None:
         return _("{store} is not responding.").format(store=store.label)
     return "" if records.has_leader else _("{store} has no leader.").format(store=store.label)

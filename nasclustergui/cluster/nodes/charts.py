@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QGridLayout, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines.model import NodeState
-from nasclustergui.ui.charts.axis import PERCENT, RATE, memory_quantity
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, PERCENT, memory_quantity
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, refresh_together
 from nasclustergui.ui.theme import manager as theme
 
@@ -39,8 +39,8 @@ class NodeCharts(QWidget):
         self.charts = {
             "cpu": StripChart(_("CPU"), (), PERCENT, threshold=CPU_WARNING_PERCENT),
             "memory": StripChart(_("Memory"), (), PERCENT, threshold=MEMORY_WARNING_PERCENT),
-            "disk": StripChart(_("Disk"), (), RATE),
-            "network": StripChart(_("Network"), (), RATE),
+            "disk": StripChart(_("Disk"), (), BYTE_RATE_QUANTITY),
+            "network": StripChart(_("Network"), (), BYTE_RATE_QUANTITY),
         }
         for key, chart in self.charts.items():
             chart.activated.connect(partial(self._on_activated, key))
@@ -50,8 +50,8 @@ class NodeCharts(QWidget):
         self._arrange(column_count=2)
 
     def show_node(self, node: NodeState) -> None:
-        memory_total = node.sample.memory_total if node.sample else 0
-        if node.name != self._node or (node.sample and memory_total != self._memory_total):
+        memory_total = node.last_sample.memory_total if node.last_sample else 0
+        if node.name != self._node or (node.last_sample and memory_total != self._memory_total):
             self._node = node.name
             self._memory_total = memory_total
             self.charts["cpu"].set_lines(self._lines(cpu_percent=""))

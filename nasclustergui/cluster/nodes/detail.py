@@ -16,7 +16,8 @@ from nasclustergui.cluster.nodes.summary import NodeSummary
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.i18n import _
 from nasclustergui.core.series import SeriesStore
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB, DetailPage, DetailsPane, ObjectTitle
 from nasclustergui.ui.pages.menus import MenuGroups
@@ -44,7 +45,7 @@ class NodePane(DetailsPane):
     def show_node(self, state: ClusterState, node: NodeState) -> None:
         self.node = node.name
         _show_title(self.title, state, node)
-        self.connect_button.setVisible(node.link is not Link.ONLINE)
+        self.connect_button.setVisible(node.connection_state is not LinkState.ONLINE)
         self.reboot_check_bar.show_node(state, node)
         self.charts.show_node(node)
 
@@ -84,5 +85,7 @@ class NodePage(DetailPage):
 def _show_title(title: ObjectTitle, state: ClusterState, node: NodeState) -> None:
     status = node_status_label(state, node)
     parts = (status.detail, role_title(state.role(node.name)), node.host, node.rack)
-    title.set_title(node.name, state=status.state, status=status.label, subtitle=" · ".join(filter(None, parts)))
+    title.set_title(
+        node.name, state=status.display_state, status=status.label, subtitle=" · ".join(filter(None, parts))
+    )
     title.subtitle.setToolTip("\n".join(filter(None, (title.subtitle.text(), node.error, node.hint))))

@@ -20,12 +20,13 @@ from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines.manager import NodesManager
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeAction
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
 from nasclustergui.ui.pages.layout import PageLayout
@@ -73,7 +74,7 @@ class NodesPage(Page):
         self.action_bar = ActionBar([self.open_button, *self.buttons.values()], menu=self.menu_groups)
         table = TableTab(self.tree, N_("Filter nodes"), action_bar=self.action_bar, details=self.detail)
         self.set_page_layout(PageLayout(_("Nodes"), [Tab("nodes", _("Nodes"), table)]))
-        self.filter = self.page_layout.tabs.filter
+        self.filter = self.page_layout.tabs.filter_field
         self.set_subtitle(_("Roles, bricks and resource usage of each node"))
         self._connect()
 
@@ -87,11 +88,11 @@ class NodesPage(Page):
         return buttons
 
     def _connect(self) -> None:
-        self.tree.row_changed.connect(self._show_node)
+        self.tree.current_row_changed.connect(self._show_node)
         self.filter.textChanged.connect(self._ensure_selection)
         self.tree.row_activated.connect(self._open_selected)
         self.tree.properties_requested.connect(self._open_selected)
-        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self.menu_groups()))
+        self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))
         self.page_layout.detail_closed.connect(self._on_detail_closed)
         self.detail.connect_button.clicked.connect(lambda: self.reconnect_requested.emit(self.detail.node))
         self._connect_view(self.detail.reboot_check_bar, self.detail.charts)
@@ -121,25 +122,25 @@ class NodesPage(Page):
         page.tabs.tab_changed.connect(self._show_node)
         self._connect_view(page.summary.reboot_check_bar, page.summary.charts)
         if self._live_checks is not None:
-            page.summary.reboot_check_bar.use_checks(self._live_checks, self.detail.reboot_check_bar.lock)
+            page.summary.reboot_check_bar.use_checks(self._live_checks, self.detail.reboot_check_bar.get_lock_status)
         return page
 
     # ---- Called by the window
 
-    def use_session(self, session: Session, jobs: Jobs, monitor: MachineMonitor) -> None:
+    def use_session(self, session: Session, jobs: JobRunner, monitor: MachineMonitor) -> None:
         """Read machine details, and extend the reboot check by the cluster lock and by checks that query the nodes."""
         self._monitor = monitor
         if session.playback is None:
-            self._disk_reader = BackgroundReader(jobs, lambda: session.machines)
+            self._disk_reader = BackgroundReader(jobs, lambda: session.nodes_manager)
         self._live_checks = LiveCheckReader(session, jobs, self)
-        self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.guard.lock_status)
+        self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.cluster_lock.lock_status)
 
     def check_again(self) -> None:
         """Discard the cached live checks, because the cluster may have changed."""
         if self._live_checks is not None:
             self._live_checks.reset()
         if self._disk_reader is not None:
-            self._disk_reader.changed.emit()
+            self._disk_reader.invalidated.emit()
 
     def set_state(self, state: ClusterState) -> None:
         """Store the state, which arrives every second, and display it only while the page is visible."""
@@ -214,7 +215,9 @@ class NodesPage(Page):
         find = self._state.nodes.node
         if self._opened_node:
             return find(self._opened_node)
-        parent_key = self.tree.rows.key(self.tree.currentIndex().parent())  # A brick or member stands for its node
+        parent_key = self.tree.tree_model.key(
+            self.tree.currentIndex().parent()
+        )  # A brick or member stands for its node
         return find(self.tree.current_key()) or find(parent_key)
 
     def _open_selected(self) -> None:
@@ -237,7 +240,7 @@ class NodesPage(Page):
         text = ngettext("{n} node, {online} online", "{n} nodes, {online} online", len(nodes))
         self.action_bar.set_status(text.format(n=len(nodes), online=sum(node.online for node in nodes)))
         if self._opened_node and self._current_node() is None:
-            self.notice.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=self._opened_node))
+            self.toast_requested.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=self._opened_node))
             self.page_layout.close_detail()
         self._ensure_selection()
         self._show_node()
@@ -270,14 +273,14 @@ class NodesPage(Page):
         if self._state is None or node is None:
             return [[self.open_button]]
         first: list[MenuEntry | Button] = [] if self._opened_node else [self.open_button]
-        if node.link is not Link.ONLINE:
+        if node.connection_state is not LinkState.ONLINE:
             first.append(MenuEntry("rotate-cw", _("Connect now"), partial(self.reconnect_requested.emit, node.name)))
-        general, *others = node_menu_groups(self._state, node, self.command.emit)
+        general, *others = node_menu_groups(self._state, node, self.command_requested.emit)
         return [[*first, *general], *others]
 
     def _run_node_action(self, action_id: str) -> None:
         if node := self.selected_node():
-            self.command.emit(f"{action_id}:{node}")
+            self.command_requested.emit(f"{action_id}:{node}")
 
 
 def _node_tree() -> Tree:
@@ -294,5 +297,8 @@ def _node_tree() -> Tree:
         (_("Updates"), 96),
     ]
     return Tree(
-        headers, right_aligned=(7, 8, 9), hide_below_width={1: 1100, 7: 1000, 8: 900, 2: 820, 9: 760}, name=_("Nodes")
+        headers,
+        right_aligned=(7, 8, 9),
+        hide_below_width={1: 1100, 7: 1000, 8: 900, 2: 820, 9: 760},
+        accessible_name=_("Nodes"),
     )

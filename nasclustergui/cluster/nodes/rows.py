@@ -5,18 +5,18 @@ from __future__ import annotations
 import math
 
 from nasclustergui.cluster.node_status import node_status_label
-from nasclustergui.cluster.nodes.machine.status_text import updates_text
+from nasclustergui.cluster.nodes.machine.status_text import updates_text_and_state
 from nasclustergui.core.i18n import _
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.core.units import DASH, count, duration, percent, rate
+from nasclustergui.core.units import DASH, format_byte_rate, format_count, format_duration, format_percent
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
-from nasclustergui.ui.theme.manager import SEVERITY
+from nasclustergui.ui.theme.manager import STATE_SORT_RANK
 
-HIGH_PERCENT = 85.0  # a meter shows a warning from this level
+USAGE_WARNING_PERCENT = 85.0  # a meter shows a warning from this level
 
 
 def role_title(role: str) -> str:
@@ -33,47 +33,54 @@ def _node_row(state: ClusterState, node: NodeState) -> Row:
     status = node_status_label(state, node)
     stale = not node.online
     role = role_title(state.role(node.name))
-    sample = node.sample
+    sample = node.last_sample
     measured = [_metric(sample, f"{name}_percent") for name in ("cpu", "memory", "disk")]
     leader_note = _("leader") if state.leader == node.name else ""
     update_count, updates_cell = _updates(state, node)
     cells = (
-        Cell(node.name, CellKind.NAME, "server", leader_note, strong=True, stale=stale),
+        Cell(node.name, CellKind.NAME, "server", leader_note, bold=True, stale=stale),
         Cell(node.host, CellKind.MONO, stale=stale),
         Cell(role, stale=stale or state.is_role_stale(node.name)),
-        Cell(status.label, CellKind.STATE, secondary_text=status.detail, state=status.state),
+        Cell(status.label, CellKind.STATE, secondary_text=status.detail, state=status.display_state),
         *(_meter(value, stale) for value in measured),
-        Cell(rate(_network_rate(sample)), CellKind.NUMBER, stale=stale),
-        Cell(duration(round(sample.uptime)) if sample else DASH, CellKind.NUMBER, stale=stale),
+        Cell(format_byte_rate(_network_rate(sample)), CellKind.NUMBER, stale=stale),
+        Cell(format_duration(round(sample.uptime)) if sample else DASH, CellKind.NUMBER, stale=stale),
         updates_cell,
     )
     # An unresponsive node that hosts something sorts as critical, as in the overall status.
-    is_critical = status.state == "stale" and not state.has_no_workload(node.name)
-    rank = SEVERITY["critical" if is_critical else status.state]
+    is_critical = status.display_state == "stale" and not state.has_no_workload(node.name)
+    rank = STATE_SORT_RANK["critical" if is_critical else status.display_state]
     uptime = sample.uptime if sample else None
     sort = (node.name, node.host, role, float(rank), *measured, _network_rate(sample), uptime, update_count)
-    return Row(key=node.name, cells=cells, children=_component_rows(state, node), sort=sort, data=node.name, rank=rank)
+    return Row(
+        key=node.name,
+        cells=cells,
+        children=_component_rows(state, node),
+        sort_values=sort,
+        data=node.name,
+        severity_rank=rank,
+    )
 
 
 def _updates(state: ClusterState, node: NodeState) -> tuple[int | None, Cell]:
     """Return the number of pending updates, or None if it is unknown, and its cell."""
-    details = state.machines.get(node.name)
+    details = state.machine_details.get(node.name)
     if details is None or details.updates is None:
-        return None, Cell(DASH, CellKind.NUMBER, role="text_muted", tip=_("The Software tab checks for updates."))
-    text, severity = updates_text(details.updates)
+        return None, Cell(DASH, CellKind.NUMBER, color_role="text_muted", tip=_("The Software tab checks for updates."))
+    text, severity = updates_text_and_state(details.updates)
     pending = len(details.updates.updates or ())
     if not pending and severity == "unknown":
-        return None, Cell(DASH, CellKind.NUMBER, role="text_muted", tip=text)
+        return None, Cell(DASH, CellKind.NUMBER, color_role="text_muted", tip=text)
     role = "warn" if severity == "warn" else ""
-    return pending, Cell(count(pending), CellKind.NUMBER, role=role, stale=not node.online, tip=text)
+    return pending, Cell(format_count(pending), CellKind.NUMBER, color_role=role, stale=not node.online, tip=text)
 
 
-def _metric(sample: Sample | None, name: str) -> float | None:
+def _metric(sample: NodeMetricsSample | None, name: str) -> float | None:
     value = getattr(sample, name) if sample else None
     return None if value is None or math.isnan(value) else float(value)
 
 
-def _network_rate(sample: Sample | None) -> float | None:
+def _network_rate(sample: NodeMetricsSample | None) -> float | None:
     if sample is None or math.isnan(sample.receive_rate) or math.isnan(sample.send_rate):
         return None
     return sample.receive_rate + sample.send_rate
@@ -81,9 +88,9 @@ def _network_rate(sample: Sample | None) -> float | None:
 
 def _meter(value: float | None, stale: bool) -> Cell:
     if value is None:
-        return Cell(DASH, role="text_muted")
-    state = "warn" if value >= HIGH_PERCENT and not stale else "accent"
-    return Cell(percent(value), CellKind.METER, state=state, value=value / 100.0, stale=stale)
+        return Cell(DASH, color_role="text_muted")
+    state = "warn" if value >= USAGE_WARNING_PERCENT and not stale else "accent"
+    return Cell(format_percent(value), CellKind.METER, state=state, bar_fraction=value / 100.0, stale=stale)
 
 
 def _component_rows(state: ClusterState, node: NodeState) -> tuple[Row, ...]:
@@ -99,11 +106,11 @@ def _component_rows(state: ClusterState, node: NodeState) -> tuple[Row, ...]:
 
 
 def _component_row(component: NodeComponent, stale: bool) -> Row:
-    state, status, detail = component.row
+    state, status, detail = component.row_status
     if component.usage_text:
         used = Cell(component.usage_text, stale=stale)
     else:
-        used = Cell(DASH, role="text_muted") if component.belongs_to else EMPTY_CELL
+        used = Cell(DASH, color_role="text_muted") if component.belongs_to else EMPTY_CELL
     name = Cell(
         component.name, CellKind.NAME, component.icon, stale=stale or component.unresponsive, tip=component.tooltip
     )

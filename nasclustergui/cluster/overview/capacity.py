@@ -14,7 +14,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.forecast import Forecast
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import percent, size_parts
+from nasclustergui.core.units import format_percent, format_size_pair
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Capacity
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -46,8 +46,8 @@ class CapacityLine(NamedTuple):
         capacity = self.capacity
         if capacity.used is None or capacity.total is None or capacity.used_fraction is None:
             return _("Unknown")
-        used, total = size_parts(capacity.used, capacity.total)
-        return f"{_('{used} of {size}').format(used=used, size=total)} · {percent(100 * capacity.used_fraction)}"
+        used, total = format_size_pair(capacity.used, capacity.total)
+        return f"{_('{used} of {size}').format(used=used, size=total)} · {format_percent(100 * capacity.used_fraction)}"
 
     @property
     def note(self) -> str:
@@ -58,7 +58,9 @@ class CapacityLine(NamedTuple):
 
     @property
     def is_warning(self) -> bool:
-        is_full_soon = self.forecast is not None and self.forecast.likely < FULL_SOON_SECONDS  # seconds until full
+        is_full_soon = (
+            self.forecast is not None and self.forecast.likely_seconds < FULL_SOON_SECONDS
+        )  # seconds until full
         is_nearly_full = (self.capacity.used_fraction or 0.0) >= NEARLY_FULL_FRACTION
         return is_full_soon or is_nearly_full or bool(self.capacity.warning)
 
@@ -169,7 +171,7 @@ class CapacityList(QListView):
             super().keyPressEvent(event)
 
     def _open(self, index: QModelIndex) -> None:
-        if index.isValid() and (action := self.lines[index.row()].capacity.action):
+        if index.isValid() and (action := self.lines[index.row()].capacity.open_action_id):
             self.opened.emit(action)
 
 
@@ -194,7 +196,7 @@ class CapacityCard(Panel):
 
     def set_state(self, state: ClusterState) -> None:
         capacities = [
-            capacity._replace(stale=True) if subsystem.id in state.errors else capacity
+            capacity._replace(stale=True) if subsystem.id in state.read_errors else capacity
             for subsystem, subsystem_state in state.subsystem_states
             for capacity in subsystem.capacities(subsystem_state)
         ]
@@ -218,8 +220,8 @@ class CapacityCard(Panel):
             self._job = self._history.read(
                 self,
                 lambda load, job: read_forecasts(load, capacities, wall_time(), job),
-                done=self._set_forecasts,
-                failed=lambda _error: self._set_forecasts({}),  # without a history there is no forecast
+                on_done=self._set_forecasts,
+                on_failed=lambda _error: self._set_forecasts({}),  # without a history there is no forecast
             )
 
     def _set_forecasts(self, forecasts: Mapping[ForecastKey, Forecast]) -> None:

@@ -13,7 +13,7 @@ from nasclustergui.ui.widgets.parts import button
 FirstStep = tuple[str, str, Action]  # title, explanation and button
 
 
-def first_step(state: ClusterState) -> FirstStep | None:
+def suggest_first_step(state: ClusterState) -> FirstStep | None:
     """Return the suggested first step, or None if the cluster is already set up or that is unknown."""
     online = [node.name for node in state.nodes.nodes if node.online]
     for subsystem, subsystem_state in state.fresh_subsystem_states:

@@ -6,14 +6,14 @@ from collections.abc import Callable, Mapping, Sequence
 
 import numpy as np
 
-from nasclustergui.core.forecast import Forecast, forecast
+from nasclustergui.core.forecast import Forecast, forecast_time_until_full
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import Times, Values
+from nasclustergui.core.series import TimeArray, ValueArray
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Capacity
 
 # Loads a chart's history. Arguments: chart ID, series names, since, until, number of points, job.
-HistoryLoader = Callable[[str, Sequence[str], float, float, int, Job], Mapping[str, tuple[Times, Values]]]
+HistoryLoader = Callable[[str, Sequence[str], float, float, int, Job], Mapping[str, tuple[TimeArray, ValueArray]]]
 # A forecast holds for one size of a volume, so it is stored by chart, name and total.
 ForecastKey = tuple[str, str, int | None]
 
@@ -23,7 +23,7 @@ _MIN_READINGS = 16
 
 
 def forecast_key(capacity: Capacity) -> ForecastKey:
-    return capacity.usage_chart, capacity.name, capacity.total
+    return capacity.usage_chart_id, capacity.name, capacity.total
 
 
 def history_loader(session: Session) -> HistoryLoader:
@@ -38,11 +38,11 @@ def read_forecasts(
 ) -> dict[ForecastKey, Forecast]:
     """Return a forecast for each capacity whose history shows steady growth."""
     forecasts = {}
-    for chart in {capacity.usage_chart for capacity in capacities} - {""}:
+    for chart in {capacity.usage_chart_id for capacity in capacities} - {""}:
         pending = {
             capacity.name: (capacity, capacity.used_fraction)
             for capacity in capacities
-            if capacity.usage_chart == chart and capacity.used_fraction is not None and not capacity.stale
+            if capacity.usage_chart_id == chart and capacity.used_fraction is not None and not capacity.stale
         }
         for seconds in _RANGES:
             history = load(chart, list(pending), now - seconds, now, _POINTS, job) if pending else {}
@@ -53,6 +53,8 @@ def read_forecasts(
                 # The forecast counts from the last value, which must therefore be the current one.
                 past = times < now
                 current = np.float32(100 * used_fraction)
-                if prediction := forecast(np.append(times[past], now), np.append(values[past], current)):
+                if prediction := forecast_time_until_full(
+                    np.append(times[past], now), np.append(values[past], current)
+                ):
                     forecasts[forecast_key(capacity)] = prediction
     return forecasts

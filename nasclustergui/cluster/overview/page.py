@@ -12,27 +12,27 @@ from PySide6.QtWidgets import QMenu, QSizePolicy, QWidget
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.impact.simulation import disk_contents
 from nasclustergui.cluster.overview.capacity import CapacityCard
-from nasclustergui.cluster.overview.first_step import FirstStepBanner, first_step
+from nasclustergui.cluster.overview.first_step import FirstStepBanner, suggest_first_step
 from nasclustergui.cluster.overview.forecasts import history_loader
 from nasclustergui.cluster.overview.simulation import FailureSimulationCard, FaultToleranceLine
 from nasclustergui.cluster.overview.throughput import ThroughputCard
 from nasclustergui.cluster.overview.totals import TotalsRow
 from nasclustergui.cluster.overview.verdict_card import VerdictCard
 from nasclustergui.cluster.topology import build_topology
-from nasclustergui.cluster.verdict import Verdict
+from nasclustergui.cluster.verdict import HealthVerdict
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.topology.view import TopologyView
 from nasclustergui.ui.widgets.event_list import EventList
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 # With more nodes, the topology and the capacities follow a new state in a later turn of the event loop, so that their
@@ -47,7 +47,7 @@ class OverviewPage(Page):
     page_id = "overview"
 
     def __init__(
-        self, jobs: Jobs | None = None, series_store: SeriesStore | None = None, session: Session | None = None
+        self, jobs: JobRunner | None = None, series_store: SeriesStore | None = None, session: Session | None = None
     ) -> None:
         """Create the page. The fault tolerance needs `jobs`, and the forecasts also need the `session`."""
         super().__init__()
@@ -65,7 +65,7 @@ class OverviewPage(Page):
         self.simulation_card = FailureSimulationCard()
         self._no_events = Label(_("No recent events."), "body", "text_muted")
         self._side_cards = PlainScrollArea(
-            box(col(self.capacity, stretched(self.throughput), stretched(self._events_card(), factor=2), gap=12))
+            as_widget(col(self.capacity, stretched(self.throughput), stretched(self._events_card(), factor=2), gap=12))
         )
         self._escape = QShortcut(QKeySequence(Qt.Key.Key_Escape), self, lambda: self.simulate_button.setChecked(False))
         self._update_timer = single_shot_timer(self, DEFERRED_UPDATE_MS, self._show_state)
@@ -74,7 +74,9 @@ class OverviewPage(Page):
         self._set_simulating(False)
 
     def _events_card(self) -> Panel:
-        timeline = button(_("Timeline"), "link", small=True, on_click=lambda: self.command.emit("page:timeline"))
+        timeline = button(
+            _("Timeline"), "link", small=True, on_click=lambda: self.command_requested.emit("page:timeline")
+        )
         head = row(Label(_("Recent events"), "heading"), FLEXIBLE_SPACE, timeline, margins=(15, 8, 10, 0))
         empty_note = row(self._no_events, margins=(15, 0, 15, 0))
         self.events.setMinimumHeight(theme.px(88))
@@ -111,25 +113,27 @@ class OverviewPage(Page):
             self.capacity.list.opened,
             view.row_opened,
         ):
-            requested.connect(self.command)
+            requested.connect(self.command_requested)
         view.node_opened.connect(self._open_node)
-        view.picked.connect(self.simulation_card.toggle)
+        view.nodes_picked.connect(self.simulation_card.toggle)
         view.menu_requested.connect(lambda node, position: self.node_menu(node).popup(position))
         self.simulate_button.toggled.connect(self._set_simulating)
         self.simulation_card.closed.connect(lambda: self.simulate_button.setChecked(False))
         self.simulation_card.changed.connect(self._show_topology)
         self.tolerance_line.changed.connect(
-            lambda: self.simulation_card.show_examples(self.tolerance_line.tolerance.critical_sets)
+            lambda: self.simulation_card.show_examples(self.tolerance_line.tolerance.critical_node_sets)
         )
-        self.events.opened.connect(lambda event: self.command.emit(subject_logs_command(event.at, event.subject)))
+        self.events.opened.connect(
+            lambda event: self.command_requested.emit(subject_logs_command(event.at, event.subject))
+        )
 
     def header_actions(self) -> list[QWidget]:
         return [self.totals]
 
-    def set_state(self, state: ClusterState, verdict: Verdict) -> None:
+    def set_state(self, state: ClusterState, verdict: HealthVerdict) -> None:
         self._state = state
         self.verdict.show_verdict(verdict)
-        self.first_step_banner.show_step(first_step(state), verdict.problem is None)
+        self.first_step_banner.show_step(suggest_first_step(state), verdict.most_urgent_problem is None)
         self.totals.set_state(state)
         self.tolerance_line.set_state(state)
         if len(state.nodes.nodes) <= MAX_NODES_UPDATED_AT_ONCE:
@@ -182,7 +186,7 @@ class OverviewPage(Page):
         self.simulation_card.select()
 
     def _open_node(self, node: str) -> None:
-        self.command.emit(f"node.open:{node}")
+        self.command_requested.emit(f"node.open:{node}")
 
     def run_action(self, action: str) -> bool:
         """Handle "overview.simulate_failure:NODE", which starts the failure simulation. The node is optional."""

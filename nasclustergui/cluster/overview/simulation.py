@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.cluster.impact.effect_list import EffectList, format_read_time
 from nasclustergui.cluster.impact.engine import impact_cache_key
 from nasclustergui.cluster.impact.simulation import (
-    HARM_STATES,
+    HARM_DISPLAY_STATES,
     FailureSimulation,
     FaultTolerance,
     fault_tolerance,
@@ -21,7 +21,7 @@ from nasclustergui.cluster.impact.simulation import (
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import format_node_sets
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import (
@@ -29,7 +29,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -46,7 +46,7 @@ class FaultToleranceLine(QWidget):
 
     changed = Signal()
 
-    def __init__(self, jobs: Jobs | None) -> None:
+    def __init__(self, jobs: JobRunner | None) -> None:
         super().__init__()
         self.tolerance = FaultTolerance()
         self._jobs = jobs
@@ -72,7 +72,7 @@ class FaultToleranceLine(QWidget):
         if cache_key != self._cache_key:
             self._cache_key = cache_key
             self._busy = True
-            self._jobs.submit_quiet(
+            self._jobs.submit_unlisted(
                 self,
                 lambda: _timed_fault_tolerance(state),
                 self._on_result,
@@ -84,12 +84,12 @@ class FaultToleranceLine(QWidget):
         self._busy = False
         self._cooldown.start(round(1000 * COOLDOWN_FACTOR * elapsed))
         self.setVisible(bool(tolerance.text))
-        self._icon.set_state(tolerance.state)
+        self._icon.set_state(tolerance.display_state)
         self.text.set_text(tolerance.text)
-        self.text.setToolTip(join_sentences(tolerance.text, tolerance.unknown))
+        self.text.setToolTip(join_sentences(tolerance.text, tolerance.undetermined_text))
         before = self.tolerance
         self.tolerance = tolerance
-        if tolerance.critical_sets != before.critical_sets:
+        if tolerance.critical_node_sets != before.critical_node_sets:
             self.changed.emit()
 
 
@@ -132,9 +132,11 @@ class FailureSimulationCard(Panel):
         self._critical_sets: tuple[frozenset[str], ...] = ()
         self._effects = EffectList()
         links = col(*(row(link, FLEXIBLE_SPACE) for link in self._example_links), gap=0, margins=(0, 0, 0, 0))
-        self._intro = box(col(self._hint, self._examples_title, links, FLEXIBLE_SPACE, gap=8, margins=(16, 8, 16, 8)))
+        self._intro = as_widget(
+            col(self._hint, self._examples_title, links, FLEXIBLE_SPACE, gap=8, margins=(16, 8, 16, 8))
+        )
         head = row(
-            stretched(col(self._title, self._age, gap=2)), box(col(done, FLEXIBLE_SPACE)), margins=(16, 10, 10, 0)
+            stretched(col(self._title, self._age, gap=2)), as_widget(col(done, FLEXIBLE_SPACE)), margins=(16, 10, 10, 0)
         )
         super().__init__(col(head, stretched(self._intro), stretched(self._effects), gap=4, margins=(1, 0, 1, 8)))
         self.setAccessibleName(_("Simulate failure"))
@@ -180,5 +182,8 @@ class FailureSimulationCard(Panel):
         if simulation is not None:
             self._age.set_text(format_read_time(simulation.read_at))
             self._effects.show_effects(
-                [(HARM_STATES.get(effect.harm, "critical"), effect) for _subsystem_id, effect in simulation.effects]
+                [
+                    (HARM_DISPLAY_STATES.get(effect.harm, "critical"), effect)
+                    for _subsystem_id, effect in simulation.effects
+                ]
             )

@@ -12,9 +12,9 @@ from PySide6.QtWidgets import QSizePolicy, QWidget
 
 from nasclustergui.core.clock import is_playback, wall_time
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.series import SeriesStore, Times, Values
-from nasclustergui.core.units import duration, rate
-from nasclustergui.ui.charts.axis import RATE, ValueAxis
+from nasclustergui.core.series import SeriesStore, TimeArray, ValueArray
+from nasclustergui.core.units import format_byte_rate, format_duration
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, ValueAxis
 from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas
 from nasclustergui.ui.charts.strip_chart import draw_legend
 from nasclustergui.ui.theme import manager as theme
@@ -35,9 +35,9 @@ class Throughput(NamedTuple):
     """
 
     span: float
-    times: Times
-    read: Values
-    write: Values
+    times: TimeArray
+    read: ValueArray
+    write: ValueArray
     node_count: int
 
 
@@ -68,17 +68,19 @@ class _ThroughputChart(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._throughput: Throughput | None = None
-        self._axis: ValueAxis = RATE.axis(0.0)
+        self._axis: ValueAxis = BYTE_RATE_QUANTITY.axis(0.0)
         self._legend: tuple[str, ...] = ()
         self.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Preferred)
         self.setAccessibleName(_("Disk throughput"))
 
     def show_throughput(self, throughput: Throughput) -> None:
         self._throughput = throughput
-        self._axis = RATE.axis(float(np.fmax.reduce(np.fmax(throughput.read, throughput.write))), self._axis)
+        self._axis = BYTE_RATE_QUANTITY.axis(
+            float(np.fmax.reduce(np.fmax(throughput.read, throughput.write))), self._axis
+        )
         self._legend = (
-            _("Read {rate}").format(rate=rate(float(throughput.read[-1]))),
-            _("Write {rate}").format(rate=rate(float(throughput.write[-1]))),
+            _("Read {rate}").format(rate=format_byte_rate(float(throughput.read[-1]))),
+            _("Write {rate}").format(rate=format_byte_rate(float(throughput.write[-1]))),
         )
         self.setAccessibleName(f"{_('Disk throughput')}: {', '.join(self._legend)}")
         self.update()
@@ -104,18 +106,20 @@ class _ThroughputChart(QWidget):
             width=max(round(plot.width() * ratio), 8),
             height=max(round(plot.height() * ratio), 8),
             dpr=ratio,
-            seconds=throughput.span,
-            scale=CanvasScale(self._axis.top, (0.0, self._axis.top)),
+            span_seconds=throughput.span,
+            scale=CanvasScale(self._axis.max_value, (0.0, self._axis.max_value)),
         )
         end = float(throughput.times[-1])
         lines = [(throughput.times, throughput.read), (throughput.times, throughput.write)]
-        canvas.redraw(lines, end - throughput.span, end, gap_after=throughput.span)
+        canvas.redraw(lines, end - throughput.span, end, max_gap_seconds=throughput.span)
         painter.drawPixmap(plot.topLeft(), canvas.pixmap)
         for text, y in ((top_label, plot.top()), (self._axis.labels[0], plot.bottom())):
             rect = QRectF(plot.right() + 6, y - line_height / 2, label_width, line_height)
             theme.draw_text(painter, rect, text, "tick", "text_muted")
         below = QRectF(0, plot.bottom() + 2, plot.width(), line_height)
-        theme.draw_text(painter, below, _("{time} ago").format(time=duration(throughput.span)), "tick", "text_muted")
+        theme.draw_text(
+            painter, below, _("{time} ago").format(time=format_duration(throughput.span)), "tick", "text_muted"
+        )
         theme.draw_text(painter, below, _("now"), "tick", "text_muted", align=_ALIGN_RIGHT)
 
 

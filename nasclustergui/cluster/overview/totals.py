@@ -25,15 +25,15 @@ def nodes_tile(state: ClusterState) -> OverviewTile:
     tile = tile._replace(unit=_("of {total} online").format(total=len(nodes)))
     offline = [node for node in nodes if not node.online]
     if not offline:
-        return tile._replace(footer=_("all online"), state="ok") if nodes else tile
+        return tile._replace(tooltip_detail=_("all online"), display_state="ok") if nodes else tile
     names = ", ".join(node.name for node in offline)
     if len(offline) > 1:
         footer = _("unreachable: {nodes}").format(nodes=names)
-    elif offline[0].seen_at:
-        footer = _("{node} last seen {time}").format(node=names, time=short_time(offline[0].seen_at))
+    elif offline[0].last_seen_at:
+        footer = _("{node} last seen {time}").format(node=names, time=short_time(offline[0].last_seen_at))
     else:
         footer = _("{node} not reached yet").format(node=names)
-    return tile._replace(footer=footer, state="stale")
+    return tile._replace(tooltip_detail=footer, display_state="stale")
 
 
 def _tiles_with_versions(state: ClusterState) -> Iterator[tuple[OverviewTile, str]]:
@@ -42,7 +42,7 @@ def _tiles_with_versions(state: ClusterState) -> Iterator[tuple[OverviewTile, st
         if subsystem.has_state:
             subsystem_state = state.state_of(subsystem)
             version = "" if subsystem_state is None else subsystem.version(subsystem_state)
-            for tile in subsystem.overview_tiles(subsystem_state, state.errors.get(subsystem.id)):
+            for tile in subsystem.overview_tiles(subsystem_state, state.read_errors.get(subsystem.id)):
                 yield tile, version
 
 
@@ -64,13 +64,15 @@ class TileWidget(QWidget):
         self.setLayout(self._layout)
 
     def show_tile(self, tile: OverviewTile, version: str) -> None:
-        self.needs_attention = tile.state not in ("", "ok")
+        self.needs_attention = tile.display_state not in ("", "ok")
         value = f"{tile.value} {tile.unit}".strip()
         self._value.set_text(value)
         self._layout.activate()  # Until then, the size hint is that of the previous value.
-        self._value.set_role("text_muted" if tile.stale else "text")
-        self._icon.set_icon(*(theme.STATES[tile.state] if self.needs_attention else (tile.icon, "text_muted")))
-        lines = list(filter(None, (f"{tile.title}: {value}", tile.footer, version)))
+        self._value.set_color_role("text_muted" if tile.stale else "text")
+        self._icon.set_icon(
+            *(theme.STATE_ICON_AND_COLOR[tile.display_state] if self.needs_attention else (tile.icon, "text_muted"))
+        )
+        lines = list(filter(None, (f"{tile.title}: {value}", tile.tooltip_detail, version)))
         if (name := ". ".join(lines)) != self.accessibleName():
             self.setAccessibleName(name)
             self.setToolTip("\n".join(lines))

@@ -7,12 +7,12 @@ from itertools import zip_longest
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.verdict import Verdict, problem_state
+from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import duration, exact_time
-from nasclustergui.ui.accessibility import announce
+from nasclustergui.core.units import exact_time, format_duration
+from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -46,18 +46,18 @@ class _OtherProblemLabel(QWidget):
     def show_problem(self, problem: Problem | None) -> None:
         self.setVisible(problem is not None)
         if problem is not None:
-            self._icon.set_state(problem_state(problem))
+            self._icon.set_state(problem_display_state(problem))
             self._text.set_text(problem.title)
 
 
 class VerdictCard(Panel):
-    """Displays a `Verdict`. Its buttons emit their commands, such as "SERVICE.heal:data" or "page:alerts"."""
+    """Displays a `HealthVerdict`. Its buttons emit commands, such as "SERVICE.heal:data" or "page:alerts"."""
 
     action_requested = Signal(str)
 
     def __init__(self) -> None:
         super().__init__()
-        self._verdict: Verdict | None = None
+        self._verdict: HealthVerdict | None = None
         self._badge = Badge(DisplayState.UNKNOWN, _("Unknown"))
         self._since = ElidedLabel("", "caption", "text_muted")
         self._details_link = button("", "link", small=True, on_click=self._on_details)
@@ -84,51 +84,51 @@ class VerdictCard(Panel):
         )
         self.setLayout(self._columns)
         self.setAccessibleName(_("Overall status"))
-        self.show_verdict(Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…")))
+        self.show_verdict(HealthVerdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…")))
 
     def _status_side(self) -> QWidget:
         head = row(self._badge, self._since, FLEXIBLE_SPACE, self._details_link, self._all_alerts_link)
         others = row(*self._others, FLEXIBLE_SPACE, gap=16)
-        return box(col(head, self._title, self._text, FLEXIBLE_SPACE, others, gap=3))
+        return as_widget(col(head, self._title, self._text, FLEXIBLE_SPACE, others, gap=3))
 
     def _advice_side(self) -> QWidget:
         for number, _text in self._advice:
             number.setFixedWidth(theme.px(12))
             number.setAlignment(Qt.AlignmentFlag.AlignTop)
-        self._advice_rows = [box(row(number, stretched(text))) for number, text in self._advice]
+        self._advice_rows = [as_widget(row(number, stretched(text))) for number, text in self._advice]
         head = row(self._advice_title, FLEXIBLE_SPACE, self._action_button)
-        return box(col(head, *self._advice_rows, FLEXIBLE_SPACE, gap=4))
+        return as_widget(col(head, *self._advice_rows, FLEXIBLE_SPACE, gap=4))
 
-    def show_verdict(self, verdict: Verdict) -> None:
+    def show_verdict(self, verdict: HealthVerdict) -> None:
         old = self._verdict
         self._verdict = verdict
-        self._since.set_text(_since_text(verdict.problem))
+        self._since.set_text(_since_text(verdict.most_urgent_problem))
         if verdict == old:
             return
-        self._badge.set_state(verdict.state, verdict.label)
+        self._badge.set_state(verdict.display_state, verdict.label)
         self._title.set_text(verdict.title)
         self._text.set_text(verdict.text)
         self._text.setVisible(bool(verdict.text))
-        self.set_colors(side=theme.STATES[verdict.state][1])
+        self.set_colors(left_stripe=theme.STATE_ICON_AND_COLOR[verdict.display_state][1])
         self._show_others(verdict)
-        self._show_advice(verdict.problem)
+        self._show_advice(verdict.most_urgent_problem)
         if old is None or (verdict.title, verdict.severity) != (old.title, old.severity):
             self.setAccessibleDescription(f"{verdict.label}. {verdict.title}. {verdict.text}")
-            announce(self, f"{verdict.label}. {verdict.title}")
+            announce_to_screen_reader(self, f"{verdict.label}. {verdict.title}")
 
-    def _show_others(self, verdict: Verdict) -> None:
+    def _show_others(self, verdict: HealthVerdict) -> None:
         for widget, problem in zip_longest(self._others, verdict.other_problems[:MAX_OTHER_PROBLEMS]):
             widget.show_problem(problem)
         related = len(verdict.related_problems)
         related_text = ngettext("{n} related problem", "{n} related problems", related).format(n=related)
         self._details_link.set_text(related_text if related else _("Details"))
-        self._details_link.setVisible(verdict.problem is not None)
+        self._details_link.setVisible(verdict.most_urgent_problem is not None)
         count = verdict.alert_count
         self._all_alerts_link.set_text(_("All {n} alerts").format(n=count) if count > 1 else _("All alerts"))
         self._all_alerts_link.setVisible(bool(verdict.other_problems))
 
     def _show_advice(self, problem: Problem | None) -> None:
-        advice = problem.todo[:MAX_ADVICE_LINES] if problem is not None else ()
+        advice = problem.advice[:MAX_ADVICE_LINES] if problem is not None else ()
         for index, (line, (_number, text)) in enumerate(zip(self._advice_rows, self._advice, strict=True)):
             line.setVisible(index < len(advice))
             text.set_text(advice[index] if index < len(advice) else "")
@@ -141,11 +141,11 @@ class VerdictCard(Panel):
         self._columns.setStretchFactor(self._advice_box, _ADVICE_STRETCH if advice else 0)
 
     def _on_details(self) -> None:
-        if self._verdict is not None and self._verdict.problem is not None:
-            self.action_requested.emit(f"alerts.show:{self._verdict.problem.key}")
+        if self._verdict is not None and self._verdict.most_urgent_problem is not None:
+            self.action_requested.emit(f"alerts.show:{self._verdict.most_urgent_problem.key}")
 
     def _on_action(self) -> None:
-        problem = self._verdict.problem if self._verdict is not None else None
+        problem = self._verdict.most_urgent_problem if self._verdict is not None else None
         if problem is not None and problem.action is not None:
             self.action_requested.emit(problem.action.command)
 
@@ -156,4 +156,4 @@ def _since_text(problem: Problem | None) -> str:
     age = wall_time() - problem.since
     if age < 60:
         return _("since {time}").format(time=exact_time(problem.since))
-    return _("since {time}, {age} ago").format(time=exact_time(problem.since), age=duration(age // 60 * 60))
+    return _("since {time}, {age} ago").format(time=exact_time(problem.since), age=format_duration(age // 60 * 60))

@@ -12,11 +12,11 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.machines.daemons.coverage import GapKind
+from nasclustergui.machines.daemons.coverage import CoverageGapKind
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.session.state import ClusterState
 
@@ -31,18 +31,22 @@ def host_daemons(scan: NodeDaemons) -> list[Daemon]:
     return [
         daemon
         for daemon in scan.daemons
-        if not daemon.in_container and not daemon.kernel_thread and daemon.process not in _STARTED_BY_ANOTHER_DAEMON
+        if not daemon.in_container
+        and not daemon.kernel_thread
+        and daemon.process_name not in _STARTED_BY_ANOTHER_DAEMON
     ]
 
 
-def without_dismissed(scan: NodeDaemons, node: str, state: ClusterState) -> NodeDaemons:
+def without_dismissed_services(scan: NodeDaemons, node: str, state: ClusterState) -> NodeDaemons:
     """Return the scan without the node's unchecked services ("gaps") whose warning an administrator has dismissed."""
     dismissed = {
         gap.service.id
-        for gap in state.gaps
-        if gap.kind is GapKind.UNCHECKED_SERVICE and gap.subject == node and gap.key in state.discovery.dismissals
+        for gap in state.coverage_gaps
+        if gap.kind is CoverageGapKind.UNCHECKED_SERVICE
+        and gap.node_name == node
+        and gap.key in state.discovery.dismissals
     }
-    return replace(scan, daemons=tuple(daemon for daemon in scan.daemons if daemon.service not in dismissed))
+    return replace(scan, daemons=tuple(daemon for daemon in scan.daemons if daemon.service_id not in dismissed))
 
 
 def daemon_units(scan: NodeDaemons) -> list[str]:
@@ -64,15 +68,17 @@ def can_be_enabled(probe: NodeProbe, unit: str) -> bool:
     return probe.units[unit].file_state in _CAN_BE_ENABLED
 
 
-def boot_effects(node: str, scan: NodeDaemons, probe: NodeProbe, cluster: str) -> Iterator[Effect]:
+def boot_readiness_effects(node: str, scan: NodeDaemons, probe: NodeProbe, cluster: str) -> Iterator[FailureEffect]:
     """Yield everything that is running but would not start again, and anything that would prevent the boot."""
     daemons = host_daemons(scan)
     if daemons and not probe.system_state:
         title = _("It is unknown whether the services on {node} start at boot").format(node=node)
-        yield Effect(Harm.UNKNOWN, title, _("This can only be checked with systemd, which the node does not run."))
+        yield FailureEffect(
+            Harm.UNKNOWN, title, _("This can only be checked with systemd, which the node does not run.")
+        )
         return
-    for process in sorted({daemon.process for daemon in daemons if not daemon.unit}):
-        yield Effect(
+    for process in sorted({daemon.process_name for daemon in daemons if not daemon.unit}):
+        yield FailureEffect(
             Harm.OUTAGE,
             _not_started_title(process, node),
             _("The process is not part of a systemd service."),
@@ -82,12 +88,16 @@ def boot_effects(node: str, scan: NodeDaemons, probe: NodeProbe, cluster: str) -
         text = _("The unit is running, but its state is “{state}”.").format(state=probe.units[unit].file_state)
         if can_be_enabled(probe, unit):
             remedy = partial(plan_enable_unit, node, unit, cluster)
-            yield Effect(Harm.OUTAGE, _not_started_title(unit, node), text, _("Enable the unit."), remedy=remedy)
+            yield FailureEffect(
+                Harm.OUTAGE, _not_started_title(unit, node), text, _("Enable the unit."), remedy_plan_factory=remedy
+            )
         else:
-            yield Effect(Harm.OUTAGE, _not_started_title(unit, node), text, _("Start it from an enabled unit instead."))
+            yield FailureEffect(
+                Harm.OUTAGE, _not_started_title(unit, node), text, _("Start it from an enabled unit instead.")
+            )
     for source, mount_point in probe.missing_devices:
         text = _("/etc/fstab mounts {source} at {path}, but that device does not exist.")
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _("{node} would boot into the emergency shell").format(node=node),
             text.format(source=source, path=mount_point),
@@ -106,24 +116,24 @@ def plan_enable_unit(node: str, unit: str, cluster: str) -> Plan:
         title,
         node,
         Command(("systemctl", "enable", "--", unit)),
-        "nodes",
+        driver="nodes",
         undo_text=_("Reversible"),
-        undo=Command(("systemctl", "disable", "--", unit)),
+        undo_command=Command(("systemctl", "disable", "--", unit)),
     )
     disabled = command_succeeds(
         _("{unit} does not start at boot").format(unit=unit),
-        Command(("systemctl", "show", "--value", "-p", "UnitFileState", "--", unit), root=False),
-        output="disabled",
+        Command(("systemctl", "show", "--value", "-p", "UnitFileState", "--", unit), needs_root=False),
+        expected_output="disabled",
     )
     consequence = Consequence(Severity.OK, _("{unit} keeps running and starts at every boot").format(unit=unit))
     return Plan(
         title,
         cluster,
-        steps=(step.verified_by(unit_is_enabled(unit), undo=[disabled]),),
+        steps=(step.with_postconditions(unit_is_enabled(unit), after_undo=[disabled]),),
         consequences=(consequence,),
-        undo=_("Disable the unit again."),
-        touches=(resource_path("node", node, "system"),),
-        seconds=2.0,
+        undo_text=_("Disable the unit again."),
+        affected_resources=(resource_path("node", node, "system"),),
+        estimated_seconds=2.0,
         icon="power",
     )
 
@@ -131,7 +141,9 @@ def plan_enable_unit(node: str, unit: str, cluster: str) -> Plan:
 def plan_prepare_reboot(decision: RebootDecision, cluster: str) -> Plan:
     """Combine the fixes for all reasons against a reboot into one plan. Raises AlreadyInEffect if there are none."""
     nodes = decision.nodes
-    plans = [effect.remedy() for _service, effect in decision.reasons if effect.remedy is not None]
+    plans = [
+        effect.remedy_plan_factory() for _service, effect in decision.reasons if effect.remedy_plan_factory is not None
+    ]
     if not plans:
         text = _("There is nothing that a plan could fix before rebooting {nodes}.").format(
             nodes=summarize_names(nodes)
@@ -145,7 +157,7 @@ def plan_prepare_reboot(decision: RebootDecision, cluster: str) -> Plan:
         cluster,
         steps=tuple(step for plan in plans for step in plan.steps),
         consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
-        undo=" ".join(dict.fromkeys(plan.undo for plan in plans if plan.undo)),
-        touches=tuple(dict.fromkeys(touched for plan in plans for touched in plan.touches)),
+        undo_text=" ".join(dict.fromkeys(plan.undo_text for plan in plans if plan.undo_text)),
+        affected_resources=tuple(dict.fromkeys(touched for plan in plans for touched in plan.affected_resources)),
         icon="power",
     )

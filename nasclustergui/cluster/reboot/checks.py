@@ -13,17 +13,17 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
-from nasclustergui.cluster.reboot.boot_readiness import boot_effects, daemon_units, without_dismissed
+from nasclustergui.cluster.reboot.boot_readiness import boot_readiness_effects, daemon_units, without_dismissed_services
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, decide_reboot
 from nasclustergui.cluster.reboot.probe import NodeProbe, probe_node
-from nasclustergui.cluster.reboot.reservation import Reservation, release, reserve
+from nasclustergui.cluster.reboot.reservation import Reservation, delete_reservation, write_reservation
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.units import duration
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.units import format_duration
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.session.session import Session
@@ -34,7 +34,7 @@ OVERLAP_WINDOW = 3600.0  # seconds; another node's reboot scheduled within this 
 
 
 @dataclass(frozen=True)
-class LiveChecks:
+class LiveCheckResults:
     """The results of the live checks.
 
     Attributes:
@@ -54,7 +54,7 @@ class LiveChecks:
         """The distinct reservations that are still in force."""
         by_token = {probe.reservation.token: probe.reservation for probe in self.probes.values() if probe.reservation}
         boot_ids = self.boot_ids
-        return [item for item in by_token.values() if not item.is_fulfilled(boot_ids)]
+        return [item for item in by_token.values() if not item.all_nodes_rebooted(boot_ids)]
 
 
 def run_live_checks(
@@ -65,7 +65,7 @@ def run_live_checks(
     *,
     will_reboot: bool = True,
     exclusive: bool = False,
-) -> LiveChecks:
+) -> LiveCheckResults:
     """Check liveness, boot readiness, scheduled reboots and reservations. A check that fails to run is a reason too.
 
     Args:
@@ -73,15 +73,15 @@ def run_live_checks(
         exclusive: Treat the user's own reservation of these nodes like anyone else's.
     """
     if session.playback is not None:
-        title = _("Recordings do not include liveness and boot readiness checks")
-        return LiveChecks((SubsystemEffect("nodes", Effect(Harm.NONE, title)),))
+        title = _("A recording does not show whether the services respond and would start at boot")
+        return LiveCheckResults((SubsystemEffect("nodes", FailureEffect(Harm.NONE, title)),))
     online = [node.name for node in state.nodes.nodes if node.online]
     tasks: dict[str, Callable[[Job], Any]] = {}
     for name in online:
         tasks[f"node {name}"] = partial(_probe, session, state, name, will_reboot and name in nodes)
     for subsystem, reading in state.fresh_subsystem_states:
         tasks[subsystem.id] = partial(_check_subsystem, session, subsystem, reading, frozenset(nodes))
-    results: dict[str, Any] = gather(tasks, job)
+    results: dict[str, Any] = gather_outcomes(tasks, job)
 
     reasons = [
         SubsystemEffect(item.id, effect)
@@ -89,34 +89,34 @@ def run_live_checks(
         for effect in results[item.id]
     ]
     probes = {}
-    effects: list[Effect] = []
+    effects: list[FailureEffect] = []
     for name in online:
         answer = results[f"node {name}"]
         if isinstance(answer, NasError):
             effects.append(not_checked_effect(name, answer))
             continue
         scan, probes[name] = answer
-        effects += boot_effects(name, scan, probes[name], session.profile.name)
+        effects += boot_readiness_effects(name, scan, probes[name], session.profile.name)
         effects += _shutdown_effects(name, probes[name], is_rebooting=name in nodes)
-    for reservation in LiveChecks(probes=probes).reservations:
+    for reservation in LiveCheckResults(probes=probes).reservations:
         is_own = reservation.user == session.user and set(nodes) <= set(reservation.boot_ids)
         if exclusive or not is_own:
             effects.append(_reservation_effect(reservation))
-    return LiveChecks((*reasons, *(SubsystemEffect("nodes", effect) for effect in effects)), probes)
+    return LiveCheckResults((*reasons, *(SubsystemEffect("nodes", effect) for effect in effects)), probes)
 
 
 def _probe(
     session: Session, state: ClusterState, name: str, will_reboot: bool, job: Job
 ) -> tuple[NodeDaemons, NodeProbe]:
     node = session.nodes[name]
-    scan = without_dismissed(read_daemons(node, job), name, state) if will_reboot else NodeDaemons()
+    scan = without_dismissed_services(read_daemons(node, job), name, state) if will_reboot else NodeDaemons()
     return scan, probe_node(node, daemon_units(scan), job, check_fstab=will_reboot)
 
 
 def _check_subsystem(
     session: Session, subsystem: Subsystem[Any, Any], reading: object, nodes: frozenset[str], job: Job
-) -> list[Effect]:
-    effects: list[Effect] = []
+) -> list[FailureEffect]:
+    effects: list[FailureEffect] = []
     try:
         effects.extend(subsystem.check_reboot(reading, session.manager(subsystem), session, nodes, job))
     except NasError as error:  # keep what was found before the error
@@ -124,44 +124,46 @@ def _check_subsystem(
     return effects
 
 
-def not_checked_effect(name: str, error: NasError) -> Effect:
-    return Effect(Harm.UNKNOWN, _("{name} could not be checked").format(name=name), str(error), error.hint)
+def not_checked_effect(name: str, error: NasError) -> FailureEffect:
+    return FailureEffect(Harm.UNKNOWN, _("{name} could not be checked").format(name=name), str(error), error.hint)
 
 
-def _shutdown_effects(node: str, probe: NodeProbe, *, is_rebooting: bool) -> Iterator[Effect]:
+def _shutdown_effects(node: str, probe: NodeProbe, *, is_rebooting: bool) -> Iterator[FailureEffect]:
     if probe.system_state == "stopping":
-        yield Effect(Harm.DEGRADED, _("{node} is shutting down").format(node=node), temporary=True)
+        yield FailureEffect(Harm.DEGRADED, _("{node} is shutting down").format(node=node), temporary=True)
     for shutdown in probe.shutdowns:
         title = _("{node} is scheduled to shut down in {time}").format(
-            node=node, time=duration(round(shutdown.starts_in))
+            node=node, time=format_duration(round(shutdown.starts_in_seconds))
         )
         text = _("Scheduled by {source}.").format(source=shutdown.source)
-        if is_rebooting or shutdown.starts_in > OVERLAP_WINDOW:
-            yield Effect(Harm.NONE, title, text)
+        if is_rebooting or shutdown.starts_in_seconds > OVERLAP_WINDOW:
+            yield FailureEffect(Harm.NONE, title, text)
         else:
-            todo = _("Wait until it is back, or cancel the shutdown.")
-            yield Effect(Harm.DEGRADED, title, text, todo, temporary=True, seconds_left=(shutdown.starts_in,) * 3)
+            advice = _("Wait until it is back, or cancel the shutdown.")
+            yield FailureEffect(
+                Harm.DEGRADED, title, text, advice, temporary=True, seconds_left_range=(shutdown.starts_in_seconds,) * 3
+            )
 
 
-def _reservation_effect(reservation: Reservation) -> Effect:
+def _reservation_effect(reservation: Reservation) -> FailureEffect:
     title = _("{who} has reserved the reboot of {nodes}")
     text = _("The reservation ends with that reboot, or expires in {time}.")
-    return Effect(
+    return FailureEffect(
         Harm.DEGRADED,
         title.format(who=reservation.user, nodes=summarize_names(reservation.boot_ids) or _("a node")),
-        text.format(time=duration(round(reservation.ttl))),
+        text.format(time=format_duration(round(reservation.ttl))),
         _("If that reboot has been cancelled, run “node may-reboot --release” with the same node names."),
         temporary=True,
-        seconds_left=(min(60.0, reservation.ttl), min(300.0, reservation.ttl), reservation.ttl),
+        seconds_left_range=(min(60.0, reservation.ttl), min(300.0, reservation.ttl), reservation.ttl),
     )
 
 
 def check_reboot_live(
     session: Session, state: ClusterState, nodes: Collection[str], job: Job, *, exclusive: bool = False
-) -> tuple[RebootDecision, LiveChecks]:
+) -> tuple[RebootDecision, LiveCheckResults]:
     """Decide with live checks. If several nodes cannot reboot together, also decide for each one alone."""
     names = tuple(sorted(set(nodes)))
-    lock = session.guard.lock_status
+    lock = session.cluster_lock.lock_status
     checks = run_live_checks(session, state, names, job, exclusive=exclusive)
     checked = {names: checks.reasons}
     if len(names) > 1 and decide_reboot(state, names, lock, checked).answer is not RebootAnswer.GO:
@@ -171,7 +173,9 @@ def check_reboot_live(
     return decide_reboot(state, names, lock, checked), checks
 
 
-def reserve_reboot(session: Session, checks: LiveChecks, nodes: Collection[str], seconds: float, job: Job) -> bool:
+def reserve_reboot(
+    session: Session, checks: LiveCheckResults, nodes: Collection[str], seconds: float, job: Job
+) -> bool:
     """Reserve the reboot after a GO. Return False if someone else reserved first. Raises NasError."""
     boot_ids = checks.boot_ids
     reservation = Reservation(uuid.uuid4().hex, session.user, {name: boot_ids[name] for name in nodes}, seconds)
@@ -180,18 +184,18 @@ def reserve_reboot(session: Session, checks: LiveChecks, nodes: Collection[str],
     for name in sorted(boot_ids, key=boot_ids.__getitem__):
         fulfilled_reservation = checks.probes[name].reservation
         replaces[name] = fulfilled_reservation.token if fulfilled_reservation else ""
-    return reserve(session.nodes, reservation, replaces, job)
+    return write_reservation(session.nodes, reservation, replaces, job)
 
 
 def release_reboot(session: Session, nodes: Collection[str], job: Job) -> list[Reservation]:
     """Release and return the reservations of these nodes, whoever made them. Raises NasError."""
     session.nodes.connect_all()
-    results = gather({name: partial(probe_node, session.nodes[name], ()) for name in session.nodes}, job)
+    results = gather_outcomes({name: partial(probe_node, session.nodes[name], ()) for name in session.nodes}, job)
     probes = {name: answer for name, answer in results.items() if isinstance(answer, NodeProbe)}
     if not probes:
         raise next(answer for answer in results.values() if isinstance(answer, NasError))
-    reservations = LiveChecks(probes=probes).reservations
+    reservations = LiveCheckResults(probes=probes).reservations
     matching = [item for item in reservations if not item.boot_ids or set(nodes) & set(item.boot_ids)]
     for reservation in matching:
-        release(session.nodes, tuple(probes), reservation.token, job)
+        delete_reservation(session.nodes, tuple(probes), reservation.token, job)
     return matching

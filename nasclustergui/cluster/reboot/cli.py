@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from nasclustergui.cluster.nodes.cli.common import print_effects, require_known_nodes
 from nasclustergui.cluster.reboot.boot_readiness import plan_prepare_reboot
-from nasclustergui.cluster.reboot.checks import LiveChecks, check_reboot_live, release_reboot, reserve_reboot
+from nasclustergui.cluster.reboot.checks import LiveCheckResults, check_reboot_live, release_reboot, reserve_reboot
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, answer_for_effect, decision_data
 from nasclustergui.cluster.reboot.reservation import DEFAULT_RESERVATION_SECONDS, MAX_RESERVATION_SECONDS
 from nasclustergui.console.exit_codes import Exit
@@ -17,7 +17,7 @@ from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, LockHeld, ReadOnly
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 
@@ -33,7 +33,7 @@ def may_reboot(session: Session, options: Namespace) -> Exit:
     if (hold or options.release) and session.profile.read_only_reason:
         raise ReadOnly(session.profile.read_only_reason)
     if hold > MAX_RESERVATION_SECONDS:
-        text = _("A reboot can be reserved for at most {time}.").format(time=duration(MAX_RESERVATION_SECONDS))
+        text = _("A reboot can be reserved for at most {time}.").format(time=format_duration(MAX_RESERVATION_SECONDS))
         raise InvalidInput(text, field="hold_for")
     if options.release:
         return _release(session, options)
@@ -45,7 +45,7 @@ def may_reboot(session: Session, options: Namespace) -> Exit:
         print_json(decision_data(decision) | {"held_seconds": reserved_seconds or None})
     else:
         _print_decision(decision, reserved_seconds)
-    read_something = any(node.online for node in state.nodes.nodes) or bool(state.states)
+    read_something = any(node.online for node in state.nodes.nodes) or bool(state.states_by_subsystem)
     return EXIT_STATUSES[decision.answer] if read_something else Exit.UNREACHABLE
 
 
@@ -73,12 +73,12 @@ def _decide_and_reserve(
 
 def _decide(
     session: Session, names: Collection[str], job: Job, *, exclusive: bool = False
-) -> tuple[ClusterState, RebootDecision, LiveChecks]:
+) -> tuple[ClusterState, RebootDecision, LiveCheckResults]:
     """Check repeatedly, because estimating a heal's duration takes several readings. A recording has only one."""
     for attempts_left in reversed(range(1 if session.playback else MAX_ATTEMPTS)):
-        state = session.read_in_full(job)
+        state = session.read_all_with_details(job)
         decision, checks = check_reboot_live(session, state, names, job, exclusive=exclusive)
-        if decision.answer is not RebootAnswer.WAIT or decision.time_left or not attempts_left:
+        if decision.answer is not RebootAnswer.WAIT or decision.seconds_left_range or not attempts_left:
             break
         job.sleep(RETRY_INTERVAL)
     return state, decision, checks
@@ -103,7 +103,7 @@ def _release(session: Session, options: Namespace) -> Exit:
 
 def _print_decision(decision: RebootDecision, reserved_seconds: float) -> None:
     reserved = (
-        _("Reserved for {time}, or until the reboot has finished.").format(time=duration(reserved_seconds))
+        _("Reserved for {time}, or until the reboot has finished.").format(time=format_duration(reserved_seconds))
         if reserved_seconds
         else ""
     )

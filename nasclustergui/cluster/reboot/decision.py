@@ -12,7 +12,7 @@ from nasclustergui.cluster.impact.engine import SubsystemEffect, failure_effects
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.units import estimate_text
 from nasclustergui.session.state import ClusterState
 
@@ -42,7 +42,7 @@ class RebootDecision:
     Attributes:
         title: The answer as a sentence without a full stop.
         reasons: The most important first, those in favour last.
-        time_left: Seconds to wait as (low, likely, high), or None if unknown.
+        seconds_left_range: Seconds to wait as (low, likely, high), or None if unknown.
         read_at: Unix time of the oldest underlying reading, or None if nothing has been read.
         individual_answers: If several nodes cannot be rebooted together, the answer for each one alone.
     """
@@ -51,14 +51,14 @@ class RebootDecision:
     answer: RebootAnswer
     title: str
     reasons: tuple[SubsystemEffect, ...]
-    time_left: tuple[float, float, float] | None = None
+    seconds_left_range: tuple[float, float, float] | None = None
     read_at: float | None = None
     individual_answers: Mapping[str, RebootAnswer] = field(default_factory=dict)
 
     @property
     def remedy_hint(self) -> str:
         """A sentence on how to get the plan with the fixes, or "" if no reason has a fix."""
-        if not any(reason.effect.remedy for reason in self.reasons):
+        if not any(reason.effect.remedy_plan_factory for reason in self.reasons):
             return ""
         return _("Run “node prepare-reboot {nodes}” for a plan that fixes this.").format(nodes=" ".join(self.nodes))
 
@@ -76,7 +76,7 @@ class RebootDecision:
         return text.format(nodes=summarize_names(rebootable)) if rebootable else ""
 
 
-def answer_for_effect(effect: Effect) -> RebootAnswer:
+def answer_for_effect(effect: FailureEffect) -> RebootAnswer:
     """Return the answer that one effect implies. An unknown effect is never a GO."""
     if effect.temporary:
         return RebootAnswer.WAIT
@@ -87,7 +87,7 @@ def decide_reboot(
     state: ClusterState,
     nodes: Collection[str],
     lock: LockStatus,
-    checked: Mapping[tuple[str, ...], Sequence[SubsystemEffect]] = {},
+    live_check_effects: Mapping[tuple[str, ...], Sequence[SubsystemEffect]] = {},
     *,
     after_switchover: bool = False,
 ) -> RebootDecision:
@@ -95,20 +95,23 @@ def decide_reboot(
 
     Args:
         lock: The state of the cluster lock.
-        checked: The results of the checks that query the nodes (`cluster.reboot.checks`), by the sorted node names.
+        live_check_effects: The results of the checks that query the nodes, by the sorted node names.
         after_switchover: Ignore the effects that a rolling maintenance avoids by switching over first.
     """
     names = tuple(sorted(set(nodes)))
     reasons = [*_lock_reasons(lock), *failure_effects(state, nodes)]
     reasons = [reason for reason in reasons if not (after_switchover and reason.effect.avoided_by_switchover)]
-    reasons = reasons or [SubsystemEffect("nodes", Effect(Harm.NONE, _("Nothing else depends on it")))]
+    reasons = reasons or [SubsystemEffect("nodes", FailureEffect(Harm.NONE, _("Nothing else is affected")))]
     sorted_reasons = sorted(
-        (*checked.get(names, ()), *reasons), key=lambda reason: (-answer_for_effect(reason.effect), -reason.effect.harm)
+        (*live_check_effects.get(names, ()), *reasons),
+        key=lambda reason: (-answer_for_effect(reason.effect), -reason.effect.harm),
     )
     answer = max(answer_for_effect(reason.effect) for reason in sorted_reasons)
     time_left = _longest_wait(sorted_reasons) if answer is RebootAnswer.WAIT else None
     nodes_to_check_alone = names if len(names) > 1 and answer is not RebootAnswer.GO else ()
-    individual_answers = {name: decide_reboot(state, (name,), lock, checked).answer for name in nodes_to_check_alone}
+    individual_answers = {
+        name: decide_reboot(state, (name,), lock, live_check_effects).answer for name in nodes_to_check_alone
+    }
     possible_individually = RebootAnswer.GO in individual_answers.values()
     titles = {
         RebootAnswer.GO: ngettext("{nodes} can be rebooted", "{nodes} can be rebooted together", len(names)),
@@ -125,7 +128,7 @@ def decide_reboot(
         answer=answer,
         title=title,
         reasons=tuple(sorted_reasons),
-        time_left=time_left,
+        seconds_left_range=time_left,
         read_at=oldest_read_time(state),
         individual_answers=individual_answers,
     )
@@ -134,13 +137,15 @@ def decide_reboot(
 def _lock_reasons(lock: LockStatus) -> Iterator[SubsystemEffect]:
     """Yield a reason to wait while a plan holds the cluster lock, since its steps may need any node."""
     if lock.holder is not None:
-        text = _("A running cluster change may need any node.")
-        yield SubsystemEffect("nodes", Effect(Harm.DEGRADED, lock.holder.description.rstrip("."), text, temporary=True))
+        text = _("A cluster change is in progress and may run commands on any node.")
+        yield SubsystemEffect(
+            "nodes", FailureEffect(Harm.DEGRADED, lock.holder.description.rstrip("."), text, temporary=True)
+        )
 
 
 def _longest_wait(reasons: Collection[SubsystemEffect]) -> tuple[float, float, float] | None:
     """Return the longest wait, since all waits run concurrently, or None if any of them is unknown."""
-    waits = [reason.effect.seconds_left for reason in reasons if reason.effect.temporary]
+    waits = [reason.effect.seconds_left_range for reason in reasons if reason.effect.temporary]
     known = [left for left in waits if left is not None]
     if len(known) < len(waits):
         return None
@@ -153,7 +158,9 @@ def decision_data(decision: RebootDecision) -> dict[str, Any]:
         "nodes": list(decision.nodes),
         **_answer_data(decision.answer),
         "text": decision.title,
-        "seconds_left": [round(seconds) for seconds in decision.time_left] if decision.time_left else None,
+        "seconds_left": [round(seconds) for seconds in decision.seconds_left_range]
+        if decision.seconds_left_range
+        else None,
         "read_at": decision.read_at,
         "alone": [{"node": name, **_answer_data(answer)} for name, answer in decision.individual_answers.items()],
         "reasons": [_reason_data(reason) for reason in decision.reasons],
@@ -166,4 +173,8 @@ def _answer_data(answer: RebootAnswer) -> dict[str, str]:
 
 def _reason_data(reason: SubsystemEffect) -> dict[str, Any]:
     answer = answer_for_effect(reason.effect)
-    return {**_answer_data(answer), **engine.effect_data(reason), "has_remedy": reason.effect.remedy is not None}
+    return {
+        **_answer_data(answer),
+        **engine.effect_data(reason),
+        "has_remedy": reason.effect.remedy_plan_factory is not None,
+    }

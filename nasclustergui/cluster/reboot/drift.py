@@ -9,7 +9,7 @@ from nasclustergui.cluster.reboot.boot_readiness import (
     daemon_units,
     plan_enable_unit,
     units_not_enabled,
-    without_dismissed,
+    without_dismissed_services,
 )
 from nasclustergui.cluster.reboot.probe import probe_node
 from nasclustergui.core.drift import Drift
@@ -22,7 +22,7 @@ from nasclustergui.session.state import ClusterState
 
 def unit_drifts(node: SshNode, state: ClusterState, job: Job) -> list[Drift]:
     """Return the drift of one node's units. Raises NasError."""
-    scan = without_dismissed(read_daemons(node, job), node.name, state)
+    scan = without_dismissed_services(read_daemons(node, job), node.name, state)
     probe = probe_node(node, daemon_units(scan), job)
     return [
         Drift(
@@ -33,7 +33,7 @@ def unit_drifts(node: SshNode, state: ClusterState, job: Job) -> list[Drift]:
             file_value=probe.units[unit].file_state,
             running_value="active",
             explanation=_("The service would not start after a reboot or power failure."),
-            enforce=partial(plan_enable_unit, node.name, unit) if can_be_enabled(probe, unit) else None,
+            enforce_plan_factory=partial(plan_enable_unit, node.name, unit) if can_be_enabled(probe, unit) else None,
         )
         for unit in units_not_enabled(probe)
     ]

@@ -68,11 +68,11 @@ class ScheduledShutdown:
 
     Attributes:
         source: "shutdown" or the name of a systemd timer.
-        starts_in: The seconds until it starts.
+        starts_in_seconds: The seconds until it starts.
     """
 
     source: str
-    starts_in: float
+    starts_in_seconds: float
 
 
 @dataclass(frozen=True)
@@ -97,7 +97,7 @@ def probe_node(node: Node, units: Sequence[str], job: Job, *, check_fstab: bool 
     """Probe the node, including whether `units` start at boot. Raises NasError."""
     script = resource_text("reboot", "probe.sh")
     args = (RESERVATION_FILE, "yes" if check_fstab else "no", *units)
-    command = replace(shell(script, *args), recorded=False, only_reads=True)
+    command = replace(shell(script, *args), include_in_recording=False, read_only=True)
     return parse_probe(node.name, node.run(command, job))
 
 

@@ -14,7 +14,7 @@ from nasclustergui.core.command import Command, check_result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Nodes
 
@@ -50,7 +50,7 @@ class Reservation:
     boot_ids: Mapping[str, str]
     ttl: float
 
-    def is_fulfilled(self, current_boot_ids: Mapping[str, str]) -> bool:
+    def all_nodes_rebooted(self, current_boot_ids: Mapping[str, str]) -> bool:
         """Return whether every reserved node is back with a new boot id.
 
         Ids are compared rather than names, because another profile may name the nodes differently.
@@ -77,28 +77,28 @@ def parse_reservation(line: str, uptime: float) -> Reservation | None:
     return Reservation(token, user, boot_ids, int(expires) - uptime)
 
 
-def reserve(nodes: Nodes, reservation: Reservation, replaces: Mapping[str, str], job: Job) -> bool:
-    """Write the reservation to the nodes in `replaces`. Return False if someone else was first.
+def write_reservation(nodes: Nodes, reservation: Reservation, old_tokens_by_node: Mapping[str, str], job: Job) -> bool:
+    """Write the reservation to the nodes in `old_tokens_by_node`. Return False if someone else was first.
 
-    `replaces` maps each node to the token of the fulfilled reservation that it holds, or "". All contenders must list
-    the nodes in the same order, because the first node decides. Nothing is left behind on failure or when NasError is
-    raised.
+    `old_tokens_by_node` maps each node to the token of the fulfilled reservation that it holds, or "". All contenders
+    must list the nodes in the same order, because the first node decides. Nothing is left behind on failure or when
+    NasError is raised.
     """
-    first, *others = replaces
-    write = {name: partial(_write, nodes, name, reservation, token) for name, token in replaces.items()}
+    first, *others = old_tokens_by_node
+    write = {name: partial(_write, nodes, name, reservation, token) for name, token in old_tokens_by_node.items()}
     reserved = False
     try:
         if write[first](job):
-            answers = gather({name: write[name] for name in others}, job)
+            answers = gather_outcomes({name: write[name] for name in others}, job)
             _raise_first_error(answers)
             reserved = all(answers.values())
     finally:
         if not reserved:
-            _delete_everywhere(nodes, tuple(replaces), reservation.token, Job("release", quiet=True))
+            _delete_everywhere(nodes, tuple(old_tokens_by_node), reservation.token, Job("release", unlisted=True))
     return reserved
 
 
-def release(nodes: Nodes, names: Sequence[str], token: str, job: Job) -> None:
+def delete_reservation(nodes: Nodes, names: Sequence[str], token: str, job: Job) -> None:
     """Delete the reservation from the named nodes. Raises NasError."""
     _raise_first_error(_delete_everywhere(nodes, names, token, job))
 
@@ -109,7 +109,7 @@ def _delete_everywhere(nodes: Nodes, names: Sequence[str], token: str, job: Job)
     def delete(name: str, inner: Job) -> None:
         check_result(name, command, nodes[name].run(command, inner))
 
-    return gather({name: partial(delete, name) for name in names}, job)
+    return gather_outcomes({name: partial(delete, name) for name in names}, job)
 
 
 def _write(nodes: Nodes, name: str, reservation: Reservation, replaces: str, job: Job) -> bool:
@@ -123,7 +123,7 @@ def _write(nodes: Nodes, name: str, reservation: Reservation, replaces: str, job
 
 
 def _locked_command(script: str, *args: str) -> Command:
-    return replace(shell(_LOCK_SCRIPT + script, RESERVATION_FILE, *args), recorded=False)
+    return replace(shell(_LOCK_SCRIPT + script, RESERVATION_FILE, *args), include_in_recording=False)
 
 
 def _raise_first_error(answers: Mapping[str, object]) -> None:

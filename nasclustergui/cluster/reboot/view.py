@@ -15,7 +15,7 @@ from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, 
 from nasclustergui.cluster.reboot.reader import LiveCheckReader
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.theme.states import DisplayState
@@ -34,7 +34,7 @@ from nasclustergui.ui.widgets.parts import (
 ANSWER_STATES = {RebootAnswer.GO: "ok", RebootAnswer.WAIT: "wait", RebootAnswer.NO: "critical"}
 
 
-def effect_state(effect: Effect) -> str:
+def effect_state(effect: FailureEffect) -> str:
     """Return the theme state for an effect's icon. A noticeable effect gets no tick, even if the answer is GO."""
     answer = answer_for_effect(effect)
     return "info" if answer is RebootAnswer.GO and effect.harm >= Harm.DEGRADED else ANSWER_STATES[answer]
@@ -45,7 +45,7 @@ class RebootCheckBar(QWidget):
 
     Attributes:
         decision: The displayed result.
-        lock: Returns the state of the cluster lock, without I/O.
+        get_lock_status: Returns the state of the cluster lock, without I/O.
 
     Signals:
         expanded: Carries whether the reasons are shown.
@@ -59,7 +59,7 @@ class RebootCheckBar(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.lock: Callable[[], LockStatus] = LockStatus
+        self.get_lock_status: Callable[[], LockStatus] = LockStatus
         self.decision: RebootDecision | None = None
         self._cache_key: tuple[Any, ...] = ()
         self._checks: LiveCheckReader | None = None
@@ -83,9 +83,9 @@ class RebootCheckBar(QWidget):
         self._list = EffectList()
         self.reasons_panel = Panel(col(self._list, margins=(1, 1, 1, 1)))
 
-    def use_checks(self, checks: LiveCheckReader, lock: Callable[[], LockStatus]) -> None:
+    def use_checks(self, checks: LiveCheckReader, get_lock_status: Callable[[], LockStatus]) -> None:
         """Include the live checks and the cluster lock in the decision."""
-        self.lock = lock
+        self.get_lock_status = get_lock_status
         self._checks = checks
         checks.finished.connect(self._reevaluate)
 
@@ -101,9 +101,9 @@ class RebootCheckBar(QWidget):
         """Show the node's decision. Called every second, but reevaluates only after a new or aged reading."""
         reason = maintenance_unavailable_reason(state, node)
         self.reboot_button.set_enabled(not reason, reason)
-        lock = self.lock()
+        lock = self.get_lock_status()
         self._shown_for = (state, node)
-        checked = self._checks.reasons(state, node.name) if self._checks is not None else ()
+        checked = self._checks.poll_reasons(state, node.name) if self._checks is not None else ()
         cache_key = (node.name, lock, impact_cache_key(state), checked)
         if cache_key != self._cache_key:
             self._cache_key = cache_key
@@ -111,7 +111,7 @@ class RebootCheckBar(QWidget):
 
     def _show(self, decision: RebootDecision) -> None:
         self.decision = decision
-        self.prepare_button.setVisible(any(effect.remedy for _subsystem_id, effect in decision.reasons))
+        self.prepare_button.setVisible(any(effect.remedy_plan_factory for _subsystem_id, effect in decision.reasons))
         self.badge.set_state(ANSWER_STATES[decision.answer], decision.answer.label)
         self.title.set_text(decision.title)
         self.read_time_label.set_text(format_read_time(decision.read_at))

@@ -11,7 +11,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from nasclustergui.cluster.search.ranking import Query, Rank, Term, searchable_text
-from nasclustergui.cluster.search.words import LETTERS, MAX_TEXT_LENGTH, corrections, normalize
+from nasclustergui.cluster.search.words import MAX_TEXT_LENGTH, WORD_PATTERN, normalize, spelling_corrections
 from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.search import SearchItem, SearchKind
 
@@ -24,7 +24,7 @@ class SearchResults(NamedTuple):
 
     items: Sequence[SearchItem] = ()
     total: int = 0
-    is_corrected: bool = False
+    has_spelling_correction: bool = False
 
 
 class _Block(NamedTuple):
@@ -65,7 +65,7 @@ class SearchIndex:
 
     def _add_block(self, items: Sequence[SearchItem], texts: Sequence[str]) -> None:
         lines = "\n".join(texts)
-        self._blocks.append(_Block(items, lines, frozenset(LETTERS.findall(lines))))
+        self._blocks.append(_Block(items, lines, frozenset(WORD_PATTERN.findall(lines))))
 
     def clear(self, pacer: Pacer) -> None:
         """Free the items bit by bit. Dropping 100,000 of them at once would stall the window."""
@@ -91,7 +91,7 @@ def _term(word: str, blocks: Sequence[_Block], pacer: Pacer) -> Term:
         if f" {word}" in block.lines:
             return Term(word)
         pacer.pause_if_due()
-    return Term(word, corrections(word, (block.words for block in blocks), pacer))
+    return Term(word, spelling_corrections(word, (block.words for block in blocks), pacer))
 
 
 def _best_matches(blocks: Sequence[_Block], query: Query, pacer: Pacer) -> SearchResults:
@@ -115,8 +115,8 @@ def _suggestions(blocks: Sequence[_Block], recent: Sequence[str], pacer: Pacer) 
     for block in blocks:
         pacer.pause_if_due()
         if block.items[0].kind is not SearchKind.SETTING:
-            by_command |= {item.command: item for item in block.items if item.command in recent}
-    first_items = (item for block in blocks for item in block.items if item.command not in by_command)
+            by_command |= {item.action_id: item for item in block.items if item.action_id in recent}
+    first_items = (item for block in blocks for item in block.items if item.action_id not in by_command)
     items = [by_command[command] for command in recent if command in by_command]
     items += islice(first_items, MAX_RESULTS - len(items))
     return SearchResults(items, total=len(items))

@@ -29,7 +29,7 @@ _normalize_repeated = lru_cache(maxsize=2048)(normalize)
 
 def searchable_text(item: SearchItem) -> str:
     """Return the normalized title, subject and keywords on one line, separated by "|". Spaces surround every word."""
-    subject = _normalize_repeated(item.subject)
+    subject = _normalize_repeated(item.parent_name)
     keywords = _normalize_repeated(f"{item.category} {item.keywords}")
     return f" {normalize(item.title)} | {subject} | {keywords} "
 

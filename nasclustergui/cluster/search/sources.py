@@ -15,7 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Manager, Subsystem
 
@@ -31,7 +31,7 @@ _NODE_ACTION_KEYWORDS = {
 }
 
 
-def state_sources(state: ClusterState) -> Iterator[SearchSource]:
+def sources_from_state(state: ClusterState) -> Iterator[SearchSource]:
     """Yield the sources whose items come from the state, without I/O."""
     yield SearchSource(_("Nodes"), lambda _job: node_items(state))
     for subsystem, subsystem_state in state.subsystem_states:
@@ -42,7 +42,7 @@ def _subsystem_items(subsystem: Subsystem[Any, Any], state: object, _job: Job) -
     yield from subsystem.search_items(state)
 
 
-def query_sources(state: ClusterState, managers: Mapping[str, Manager[Any]]) -> list[SearchSource]:
+def remote_sources(state: ClusterState, managers: Mapping[str, Manager[Any]]) -> list[SearchSource]:
     """Return the sources that query the cluster."""
     return [
         source
@@ -62,10 +62,10 @@ def node_items(state: ClusterState) -> Iterator[SearchItem]:
         for action in actions:
             yield SearchItem(
                 title=action.title,
-                command=f"{action.id}:{node.name}",
+                action_id=f"{action.id}:{node.name}",
                 kind=SearchKind.ACTION,
                 icon=action.icon,
-                subject=node.name,
+                parent_name=node.name,
                 keywords=f"{action.id} {_NODE_ACTION_KEYWORDS.get(action.id, '')}",
                 unavailable_reason=action.unavailable_reason(state, node),
                 destructive=action.destructive,
@@ -87,5 +87,5 @@ def index_source(index: SearchIndex, source: SearchSource, job: Job) -> str:
         )
     if is_cut:
         text = _("{source}: only the first {limit} are searched.")
-        return text.format(source=source.title, limit=count(MAX_ITEMS_PER_SOURCE))
+        return text.format(source=source.title, limit=format_count(MAX_ITEMS_PER_SOURCE))
     return ""

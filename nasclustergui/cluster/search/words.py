@@ -13,7 +13,7 @@ MAX_TEXT_LENGTH = 500  # Of a name or query; the rest is ignored
 MIN_CORRECTED_LENGTH = 4  # Shorter words resemble too many others
 MIN_SIMILARITY = 0.75  # One wrong letter in four
 MAX_CORRECTIONS = 4
-LETTERS = re.compile(r"[^\W\d]{3,}")
+WORD_PATTERN = re.compile(r"[^\W\d]{3,}")
 _SEPARATORS = re.compile(r"[\W_]+")
 
 
@@ -25,7 +25,7 @@ def normalize(text: str) -> str:
     return _SEPARATORS.sub(" ", text).strip()
 
 
-def corrections(term: str, vocabulary: Iterable[frozenset[str]], pacer: Pacer) -> list[str]:
+def spelling_corrections(term: str, vocabulary: Iterable[frozenset[str]], pacer: Pacer) -> list[str]:
     """Return what a normalized term may have been meant as, the most likely first.
 
     Only its first unknown word is corrected. Digits are never changed, so that "node9" does not find node1.
@@ -34,7 +34,7 @@ def corrections(term: str, vocabulary: Iterable[frozenset[str]], pacer: Pacer) -
     for words in vocabulary:
         known_words |= words
         pacer.pause_if_due()
-    for match in LETTERS.finditer(term):
+    for match in WORD_PATTERN.finditer(term):
         word = match.group()
         if len(word) >= MIN_CORRECTED_LENGTH and (similar := _similar_words(word, known_words, pacer)):
             return [term[: match.start()] + each + term[match.end() :] for each in similar]

@@ -42,7 +42,7 @@ class EtcdInstance:
     service: str
     node: str
     id: str
-    item: KeyValue
+    key_value: KeyValue
     registration: EtcdRegistration | None
 
 
@@ -76,11 +76,11 @@ class ServiceCatalog:
     """All instances, and the readings that plans need.
 
     Attributes:
-        incomplete: For each store whose instances may be missing or out of date, the reason.
+        incomplete_reasons: For each store whose instances may be missing or out of date, the reason.
     """
 
     instances: tuple[ServiceInstance, ...] = ()
-    incomplete: Mapping[StoreKind, str] = field(default_factory=dict)
+    incomplete_reasons: Mapping[StoreKind, str] = field(default_factory=dict)
     etcd: EtcdServices | None = None
     consul: ConsulState | None = None
     read_at: float = 0.0

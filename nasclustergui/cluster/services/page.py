@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import Tab
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 class ServiceDiscoveryPage(Page):
     page_id = "services"
 
-    def __init__(self, session: Session, jobs: Jobs) -> None:
+    def __init__(self, session: Session, jobs: JobRunner) -> None:
         super().__init__()
         self.section: ServicesSection | None = None
         self._reader = BackgroundReader(jobs, lambda: session)
@@ -38,7 +38,7 @@ class ServiceDiscoveryPage(Page):
 
             self.section = ServicesSection(self._reader, lambda: self._cluster_state)
             self.section.plan_proposed.connect(self.plan_proposed)
-            self.section.notice.connect(self.notice)
+            self.section.toast_requested.connect(self.toast_requested)
             tabs = [Tab("services", _("Services"), self.section)]
             self.set_page_layout(PageLayout(_("Services"), tabs, banners=[self.section.banner]))
         super().showEvent(event)
@@ -48,4 +48,4 @@ class ServiceDiscoveryPage(Page):
             self.section.create_new()
 
     def refresh_now(self) -> None:
-        self._reader.changed.emit()
+        self._reader.invalidated.emit()

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 
 from nasclustergui.cluster.services.model import SERVICES_PREFIX, EtcdInstance, EtcdRegistration, EtcdServices
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
@@ -16,8 +16,8 @@ from nasclustergui.core.recipe import replannable
 from nasclustergui.core.services import ServiceDefinition, validate_service
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.text import printable
-from nasclustergui.remote.keyvalue.steps import write_step
-from nasclustergui.remote.keyvalue.txn import Txn, unchanged
+from nasclustergui.remote.keyvalue.steps import store_write_step
+from nasclustergui.remote.keyvalue.txn import Txn, compare_mod_revision
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, to_bytes
 
 Edit = tuple[Put | Delete, EtcdInstance | None]  # A change, and the instance that it replaces
@@ -35,7 +35,7 @@ def plan_register(
     validate_service(definition)
     if not nodes:
         raise InvalidInput(_("Select at least one node."), field="nodes")
-    by_key = {instance.item.key: instance for instance in services.instances}
+    by_key = {instance.key_value.key: instance for instance in services.instances}
     edits: list[Edit] = []
     for name in dict.fromkeys(nodes):
         node = profile.node(name)
@@ -52,13 +52,16 @@ def plan_register(
             text = _("{service} is registered on {node} with other settings.")
             hint = _("Replace the registration, or choose another instance ID.")
             raise NameTaken(text.format(service=definition.name, node=name), field="id", hint=hint)
-        edits.append((Put(key, json.dumps(to_plain(registration))), existing))
+        edits.append((Put(key, json.dumps(to_json_data(registration))), existing))
     if not edits:
         raise AlreadyInEffect(_("{service} is already registered with these settings.").format(service=definition.name))
     note = Consequence(
         Severity.INFO,
         _("etcd does not check services itself"),
-        _("Checks run while the services are listed, and permanently for load balancers that follow the service."),
+        _(
+            "Health checks run while you view the list of services, and continuously for load balancers that use the "
+            "service."
+        ),
     )
     return _plan(_("Register {service} in etcd").format(service=definition.name), edits, note, profile)
 
@@ -75,16 +78,23 @@ def plan_deregister(
         and (instance_id is None or (instance.service, instance.id) == (service, instance_id))
     ]
     if not instances:
-        raise NotFound(_("{service} is not registered there.").format(service=printable(service)), field="name")
+        raise NotFound(
+            _("No matching instance of {service} is registered in etcd.").format(service=printable(service)),
+            field="name",
+        )
     names = summarize_names([printable(node) for node in dict.fromkeys(instance.node for instance in instances)])
     remarks = [_("The service itself keeps running.")]
     if len(instances) == len(services.find(instances[0].service)):
-        remarks.append(_("No instance remains, so load balancers that follow the service keep their current servers."))
+        remarks.append(
+            _("No instance remains, so load balancers that use the service keep their current backend servers.")
+        )
     title = ngettext(
-        "{n} instance is no longer found on {nodes}", "{n} instances are no longer found on {nodes}", len(instances)
+        "{n} instance on {nodes} can no longer be discovered",
+        "{n} instances on {nodes} can no longer be discovered",
+        len(instances),
     )
     note = Consequence(Severity.WARN, title.format(n=len(instances), nodes=names), join_sentences(*remarks))
-    edits: list[Edit] = [(Delete(instance.item.key), instance) for instance in instances]
+    edits: list[Edit] = [(Delete(instance.key_value.key), instance) for instance in instances]
     return _plan(_("Deregister {service} from etcd").format(service=printable(service)), edits, note, profile)
 
 
@@ -94,26 +104,28 @@ def _plan(title: str, edits: Sequence[Edit], note: Consequence, profile: Profile
         text = _("At most {limit} instances can be changed at once. Select fewer nodes.")
         raise InvalidInput(text.format(limit=StoreKind.ETCD.max_txn_edits), field="nodes")
     change = Txn(
-        compare=[unchanged(edit.key, old.item.mod_revision if old else 0) for edit, old in edits],
+        compare=[compare_mod_revision(edit.key, old.key_value.mod_revision if old else 0) for edit, old in edits],
         success=[edit for edit, _old in edits],
     )
     undo = Txn(
         compare=[_is_still_in_effect(edit) for edit, _old in edits],
-        success=[Put(edit.key, old.item.value, old.item.lease) if old else Delete(edit.key) for edit, old in edits],
+        success=[
+            Put(edit.key, old.key_value.value, old.key_value.lease) if old else Delete(edit.key) for edit, old in edits
+        ],
     )
     risk = Risk.CAUTION if any(old for _edit, old in edits) else Risk.SAFE
     return Plan(
         title=title,
         cluster=profile.name,
-        steps=(write_step(StoreKind.ETCD, title, change, undo=undo, undo_text=_("Can be undone"), risk=risk),),
+        steps=(store_write_step(StoreKind.ETCD, title, change, undo=undo, undo_text=_("Can be undone"), risk=risk),),
         consequences=(note,),
-        touches=("etcd/keys",),
-        seconds=1.0,
+        affected_resources=("etcd/keys",),
+        estimated_seconds=1.0,
         icon="route",
     )
 
 
 def _is_still_in_effect(edit: Put | Delete) -> Compare:
     if isinstance(edit, Delete):
-        return unchanged(edit.key, 0)
+        return compare_mod_revision(edit.key, 0)
     return Compare(edit.key, CompareTarget.VALUE, to_bytes(edit.value))

@@ -16,14 +16,14 @@ from nasclustergui.cluster.services.model import (
     ServiceInstance,
 )
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.command import Command, check_result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.services import MAX_PORT
-from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store
+from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store_kind
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.model import AclResource, CheckStatus, ConsulInstance, ConsulState
@@ -35,7 +35,7 @@ CHECKING_NODES = 3  # How many nodes are tried for running the checks
 
 def read_catalog(session: Session, job: Job, consul: ConsulState | None = None) -> ServiceCatalog:
     """Read each store, unless a current state of Consul is given. Raises NasError if no store responds."""
-    require_cluster_store(session.profile)
+    require_cluster_store_kind(session.profile)
     instances: list[ServiceInstance] = []
     errors: dict[StoreKind, NasError] = {}
     etcd = None
@@ -52,8 +52,8 @@ def read_catalog(session: Session, job: Job, consul: ConsulState | None = None) 
     if etcd is None and consul is None:
         raise next(iter(errors.values()))
     incomplete = {store: str(error) for store, error in errors.items()}
-    if consul is not None and not consul.access.sees_all(AclResource.SERVICE, AclResource.NODE):
-        incomplete[StoreKind.CONSUL] = _("The Consul token may not read all services and nodes.")
+    if consul is not None and not consul.token_access.can_read_all(AclResource.SERVICE, AclResource.NODE):
+        incomplete[StoreKind.CONSUL] = _("The Consul token is not allowed to read all services and nodes.")
     elif consul is not None and not consul.has_leader:
         incomplete[StoreKind.CONSUL] = _("Consul has no leader, so its services may be out of date.")
     instances.sort(key=lambda instance: (instance.service, instance.store, instance.node, instance.id))
@@ -101,14 +101,14 @@ def parse_instance(item: KeyValue) -> EtcdInstance | None:
         return None
     node, _slash, instance_id = rest.removeprefix("instances/").partition("/")
     return EtcdInstance(
-        service=service, node=node, id=instance_id, item=item, registration=_parse_registration(item.value)
+        service=service, node=node, id=instance_id, key_value=item, registration=_parse_registration(item.value)
     )
 
 
 def _parse_registration(value: bytes) -> EtcdRegistration | None:
     try:
         data = json.loads(value)
-        registration = from_plain(EtcdRegistration, {**data, "port": int(data["port"])})
+        registration = from_json_data(EtcdRegistration, {**data, "port": int(data["port"])})
     except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
         return None
     return registration if registration.address and 1 <= registration.port <= MAX_PORT else None
@@ -142,7 +142,7 @@ def _checked_instances(session: Session, etcd: EtcdServices, job: Job) -> Iterat
 def _run_checks(session: Session, registrations: Sequence[EtcdRegistration], job: Job) -> dict[EtcdRegistration, str]:
     """Run the checks on one node, preferably an HAProxy node. Return each failure, or "" if the check passed."""
     program = ("python3", "-c", resource_text("services", "health_checks.py"))
-    command = Command(program, root=False, stdin=json.dumps(to_plain(registrations)).encode())
+    command = Command(program, needs_root=False, stdin=json.dumps(to_json_data(registrations)).encode())
     names = dict.fromkeys((*session.profile.balancers, *(node.name for node in session.profile.nodes)))
     online = session.nodes.online_names()
     reason = ""

@@ -14,11 +14,11 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import N_, _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store
+from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store_kind
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
-from nasclustergui.subsystems.balancer.following.model import FollowSettings
+from nasclustergui.subsystems.balancer.following.model import ServiceFollowerSettings
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.consul.planning import consul_node_name
 from nasclustergui.subsystems.consul.services import plans as consul_plans
@@ -40,7 +40,7 @@ READ_TIMEOUT_MS = 60_000
 class ServicesSection(ActionTable):
     """`cluster_state` returns the window's latest state."""
 
-    filter_hint = N_("Filter services")
+    filter_placeholder = N_("Filter services")
     state: ServiceCatalog
 
     def __init__(self, reader: BackgroundReader[Session], cluster_state: Callable[[], ClusterState]) -> None:
@@ -52,14 +52,14 @@ class ServicesSection(ActionTable):
             profile,
             loading_text=_("Loading services…"),
             tree=build_table(_("Services"), instance_columns(), flat=True),
-            rows=_instance_rows,
+            rows_factory=_instance_rows,
             actions=[
                 *(
-                    RowAction(store.value, title, "plus", table_wide=True, button=True)
+                    RowAction(store.value, title, "plus", needs_no_selection=True, has_button=True)
                     for store, title in titles.items()
                 ),
                 RowAction("follow", _("Use in a load balancer…"), "scale"),
-                RowAction("remove", _("Deregister…"), "trash-2", kind="danger-quiet"),
+                RowAction("remove", _("Deregister…"), "trash-2", button_kind="danger-quiet"),
             ],
         )
         self._first_buttons = [
@@ -68,13 +68,13 @@ class ServicesSection(ActionTable):
         self.banner = Banner(DisplayState.WARNING, title="", text="")
         self.banner.hide()
         self.action_requested.connect(self._on_action)
-        self.catalog_query = self.add_query(
+        self.catalog_query = self.add_polled_query(
             self._read, self._show, interval_ms=POLL_INTERVAL_MS, timeout_ms=READ_TIMEOUT_MS
         )
-        self.stack.retry.connect(self.catalog_query.refresh)
+        self.stack.retry_requested.connect(self.catalog_query.refresh)
 
     def create_new(self) -> None:
-        self.press(require_cluster_store(self._profile))
+        self.trigger_action(require_cluster_store_kind(self._profile))
 
     def status_text(self) -> str:
         instance = self.selected_item(ServiceInstance)
@@ -83,14 +83,14 @@ class ServicesSection(ActionTable):
             return ""
         names = {
             follower.balancer
-            for follower in balancers.followers
+            for follower in balancers.service_followers
             if follower.settings is not None
             and (follower.settings.store, follower.settings.service) == (instance.store, instance.service)
         }
-        return _("Followed by: {balancers}").format(balancers=", ".join(sorted(names))) if names else ""
+        return _("Used by: {balancers}").format(balancers=", ".join(sorted(names))) if names else ""
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
-        title = _("No services are visible") if self.state.incomplete else _("No services are registered")
+        title = _("No services are visible") if self.state.incomplete_reasons else _("No services are registered")
         text = _("Programs and load balancers find a registered service by its name.")
         return "route", title, text, self._first_buttons
 
@@ -100,7 +100,7 @@ class ServicesSection(ActionTable):
     def _show(self) -> None:
         catalog = self.catalog_query.value
         self.show_state(catalog, self.catalog_query.error)
-        reasons = join_sentences(*catalog.incomplete.values()) if catalog else ""
+        reasons = join_sentences(*catalog.incomplete_reasons.values()) if catalog else ""
         self.banner.set_message(DisplayState.WARNING, _("The list may be incomplete"), reasons)
         self.banner.setVisible(bool(reasons))
 
@@ -124,13 +124,14 @@ class ServicesSection(ActionTable):
             raise self._unread_error(store)
 
     def _unread_error(self, store: StoreKind) -> NasError:
-        return NasError(self.state.incomplete.get(store, _("No services are visible")))
+        fallback = _("The services in {store} could not be read.").format(store=store.label)
+        return NasError(self.state.incomplete_reasons.get(store, fallback))
 
     def _open_follow_dialog(self, instance: ServiceInstance) -> None:
         balancers = self._cluster_state().state_of(BALANCER)
         if balancers is None or not balancers.balancers:
             raise InvalidInput(_("Create a load balancer first."))
-        suggestion = FollowSettings(instance.service, instance.store)
+        suggestion = ServiceFollowerSettings(instance.service, instance.store)
         self.open_plan_dialog(FollowServiceDialog(balancers, self._profile, self.window(), suggestion=suggestion))
 
     def _plan_deregister(self, instance: ServiceInstance) -> Plan:

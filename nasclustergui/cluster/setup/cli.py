@@ -16,7 +16,7 @@ from nasclustergui.cluster.setup.checks.read import check_machines
 from nasclustergui.cluster.setup.description_file import example_description, read_description
 from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
-from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.cluster.setup.profile import save_merged_profile
 from nasclustergui.cluster.setup.read import read_setup_facts
@@ -31,7 +31,7 @@ from nasclustergui.console.terminal import (
     error_data,
     print_json,
     print_line,
-    print_note,
+    print_stderr,
     read_password_file,
 )
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError
@@ -54,12 +54,14 @@ def setup(options: Namespace) -> Exit:
         return Exit.OK
     description = read_description(Path(options.file))
     if options.cluster not in ("", description.name):
-        raise InvalidInput(_("The description names the cluster. Leave out --cluster."), field="cluster")
+        raise InvalidInput(
+            _("The cluster description already sets the cluster's name. Leave out --cluster."), field="cluster"
+        )
     credentials = SetupCredentials(StoredCredentials(SecretStore(), _prompt_handler(options.password_file)))
     only_reads = options.check or options.dry_run or options.script
     lock = nullcontext() if only_reads else acquire_setup_lock(description.name, options.wait_lock)
     with lock, closing(SetupSession(description, credentials)) as session:
-        print_note(_("Checking the machines…"))
+        print_stderr(_("Checking the machines…"))
         confirm = partial(confirm_host_key, fingerprints=options.trust)
         login_errors = _read(partial(log_in, session.description, session.nodes, credentials, confirm_host_key=confirm))
         members = [node.name for node in session.existing_profile.nodes] if session.existing_profile else []
@@ -97,7 +99,7 @@ def _print_example(options: Namespace) -> None:
     if options.json:
         print_json({"example": example_description()})
     else:
-        print_line(example_description().removesuffix("\n"), exact=True)
+        print_line(example_description().removesuffix("\n"), keep_nbsp=True)
 
 
 def _prompt_handler(password_file: str) -> PromptHandler:
@@ -117,7 +119,7 @@ def _read(task: Callable[[Job], T]) -> T:
 
 
 def _plan(session: SetupSession, credentials: SetupCredentials, report: CheckReport, job: Job) -> Plan:
-    return plan_setup(read_setup_facts(session, report, job, key_steps(session, credentials)))
+    return plan_setup(read_setup_facts(session, report, job, prepare_ssh_key_steps(session, credentials)))
 
 
 def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:
@@ -125,35 +127,35 @@ def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:
     if options.dry_run or options.script:
         return status
     if status is not Exit.OK:
-        print_note(plan.cancel_effect)
+        print_stderr(plan.cancel_effect_text)
         return status
     if options.yes:  # The plan was not shown, and it tells the user to back up the CA key.
         for consequence in plan.consequences:
             if consequence.severity >= Severity.WARN:
-                print_note(f"- {join_sentences(consequence.title, consequence.text)}")
+                print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
     _print_status_hint(plan.cluster)
     return status
 
 
 def _print_status_hint(cluster: str) -> None:
     command = shlex.join(("nasclustergui", "--cluster", cluster, "status"))
-    print_note(_("To see the state of the cluster, run: {command}").format(command=command))
+    print_stderr(_("To see the state of the cluster, run: {command}").format(command=command))
 
 
 def _print_findings(report: CheckReport, options: Namespace) -> None:
     """Print all findings as the result of --check. Otherwise, note only those that need attention."""
     is_result = options.check and not (options.json or options.script)
     for finding in report.findings:
-        needs_attention = finding.blocks or finding.severity >= Severity.UNKNOWN
+        needs_attention = finding.is_blocking or finding.severity >= Severity.UNKNOWN
         label = _("Warning") if needs_attention else _("OK")
-        if finding.blocks:
+        if finding.is_blocking:
             label = _("Error")
         subject = ", ".join(filter(None, (finding.node, check_title(finding.check))))
         line = f"[{label}] {subject}: {join_sentences(finding.text, finding.remedy)}"
         if is_result:
             print_line(line)
         elif needs_attention:
-            print_note(line)
+            print_stderr(line)
 
 
 def _findings_data(report: CheckReport) -> list[dict[str, Any]]:
@@ -164,7 +166,7 @@ def _findings_data(report: CheckReport) -> list[dict[str, Any]]:
             "severity": finding.severity.name.lower(),
             "text": finding.text,
             "remedy": finding.remedy,
-            "blocks": finding.blocks,
+            "blocks": finding.is_blocking,
         }
         for finding in report.findings
     ]

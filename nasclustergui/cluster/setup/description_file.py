@@ -137,9 +137,9 @@ def _expected_type(setting: Setting) -> type:
     if "pass" in key:
         hint = _("Passwords do not belong in this file. The setup asks for them.")
     elif key in KEY_TYPES[""] and not owners:
-        hint = _("Move it above the first section.")
+        hint = _("Move the key above the first section.")
     elif owners:
-        hint = _("It belongs in the section {section}.").format(section=owners[0])
+        hint = _("The key belongs in the section {section}.").format(section=owners[0])
     else:
         hint = _suggestion(key, types)
     raise LineError(setting.line, _("The key {key} is unknown here.").format(key=shorten(key)), hint=hint)

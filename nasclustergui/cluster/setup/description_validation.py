@@ -50,7 +50,7 @@ def machine_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
     yield from (error for error in profile_errors(description.ssh_profile) if error.field != "nodes")
     yield from _check_duplicates(description)
     if count < MIN_MACHINES:
-        hint = _("With fewer, the cluster loses its quorum when one fails.")
+        hint = _("With fewer machines, the cluster loses its quorum when one fails.")
         yield InvalidInput(_("A cluster needs at least 3 machines."), field="nodes", hint=hint)
 
 
@@ -135,7 +135,7 @@ def _check_smb(description: ClusterDescription) -> Iterator[InvalidInput]:
     services = description.services
     field = "services.smb_addresses"
     if not services.volume:
-        yield InvalidInput(_("Clustered SMB needs the first volume."), field=field)
+        yield InvalidInput(_("Clustered SMB requires the setup to create a first volume."), field=field)
     try:
         addresses = parse_addresses(services.smb_addresses)
     except InvalidInput as error:

@@ -10,11 +10,11 @@ from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import HostKeyUnknown, LoginRefused, NasError, NodeError, SudoRefused
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.prompts import PromptKind
 from nasclustergui.core.threads import Deadline
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.local.secret_store import SecretStore, secret_key
+from nasclustergui.local.secret_store import SecretStore, keyring_entry_name
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.host_keys import fingerprint
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -27,13 +27,13 @@ class SetupCredentials(Credentials):
     """Asks for a user's password once, and tries it once on each machine and for sudo. Jump hosts never receive it.
 
     Attributes:
-        inner: The source of all secrets.
+        wrapped_credentials: The source of all secrets.
         machine_hosts: The hosts that share the password.
         password_logins: The (user, host) pairs that accepted no key.
     """
 
     def __init__(self, inner: Credentials | None = None) -> None:
-        self.inner = inner or Credentials()
+        self.wrapped_credentials = inner or Credentials()
         self.machine_hosts: set[str] = set()
         self.password_logins: set[tuple[str, str]] = set()
         self._latest: dict[str, Secret | None] = {}  # By user. None if the prompt was dismissed.
@@ -41,29 +41,29 @@ class SetupCredentials(Credentials):
         self._rejected: dict[tuple[str, ...], list[Secret | None]] = {}
 
     def __getattr__(self, name: str) -> Any:
-        """Pass on the further prompts of `inner`, such as for the etcd password."""
-        return getattr(self.inner, name)
+        """Pass on the further prompts of `wrapped_credentials`, such as for the etcd password."""
+        return getattr(self.wrapped_credentials, name)
 
     def passphrase(self, key_path: str) -> Secret | None:
-        return self.inner.passphrase(key_path)
+        return self.wrapped_credentials.passphrase(key_path)
 
     def ca_passphrase(self, key_path: str) -> Secret | None:
-        return self.inner.ca_passphrase(key_path)
+        return self.wrapped_credentials.ca_passphrase(key_path)
 
     def new_ca_passphrase(self, key_path: str, min_length: int) -> Secret | None:
-        return self.inner.new_ca_passphrase(key_path, min_length)
+        return self.wrapped_credentials.new_ca_passphrase(key_path, min_length)
 
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
-        return self.inner.answer(user, host, prompt)
+        return self.wrapped_credentials.answer(user, host, prompt)
 
     def password(self, user: str, host: str) -> Secret | None:
         if host not in self.machine_hosts:
-            return self.inner.password(user, host)
+            return self.wrapped_credentials.password(user, host)
         self.password_logins.add((user, host))
-        return self._shared_password(("password", user, host), self.inner.password)
+        return self._shared_password(("password", user, host), self.wrapped_credentials.password)
 
     def sudo_password(self, user: str, host: str) -> Secret | None:
-        return self._shared_password(("sudo_password", user, host), self.inner.sudo_password)
+        return self._shared_password(("sudo_password", user, host), self.wrapped_credentials.sudo_password)
 
     def _shared_password(
         self, question: tuple[str, str, str], ask: Callable[[str, str], Secret | None]
@@ -81,7 +81,7 @@ class SetupCredentials(Credentials):
     def forget_rejected(self, kind: str, *subject: str) -> None:
         question = (kind, *subject)
         self._rejected.setdefault(question, []).append(self._offered.pop(question, None))
-        self.inner.forget_rejected(kind, *subject)
+        self.wrapped_credentials.forget_rejected(kind, *subject)
 
     def forget_dismissed(self) -> None:
         """Allow a dismissed password prompt to be shown again."""
@@ -91,7 +91,7 @@ class SetupCredentials(Credentials):
         """Keep the accepted sudo passwords in memory, so that the new cluster opens without another prompt."""
         for (kind, *identity), password in self._offered.items():
             if kind == PromptKind.SUDO_PASSWORD and password is not None:
-                store.put(secret_key(PromptKind.SUDO_PASSWORD, *identity), password, remember=False)
+                store.put(keyring_entry_name(PromptKind.SUDO_PASSWORD, *identity), password, remember=False)
 
     def rejection_count(self, *hosts: str) -> int:
         return sum(len(secrets) for question, secrets in list(self._rejected.items()) if question[-1] in hosts)
@@ -110,13 +110,13 @@ def log_in(
     """
     credentials.forget_dismissed()
     attempts = {machine.name: _MachineLogin(machine, nodes, credentials) for machine in description.machines}
-    results = gather({name: attempt.run for name, attempt in attempts.items()}, job)
+    results = gather_outcomes({name: attempt.run for name, attempt in attempts.items()}, job)
     host_keys = _HostKeyDecisions(description, nodes, confirm_host_key)
     while accepted := host_keys.accept_unknown(results):
-        results |= gather({name: attempts[name].run for name in accepted}, job)
+        results |= gather_outcomes({name: attempts[name].run for name in accepted}, job)
     for name, attempt in attempts.items():
         if results[name] is not None and attempt.password_was_rejected:
-            results |= gather({name: attempt.run}, job)
+            results |= gather_outcomes({name: attempt.run}, job)
     return {name: error for name, error in results.items() if error is not None}
 
 
@@ -152,9 +152,9 @@ class _MachineLogin:
         self._nodes.retry_now(node.name)
         try:
             with Deadline(None, job) as deadline:  # No timeout, since the user may be typing a password.
-                transport = node.link.transport(deadline)
+                transport = node.link.wait_for_transport(deadline)
         except HostKeyUnknown as error:
-            if not error.jump:
+            if not error.jump_host:
                 self._check_fingerprint(error.fingerprint, error.key_type)
             raise
         key = transport.get_remote_server_key()
@@ -163,7 +163,9 @@ class _MachineLogin:
 
     def _check_fingerprint(self, presented: str, key_type: str) -> None:
         if self._machine.fingerprint not in ("", presented):
-            message = _("the host key is {fingerprint}, not the one in the description").format(fingerprint=presented)
+            message = _("the host key is {fingerprint}, not the one in the cluster description").format(
+                fingerprint=presented
+            )
             hint = _("Check the address, and compare the fingerprint of the {type} key on the machine's own console.")
             raise NodeError(self._machine.name, message, hint=hint.format(type=key_type))
 
@@ -186,10 +188,13 @@ class _HostKeyDecisions:
         return [error.node for error in errors if error.host in accepted]
 
     def _accept(self, error: HostKeyUnknown) -> bool:
-        is_described = not error.jump and error.fingerprint == self._description.machine(error.node).fingerprint
+        is_described = not error.jump_host and error.fingerprint == self._description.machine(error.node).fingerprint
         if is_described or (self._confirm is not None and self._confirm(error)):
             self._nodes.store_host_key(error)
             return True
-        hint = _("Compare {fingerprint} with the machine's own console. Then confirm it, or add it to the description.")
+        hint = _(
+            "Compare {fingerprint} with the fingerprint shown on the machine's own console. "
+            "Then confirm it, or add it to the cluster description."
+        )
         error.hint = hint.format(fingerprint=error.fingerprint)
         return False

@@ -32,7 +32,7 @@ for key do grep -v '^#' $file | grep -qF -- "$key" || echo "$key nasclustergui" 
 """
 
 
-def key_steps(session: Session, credentials: SetupCredentials) -> tuple[Step, ...]:
+def prepare_ssh_key_steps(session: Session, credentials: SetupCredentials) -> tuple[Step, ...]:
     """Return the steps that are needed after `log_in`, and register their driver. Call it in a worker thread."""
     driver = LoginKeyDriver(session, credentials)
     session.drivers.builtin[DRIVER] = driver
@@ -57,10 +57,10 @@ class LoginKeyDriver:
         self._actions: dict[Command, Callable[[Job], None]] = {}
 
     def creation_step(self, file: Path) -> Step:
-        command = Command(("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(file)), root=False)
+        command = Command(("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(file)), needs_root=False)
         self._actions[command] = lambda _job: create_key(file)
         exists = Postcondition(_("The SSH key {file} exists").format(file=file), "key", {"file": str(file)}, timeout=0)
-        return Step(_("Create an SSH key without a passphrase"), "", command, DRIVER).verified_by(exists)
+        return Step(_("Create an SSH key without a passphrase"), "", command, DRIVER).with_postconditions(exists)
 
     def installation_step(self, node: str, file: Path | None) -> Step:
         *options, destination = ssh_destination(self._session.profile, node)
@@ -70,24 +70,28 @@ class LoginKeyDriver:
                 arguments += ["-o", f"ProxyJump={value}"]
             elif option != "-i":
                 arguments += [option, value]
-        command = Command(("ssh-copy-id", *arguments, destination), root=False)
+        command = Command(("ssh-copy-id", *arguments, destination), needs_root=False)
         self._actions[command] = partial(self._install, node, file)
         # Tried only once, since OpenSSH blocks an address after failed logins.
         accepted = Postcondition(_("{node} accepts your SSH key").format(node=node), "login", {"node": node}, timeout=0)
-        return Step(_("Install your SSH key on {node}").format(node=node), "", command, DRIVER).verified_by(accepted)
+        return Step(_("Install your SSH key on {node}").format(node=node), "", command, DRIVER).with_postconditions(
+            accepted
+        )
 
     def _install(self, node: str, file: Path | None, job: Job) -> None:
         keys = public_key_lines(self._session.nodes.route(node).target, file)
-        run_checked(self._session.nodes[node], Command(("sh", "-c", AUTHORIZE_SCRIPT, "sh", *keys), root=False), job)
+        run_checked(
+            self._session.nodes[node], Command(("sh", "-c", AUTHORIZE_SCRIPT, "sh", *keys), needs_root=False), job
+        )
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: neither step overwrites anything."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         self._actions[command](job)
         return Result(0, stdout="")
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: neither step starts background work."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
@@ -95,7 +99,7 @@ class LoginKeyDriver:
             return "" if public_key(Path(file)) else _("The public key of {file} cannot be read.").format(file=file)
         node = condition.args["node"]
         hop = self._session.nodes.route(node).target
-        without_password = _KeyOnlyCredentials(self._credentials.inner)
+        without_password = _KeyOnlyCredentials(self._credentials.wrapped_credentials)
         without_password.machine_hosts.add(hop.host)
         nodes = SshNodes(self._session.profile, without_password)
         try:
@@ -111,4 +115,4 @@ class LoginKeyDriver:
 
 class _KeyOnlyCredentials(SetupCredentials):
     def password(self, user: str, host: str) -> Secret | None:
-        return None if host in self.machine_hosts else self.inner.password(user, host)
+        return None if host in self.machine_hosts else self.wrapped_credentials.password(user, host)

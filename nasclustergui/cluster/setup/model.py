@@ -50,7 +50,7 @@ def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPa
     return tuple(part for part, is_chosen in choices.items() if is_chosen)
 
 
-def disk_entry(disk: str) -> str:
+def disk_completion_entry(disk: str) -> str:
     """Return the line in `COMPLETED_FILE` for a disk, named as in the description."""
     return f"disk {disk}"
 
@@ -60,15 +60,15 @@ class SystemFacts:
     """The output of resources/setup/facts.sh.
 
     Attributes:
-        completed: The lines of `COMPLETED_FILE`.
+        completed_entries: The lines of `COMPLETED_FILE`.
         hostnames: The current host name and the one for the next boot.
-        hosts: The (address, name) pairs in /etc/hosts, in lower case.
+        etc_hosts_entries: The (address, name) pairs in /etc/hosts, in lower case.
         peer_uuids: The other members of its GlusterFS pool.
     """
 
-    completed: frozenset[str] = frozenset()
+    completed_entries: frozenset[str] = frozenset()
     hostnames: frozenset[str] = frozenset()
-    hosts: frozenset[tuple[str, str]] = frozenset()
+    etc_hosts_entries: frozenset[tuple[str, str]] = frozenset()
     installed_units: frozenset[str] = frozenset()
     enabled_units: frozenset[str] = frozenset()
     active_units: frozenset[str] = frozenset()
@@ -77,23 +77,23 @@ class SystemFacts:
     volumes: frozenset[str] = frozenset()
     never_started_volumes: frozenset[str] = frozenset()
 
-    def runs(self, unit: str) -> bool:
+    def is_active_and_enabled(self, unit: str) -> bool:
         """Return whether the unit is running and starts at boot."""
         return unit in self.active_units and unit in self.enabled_units
 
 
 @dataclass(frozen=True)
-class MachineFacts:
+class SetupMachineFacts:
     """One machine. Without a storage network, `storage_address` equals `address`."""
 
     description: MachineDescription
-    chosen: tuple[SetupPart, ...]
+    chosen_parts: tuple[SetupPart, ...]
     address: str
     storage_address: str
     system: SystemFacts
     packages: PackageFacts
     firewall: FirewallFacts
-    disks: DiskSurvey
+    disk_survey: DiskSurvey
 
     @property
     def name(self) -> str:
@@ -108,13 +108,15 @@ class MachineFacts:
         return self.description.role is not NodeRole.EDGE
 
     @property
-    def pending(self) -> tuple[SetupPart, ...]:
+    def pending_parts(self) -> tuple[SetupPart, ...]:
         """The chosen parts that no run has completed on this machine."""
-        return tuple(part for part in self.chosen if part not in self.system.completed)
+        return tuple(part for part in self.chosen_parts if part not in self.system.completed_entries)
 
     @property
     def pending_disks(self) -> tuple[str, ...]:
-        return tuple(disk for disk in self.description.disks if disk_entry(disk) not in self.system.completed)
+        return tuple(
+            disk for disk in self.description.disks if disk_completion_entry(disk) not in self.system.completed_entries
+        )
 
 
 @dataclass(frozen=True)
@@ -123,14 +125,14 @@ class SetupFacts:
 
     Attributes:
         existing_profile: The stored profile, or None for a new cluster.
-        key_steps: The steps that install the user's SSH key on machines that needed the password.
+        ssh_key_steps: The steps that install the user's SSH key on machines that needed the password.
     """
 
     description: ClusterDescription
     report: CheckReport
-    machines: tuple[MachineFacts, ...]
+    machines: tuple[SetupMachineFacts, ...]
     existing_profile: Profile | None = None
-    key_steps: tuple[Step, ...] = ()
+    ssh_key_steps: tuple[Step, ...] = ()
     etcd: BootstrapFacts | None = None
     balancer: BalancerState | None = None
     docker: DockerState | None = None
@@ -139,9 +141,9 @@ class SetupFacts:
     smb: SmbSetupFacts | None = None
 
     @property
-    def storage_machines(self) -> tuple[MachineFacts, ...]:
+    def storage_machines(self) -> tuple[SetupMachineFacts, ...]:
         return tuple(machine for machine in self.machines if machine.is_storage)
 
-    def pending(self, part: SetupPart) -> tuple[MachineFacts, ...]:
+    def machines_needing(self, part: SetupPart) -> tuple[SetupMachineFacts, ...]:
         """Return the machines on which the part is not complete."""
-        return tuple(machine for machine in self.machines if part in machine.pending)
+        return tuple(machine for machine in self.machines if part in machine.pending_parts)

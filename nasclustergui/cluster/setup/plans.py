@@ -9,18 +9,18 @@ from nasclustergui.cluster.setup.checks.ownership import ownership_steps
 from nasclustergui.cluster.setup.model import (
     COMPLETED_FILE,
     PROFILE_DRIVER,
-    MachineFacts,
     SetupFacts,
+    SetupMachineFacts,
     SetupPart,
-    disk_entry,
+    disk_completion_entry,
 )
-from nasclustergui.cluster.setup.profile import described_profile, merge_profiles
+from nasclustergui.cluster.setup.profile import merge_profiles, profile_from_description
 from nasclustergui.cluster.setup.steps.balancer import balancer_steps
 from nasclustergui.cluster.setup.steps.disks import disk_specs
 from nasclustergui.cluster.setup.steps.firewall import firewall_consequences, open_ports_steps
 from nasclustergui.cluster.setup.steps.gluster import glusterd_steps, pool_steps, volume_steps
 from nasclustergui.cluster.setup.steps.monitoring import log_steps, prometheus_steps
-from nasclustergui.cluster.setup.steps.names import name_steps
+from nasclustergui.cluster.setup.steps.names import hostname_steps
 from nasclustergui.cluster.setup.steps.packages import package_steps
 from nasclustergui.cluster.setup.steps.smb import smb_steps
 from nasclustergui.cluster.setup.steps.swarm import docker_steps, swarm_steps
@@ -54,7 +54,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
     name = facts.description.name
     _reject_unknown_members(facts)
     completion = in_parallel(_("Record what has been set up"), _completion_steps(facts))
-    if not completion and not facts.key_steps:
+    if not completion and not facts.ssh_key_steps:
         raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
     preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
     etcd = bootstrap_steps(facts.etcd) if facts.etcd else BootstrapSteps((), (), ())
@@ -62,8 +62,8 @@ def plan_setup(facts: SetupFacts) -> Plan:
     services = [plan(facts) for plan in planners]
     steps = (
         *_profile_steps(facts),
-        *etcd.authority_steps,
-        *facts.key_steps,
+        *etcd.ca_steps,
+        *facts.ssh_key_steps,
         *in_parallel(_("Prepare the machines"), (*ownership_steps(facts.description, facts.report), *preparation)),
         *etcd.steps,
         *pool_steps(facts),
@@ -75,16 +75,16 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *etcd.consequences,
         *(consequence for service in services for consequence in service.consequences),
     )
-    exists = any(machine.system.completed for machine in facts.machines)
+    exists = any(machine.system.completed_entries for machine in facts.machines)
     title = _("Extend cluster {name}") if exists else _("Set up cluster {name}")
     return Plan(
         title=title.format(name=name),
         cluster=name,
         steps=steps,
         consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
-        undo=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
-        touches=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
-        cancel_effect=_("Completed steps are kept. Run the setup again to continue."),
+        undo_text=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
+        affected_resources=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
+        cancel_effect_text=_("Completed steps are kept. Run the setup again to continue."),
         icon="plus",
         takes_cluster_lock=exists,
     )
@@ -94,7 +94,7 @@ def _reject_unknown_members(facts: SetupFacts) -> None:
     """Refuse machines that an earlier run completed, but that the profile does not list."""
     profile = facts.existing_profile
     for machine in facts.machines:
-        if SetupPart.BASE in machine.pending:
+        if SetupPart.BASE in machine.pending_parts:
             continue
         if profile is None:
             text = _("{node} has already been set up, but this workstation has no profile of its cluster.")
@@ -102,26 +102,28 @@ def _reject_unknown_members(facts: SetupFacts) -> None:
             raise InvalidInput(text.format(node=machine.name), field="nodes", hint=hint)
         if profile.node(machine.name) is None:
             text = _("{node} was set up earlier, but is no longer in the cluster's profile.")
-            hint = _("Remove it from the description, or bring it back with “nasclustergui node add”.")
+            hint = _("Remove the node from the cluster description, or add it again with “nasclustergui node add”.")
             raise InvalidInput(text.format(node=machine.name), field="nodes", hint=hint)
 
 
 def _profile_steps(facts: SetupFacts) -> Iterator[Step]:
-    profile = described_profile(facts.description, facts.existing_profile)
+    profile = profile_from_description(facts.description, facts.existing_profile)
     existing = facts.existing_profile
     if existing is None or merge_profiles(existing, profile) != existing:
-        command = Command(("nasclustergui", "profile", "merge"), root=False, stdin=format_profile(profile).encode())
-        step = Step(_("Save the profile"), node="", command=command, driver=PROFILE_DRIVER, args=SHOW_STDIN)
-        yield step.verified_by(Postcondition(_("The profile lists all nodes"), "merged", timeout=2.0))
+        command = Command(
+            ("nasclustergui", "profile", "merge"), needs_root=False, stdin=format_profile(profile).encode()
+        )
+        step = Step(_("Save the profile"), node="", command=command, driver=PROFILE_DRIVER, driver_args=SHOW_STDIN)
+        yield step.with_postconditions(Postcondition(_("The profile lists all nodes"), "merged", timeout=2.0))
 
 
-def _machine_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+def _machine_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[Step]:
     """Yield the steps that depend on no other machine."""
-    yield from name_steps(facts, machine)
+    yield from hostname_steps(facts, machine)
     yield from open_ports_steps(facts, machine)
     yield from package_steps(facts, machine)
-    yield from brick_disk_steps(machine.disks, disk_specs(facts, machine))
-    if SetupPart.BASE in machine.pending:
+    yield from brick_disk_steps(machine.disk_survey, disk_specs(facts, machine))
+    if SetupPart.BASE in machine.pending_parts:
         yield from time_steps(machine, facts.description.time_servers)
         yield from glusterd_steps(machine)
     yield from docker_steps(machine)
@@ -135,22 +137,25 @@ def _with_shown_input(step: Step) -> Step:
     stdin = step.command.stdin
     if not stdin or step.file_change or step.command.has_secret or b"auth_pass" in stdin:
         return step
-    return replace(step, args={**step.args, **SHOW_STDIN})
+    return replace(step, driver_args={**step.driver_args, **SHOW_STDIN})
 
 
 def _completion_steps(facts: SetupFacts) -> Iterator[Step]:
     for machine in facts.machines:
-        if entries := (*(part.value for part in machine.pending), *map(disk_entry, machine.pending_disks)):
+        if entries := (
+            *(part.value for part in machine.pending_parts),
+            *map(disk_completion_entry, machine.pending_disks),
+        ):
             record = shell(_RECORD, COMPLETED_FILE, *entries, timeout=300.0)
-            step = Step(_("Record what has been set up"), machine.name, record, "nodes", bookkeeping=True)
+            step = Step(_("Record what has been set up"), machine.name, record, driver="nodes", is_bookkeeping=True)
             expected = _("{file} lists what has been set up").format(file=COMPLETED_FILE)
-            yield step.verified_by(command_succeeds(expected, shell(_IS_RECORDED, COMPLETED_FILE, *entries)))
+            yield step.with_postconditions(command_succeeds(expected, shell(_IS_RECORDED, COMPLETED_FILE, *entries)))
 
 
 def _machine_consequences(facts: SetupFacts) -> Iterator[Consequence]:
-    new_machines = facts.pending(SetupPart.BASE)
+    new_machines = facts.machines_needing(SetupPart.BASE)
     for machine in facts.machines:
-        yield from brick_disk_consequences(machine.disks, disk_specs(facts, machine))
+        yield from brick_disk_consequences(machine.disk_survey, disk_specs(facts, machine))
         yield from firewall_consequences(facts, machine)
     for machine in new_machines:
         yield from time_warnings(machine, facts.description.time_servers)
@@ -158,8 +163,8 @@ def _machine_consequences(facts: SetupFacts) -> Iterator[Consequence]:
         return
     described = {machine.name for machine in facts.machines}
     if omitted := [node.name for node in facts.existing_profile.nodes if node.name not in described]:
-        title = _("Not in the description: {nodes}").format(nodes=", ".join(omitted))
-        text = _("They stay in the cluster, but /etc/hosts and the firewalls are not updated for them.")
+        title = _("Not in the cluster description: {nodes}").format(nodes=", ".join(omitted))
+        text = _("These nodes stay in the cluster, but /etc/hosts and the firewalls are not updated for them.")
         yield Consequence(Severity.WARN, title, text)
     if len(new_machines) < len(facts.machines) and any(machine.pending_disks for machine in new_machines):
         yield Consequence(Severity.OK, _("Its disks become available for bricks"), _("Existing volumes are unchanged."))

@@ -13,7 +13,7 @@ from nasclustergui.local import profiles
 from nasclustergui.local.profile_edit import edit_profile_file
 
 
-def described_profile(description: ClusterDescription, existing: Profile | None) -> Profile:
+def profile_from_description(description: ClusterDescription, existing: Profile | None) -> Profile:
     """Return the profile without its etcd settings.
 
     With a virtual IP, the managers run HAProxy. A cluster that has HAProxy nodes gains only its new managers.

@@ -11,8 +11,8 @@ from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import MachineDescription
 from nasclustergui.cluster.setup.model import (
     COMPLETED_FILE,
-    MachineFacts,
     SetupFacts,
+    SetupMachineFacts,
     SetupPart,
     SystemFacts,
     chosen_parts,
@@ -25,7 +25,7 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.machines.packages import read_packages
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
@@ -38,10 +38,10 @@ from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
 
 def read_setup_facts(
-    session: SetupSession, report: CheckReport, job: Job, key_steps: Sequence[Step] = ()
+    session: SetupSession, report: CheckReport, job: Job, ssh_key_steps: Sequence[Step] = ()
 ) -> SetupFacts:
     """Read all machines in parallel. Raises the obstacles of the report, or the first error of a machine."""
-    report.raise_obstacles()
+    report.raise_if_blocked()
     description = session.description
     tasks = {machine.name: partial(_read_machine, session, report, machine) for machine in description.machines}
     facts = SetupFacts(
@@ -49,24 +49,26 @@ def read_setup_facts(
         report,
         machines=tuple(gather_or_raise(tasks, job).values()),
         existing_profile=session.existing_profile,
-        key_steps=tuple(key_steps),
+        ssh_key_steps=tuple(ssh_key_steps),
     )
     return _with_services(facts, session, job)
 
 
-def _read_machine(session: SetupSession, report: CheckReport, machine: MachineDescription, job: Job) -> MachineFacts:
+def _read_machine(
+    session: SetupSession, report: CheckReport, machine: MachineDescription, job: Job
+) -> SetupMachineFacts:
     node = session.nodes[machine.name]
     survey = report.machines[machine.name]
     command = shell(resource_text("setup", "facts.sh"), COMPLETED_FILE).as_read_only()
-    return MachineFacts(
+    return SetupMachineFacts(
         description=machine,
-        chosen=chosen_parts(session.description.services, machine.role),
+        chosen_parts=chosen_parts(session.description.services, machine.role),
         address=survey.address,
         storage_address=survey.storage_address or survey.address,
         system=parse_system_facts(machine.name, node.run(command, job)),
         packages=read_packages(node, ALL_PACKAGES, job),
         firewall=survey.firewall,
-        disks=read_survey(node, job) if machine.disks else DiskSurvey(machine.name),
+        disk_survey=read_disk_survey(node, job) if machine.disks else DiskSurvey(machine.name),
     )
 
 
@@ -78,9 +80,9 @@ def parse_system_facts(node: str, result: Result) -> SystemFacts:
 
     host_lines = (line.lower().split() for line in values("hosts"))
     return SystemFacts(
-        completed=values("completed"),
+        completed_entries=values("completed"),
         hostnames=values("hostname"),
-        hosts=frozenset((words[0], name) for words in host_lines for name in words[1:]),
+        etc_hosts_entries=frozenset((words[0], name) for words in host_lines for name in words[1:]),
         installed_units=values("installed"),
         enabled_units=values("enabled"),
         active_units=values("active"),
@@ -101,9 +103,9 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         SetupPart.LOGS: partial(read_log_collection, session.nodes),
         SetupPart.SMB: partial(read_smb_facts, session),
     }
-    session.expire()
-    states = gather_or_raise({part: read for part, read in readers.items() if facts.pending(part)}, job)
-    session.expire()  # Otherwise the managers remember that a service is missing while the plan installs it.
+    session.invalidate_cache()
+    states = gather_or_raise({part: read for part, read in readers.items() if facts.machines_needing(part)}, job)
+    session.invalidate_cache()  # Otherwise the managers remember that a service is missing while the plan installs it.
     return replace(
         facts,
         etcd=states.get(SetupPart.BASE),

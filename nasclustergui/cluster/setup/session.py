@@ -5,9 +5,9 @@ from __future__ import annotations
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.cluster.setup.model import PROFILE_DRIVER
 from nasclustergui.cluster.setup.profile import (
-    described_profile,
     find_profile_file,
     merge_profiles,
+    profile_from_description,
     save_merged_profile,
     with_current_roles,
 )
@@ -36,7 +36,7 @@ class SetupSession(Session):
         existing = profiles.load_profile(file) if file else None
         self.existing_profile = existing
         self.description = with_current_roles(description, existing) if existing else description
-        profile = described_profile(self.description, existing)
+        profile = profile_from_description(self.description, existing)
         super().__init__(merge_profiles(existing, profile) if existing else profile, credentials)
         self.file = file
         self.drivers.builtin[PROFILE_DRIVER] = ProfileMergeDriver(self)
@@ -50,18 +50,18 @@ class ProfileMergeDriver:
     def __init__(self, session: Session) -> None:
         self._session = session
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: merging itself refuses the profile of another cluster."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        self._session.file = save_merged_profile(parse_profile(command.stdin.decode(), ""))
+        self._session.file = save_merged_profile(parse_profile(command.stdin.decode(), source=""))
         return Result(0, _("Saved as {file}.").format(file=self._session.file))
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: saving starts no background work."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        stored = self._session.stored_profile()
-        if merge_profiles(stored, parse_profile(step.command.stdin.decode(), "")) == stored:
+        stored = self._session.read_stored_profile()
+        if merge_profiles(stored, parse_profile(step.command.stdin.decode(), source="")) == stored:
             return ""
         return _("{file} has been changed in the meantime.").format(file=self._session.file)

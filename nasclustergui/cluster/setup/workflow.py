@@ -14,7 +14,7 @@ from nasclustergui.cluster.setup.checks.read import check_machines
 from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription, StorageDescription
 from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
-from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.cluster.setup.read import read_setup_facts
 from nasclustergui.cluster.setup.session import SetupSession
@@ -22,11 +22,11 @@ from nasclustergui.core.errors import AlreadyInEffect, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.block_devices.read import read_disk_survey
 
 
 @dataclass(frozen=True)
@@ -60,9 +60,9 @@ class SetupWorkflow:
         machines_only = replace(description, storage=StorageDescription(), services=ServicesDescription())
         with closing(SetupSession(machines_only, self._credentials)) as session:
             report = self._check(session, job)
-            job.report(_("Looking for blank disks…"))
-            tasks = {name: partial(read_survey, session.nodes[name]) for name in report.machines}
-            return SetupInspection(report, gather(tasks, job))
+            job.report_progress(_("Looking for blank disks…"))
+            tasks = {name: partial(read_disk_survey, session.nodes[name]) for name in report.machines}
+            return SetupInspection(report, gather_outcomes(tasks, job))
 
     def propose(self, description: ClusterDescription, job: Job) -> SetupProposal:
         """Check the machines against the whole description, and plan what is missing.
@@ -71,38 +71,38 @@ class SetupWorkflow:
         """
         with ExitStack() as cleanup:
             with self._lock:
-                job.check()
+                job.raise_if_cancelled()
                 self.close()
                 self._setup_lock = cleanup.enter_context(acquire_setup_lock(description.name))
                 session = self._session = SetupSession(description, self._credentials)
             proposal = self._plan(session, job)
-            job.check()
+            job.raise_if_cancelled()
             if proposal.plan is not None:
                 cleanup.pop_all()
             return proposal
 
     def _plan(self, session: SetupSession, job: Job) -> SetupProposal:
         proposal = SetupProposal(self._check(session, job), session.profile)
-        if proposal.report.obstacles:
+        if proposal.report.blocking_findings:
             return proposal
-        job.report(_("Planning the setup…"))
-        facts = read_setup_facts(session, proposal.report, job, key_steps(session, self._credentials))
+        job.report_progress(_("Planning the setup…"))
+        facts = read_setup_facts(session, proposal.report, job, prepare_ssh_key_steps(session, self._credentials))
         try:
             return replace(proposal, plan=plan_setup(facts).with_author(session.user))
         except AlreadyInEffect:
             return proposal
 
     def _check(self, session: SetupSession, job: Job) -> CheckReport:
-        job.report(_("Logging in…"))
+        job.report_progress(_("Logging in…"))
         errors = log_in(session.description, session.nodes, self._credentials, job)
         stored_nodes = session.existing_profile.nodes if session.existing_profile else ()
         return check_machines(session.description, session.nodes, job, errors, [node.name for node in stored_nodes])
 
-    def run(self, plan: Plan, job: Job, *, confirmed: str, outcomes: list[StepOutcome]) -> None:
+    def run(self, plan: Plan, job: Job, *, typed_confirmation: str, outcomes: list[StepOutcome]) -> None:
         """Run the latest plan. `outcomes` is kept up to date meanwhile."""
         assert self._session is not None
         with self._setup_lock:
-            self._session.executor.run(plan, job, confirmed=confirmed, outcomes=outcomes)
+            self._session.executor.run(plan, job, typed_confirmation=typed_confirmation, outcomes=outcomes)
 
     @property
     def profile_file(self) -> Path | None:

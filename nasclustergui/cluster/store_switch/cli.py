@@ -31,7 +31,7 @@ def switch(session: Session, options: Namespace) -> Exit:
 
 def verify(session: Session, options: Namespace) -> Exit:
     comparison = _compare(session, options)
-    differing = comparison.differing_keys(exact=options.exact)
+    differing = comparison.differing_keys(include_extra_keys=options.exact)
     if options.json:
         print_json(
             {
@@ -39,11 +39,11 @@ def verify(session: Session, options: Namespace) -> Exit:
                 "to": comparison.target.value,
                 "same": comparison.preview.unchanged_count,
                 "differing": differing,
-                "may_be_incomplete": comparison.may_be_filtered,
+                "may_be_incomplete": comparison.acls_may_hide_keys,
             }
         )
     else:
-        print_line(comparison.summary(exact=options.exact))
+        print_line(comparison.summary(include_extra_keys=options.exact))
     return Exit.FAILED if differing else Exit.OK
 
 

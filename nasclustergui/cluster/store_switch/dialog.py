@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.keyvalue.store_marker import other_store
 from nasclustergui.session.session import Session
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -27,7 +27,7 @@ class CopyKeysDialog(FormDialog):
         self._cluster_profile = profile
         self._reader = reader
         self._comparisons: dict[StoreKind, StoreComparison | NasError] = {}
-        in_use = cluster_store(profile) or StoreKind.ETCD
+        in_use = cluster_store_kind(profile) or StoreKind.ETCD
         unused = other_store(in_use)
         directions = [
             (_("From {source} (in use) to {target}").format(source=in_use.label, target=unused.label), unused.value),
@@ -35,7 +35,7 @@ class CopyKeysDialog(FormDialog):
         ]
         self.direction = combo(directions, _("Direction"))
         self.direction.currentIndexChanged.connect(self._compare)
-        self.switch_box = QCheckBox(_("Switch the cluster to the copy"))
+        self.switch_box = QCheckBox(_("Switch the cluster to the target store"))
         self.revalidate_on_change(self.switch_box)
         self.build_layout(self.add_field("direction", _("Direction"), self.direction), self.switch_box, FLEXIBLE_SPACE)
         self._compare()

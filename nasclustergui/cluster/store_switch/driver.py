@@ -28,20 +28,20 @@ class ComparisonDriver:
     def __init__(self, session: Session) -> None:
         self._session = session
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: there are no preconditions."""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         target = StoreKind(command.argv[command.argv.index("--to") + 1])
         exact = "--exact" in command.argv
         comparison = compare_stores(self._session, target, job)
-        summary = comparison.summary(exact=exact)
-        if comparison.differing_keys(exact=exact):
-            raise PlanOutdated(summary, hint=_("They were changed in the meantime. Run the copy again."))
-        job.set_result_summary(summary, {"may_be_incomplete": comparison.may_be_filtered})
+        summary = comparison.summary(include_extra_keys=exact)
+        if comparison.differing_keys(include_extra_keys=exact):
+            raise PlanOutdated(summary, hint=_("The keys were changed in the meantime. Copy them again."))
+        job.set_result_summary(summary, {"may_be_incomplete": comparison.acls_may_hide_keys})
         return Result(0, stdout="")
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Do nothing: there is no background work to wait for."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:

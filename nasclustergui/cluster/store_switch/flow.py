@@ -6,12 +6,12 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.session.session import Session
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 
 
 class CopyKeysFlow(Flow):
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._jobs = jobs
@@ -22,7 +22,7 @@ class CopyKeysFlow(Flow):
             return False
         from nasclustergui.cluster.store_switch.dialog import CopyKeysDialog
 
-        self._open(
+        self._open_plan_dialog(
             CopyKeysDialog(self._session.profile, BackgroundReader(self._jobs, lambda: self._session), self._window)
         )
         return True

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.keyspace import hidden_keys_warning
 from nasclustergui.keyvalue.prefixes.model import ImportPreview
 from nasclustergui.keyvalue.store_marker import other_store
@@ -22,9 +22,9 @@ class StoreComparison:
 
     preview: ImportPreview  # its archive holds the source's keys
     is_source_retired: bool = False  # the cluster has switched away from the source
-    target_marker: KeyValue | None = None  # left by an earlier switch away from the target
+    target_moved_marker: KeyValue | None = None  # left by an earlier switch away from the target
     is_target_locked: bool = False  # somebody holds the cluster lock in the target
-    may_be_filtered: bool = False  # ACLs may hide some of Consul's keys
+    acls_may_hide_keys: bool = False  # ACLs may hide some of Consul's keys
     etcd_services: tuple[str, ...] = ()  # their registrations stay in etcd, as Consul has its catalog instead
 
     @property
@@ -36,19 +36,22 @@ class StoreComparison:
         return other_store(self.target)
 
     @property
-    def labels(self) -> dict[str, str]:
+    def store_labels(self) -> dict[str, str]:
         """The values for {source} and {target} in texts."""
         return {"source": self.source.label, "target": self.target.label}
 
-    def differing_keys(self, *, exact: bool) -> list[str]:
-        """Return the keys that the target lacks or that differ there and, if `exact`, its extra keys."""
-        return [*(edit.name for edit in self.preview.edits(exact)), *map(printable, self.preview.leased_keys)]
+    def differing_keys(self, *, include_extra_keys: bool) -> list[str]:
+        """Return the keys that the target lacks or that differ there and, if `include_extra_keys`, its extra keys."""
+        return [
+            *(edit.name for edit in self.preview.edits(include_extra_keys)),
+            *map(printable, self.preview.leased_keys),
+        ]
 
-    def summary(self, *, exact: bool) -> str:
-        if differing := self.differing_keys(exact=exact):
+    def summary(self, *, include_extra_keys: bool) -> str:
+        if differing := self.differing_keys(include_extra_keys=include_extra_keys):
             text = _("These keys differ between {source} and {target}: {keys}.")
-            return text.format(keys=summarize_names(differing), **self.labels)
+            return text.format(keys=summarize_names(differing), **self.store_labels)
         n = self.preview.unchanged_count
         text = ngettext("{target} has the {n} key of {source}.", "{target} has all {n} keys of {source}.", n)
-        summary = text.format(n=count(n), **self.labels)
-        return join_sentences(summary, hidden_keys_warning()) if self.may_be_filtered else summary
+        summary = text.format(n=format_count(n), **self.store_labels)
+        return join_sentences(summary, hidden_keys_warning()) if self.acls_may_hide_keys else summary

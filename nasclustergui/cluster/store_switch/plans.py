@@ -12,8 +12,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import StoreKind, cluster_store
-from nasclustergui.core.units import count
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import backup_folder, suggest_file_name
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind
@@ -26,11 +26,11 @@ from nasclustergui.keyvalue.prefixes.plans import (
     hidden_keys_consequence,
     value_consequences,
 )
-from nasclustergui.keyvalue.store_marker import MOVED_KEY, moved_error
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.keyvalue.store_marker import STORE_SWITCHED_KEY, store_switched_error
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put, printable
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 
 _BOTH_STORES = tuple(StoreLocation(store).keys_resource for store in StoreKind)
 
@@ -42,42 +42,42 @@ def backup_path(profile: Profile, target: StoreKind) -> Path:
 def plan_copy(comparison: StoreComparison, profile: Profile, backup: Path) -> Plan:
     """Plan copying the keys. The cluster keeps its store, and the target keeps its extra keys."""
     _require_copyable(comparison)
-    if not comparison.differing_keys(exact=False):
-        raise AlreadyInEffect(comparison.summary(exact=False))
+    if not comparison.differing_keys(include_extra_keys=False):
+        raise AlreadyInEffect(comparison.summary(include_extra_keys=False))
     consequences = list(_copy_consequences(comparison))
-    if cluster_store(profile) is comparison.target:
-        title = _("The cluster uses {target}, so the copied values apply immediately").format(**comparison.labels)
+    if cluster_store_kind(profile) is comparison.target:
+        title = _("The cluster uses {target}, so the copied values apply immediately").format(**comparison.store_labels)
         consequences.insert(0, Consequence(Severity.WARN, title))
     return Plan(
-        title=_("Copy the cluster's keys from {source} to {target}").format(**comparison.labels),
+        title=_("Copy the cluster's keys from {source} to {target}").format(**comparison.store_labels),
         cluster=profile.name,
         steps=tuple(_copy_steps(comparison, profile, backup, exact=False)),
         consequences=tuple(consequences),
-        undo=_("Delete the new keys. If values are overwritten, import the backup from the first step."),
-        cancel_effect=_("Keys that are already copied are kept. Run the plan again to continue."),
-        touches=_BOTH_STORES,
+        undo_text=_("Delete the new keys. If values are overwritten, import the backup from the first step."),
+        cancel_effect_text=_("Keys that are already copied are kept. Run the plan again to continue."),
+        affected_resources=_BOTH_STORES,
         icon="copy",
     )
 
 
 def plan_switch(comparison: StoreComparison, profile: Profile, backup: Path) -> Plan:
     """Plan making the target an exact copy and using it. Its extra keys could revive old drains and silences."""
-    if cluster_store(profile) is comparison.target:
-        raise AlreadyInEffect(_("The cluster already uses {target}.").format(**comparison.labels))
+    if cluster_store_kind(profile) is comparison.target:
+        raise AlreadyInEffect(_("The cluster already uses {target}.").format(**comparison.store_labels))
     _require_copyable(comparison)
     if comparison.is_target_locked:
-        text = _("Another administrator holds the cluster lock in {target}.").format(**comparison.labels)
+        text = _("Another administrator holds the cluster lock in {target}.").format(**comparison.store_labels)
         raise InvalidInput(text, hint=_("Agree on one store first."))
     consequences = (*_switch_consequences(comparison), *_copy_consequences(comparison))
     return Plan(
-        title=_("Switch the cluster from {source} to {target}").format(**comparison.labels),
+        title=_("Switch the cluster from {source} to {target}").format(**comparison.store_labels),
         cluster=profile.name,
         steps=(*_copy_steps(comparison, profile, backup, exact=True), *_switch_steps(comparison)),
         consequences=consequences,
-        undo=_("Switch back to {source}, which keeps its keys.").format(**comparison.labels),
-        cancel_effect=_("Keys that are already copied are kept. Run the plan again to continue."),
+        undo_text=_("Switch back to {source}, which keeps its keys.").format(**comparison.store_labels),
+        cancel_effect_text=_("Keys that are already copied are kept. Run the plan again to continue."),
         confirmation_name=profile.name,
-        touches=_BOTH_STORES,
+        affected_resources=_BOTH_STORES,
         icon="copy",
     )
 
@@ -85,18 +85,18 @@ def plan_switch(comparison: StoreComparison, profile: Profile, backup: Path) -> 
 def _require_copyable(comparison: StoreComparison) -> None:
     preview = comparison.preview
     if comparison.is_source_retired:
-        raise moved_error(comparison.source)
+        raise store_switched_error(comparison.source)
     if preview.leased_keys:
         raise InvalidInput(preview.leased_keys_text())
-    for kv in preview.archive.keys:
+    for kv in preview.archive.unleased_keys:
         if reason := preview.store.rejection_reason(kv.key, kv.value):
             raise InvalidInput(_("{key} cannot be copied.").format(key=kv.name), hint=reason)
 
 
 def _copy_steps(comparison: StoreComparison, profile: Profile, backup: Path, *, exact: bool) -> Iterator[Step]:
     preview = comparison.preview
-    overwrites = bool(preview.entries_of_kind(DifferenceKind.CHANGED))
-    deletes = exact and bool(preview.entries_of_kind(DifferenceKind.REMOVED))
+    overwrites = bool(preview.differences_of_kind(DifferenceKind.CHANGED))
+    deletes = exact and bool(preview.differences_of_kind(DifferenceKind.REMOVED))
     if overwrites or deletes:
         yield backup_step(
             preview.store,
@@ -109,57 +109,59 @@ def _copy_steps(comparison: StoreComparison, profile: Profile, backup: Path, *, 
     yield from edit_steps(tuple(preview.edits(exact)), edit_risk(deletes=deletes, overwrites=overwrites), preview.store)
     argv = (PROGRAM, "store", "verify", "--cluster", profile.name, "--to", comparison.target.value)
     yield Step(
-        title=_("Compare the keys in {source} and {target}").format(**comparison.labels),
+        title=_("Compare the keys in {source} and {target}").format(**comparison.store_labels),
         node="",
-        command=Command((*argv, "--exact") if exact else argv, root=False, only_reads=True),
+        command=Command((*argv, "--exact") if exact else argv, needs_root=False, read_only=True),
         driver=DRIVER,
     )
 
 
 def _switch_steps(comparison: StoreComparison) -> Iterator[Step]:
     """Open the target before closing the source, so that a failure in between never blocks both."""
-    labels = comparison.labels
+    labels = comparison.store_labels
     target = comparison.target
-    if (marker := comparison.target_marker) is not None:
-        removal = Txn.if_unchanged(Delete(MOVED_KEY), marker.mod_revision)
-        yield write_step(target, _("Mark {target} as in use again").format(**labels), removal)
-    marking = Txn.if_unchanged(Put(MOVED_KEY, target.value), 0)
-    yield write_step(
+    if (marker := comparison.target_moved_marker) is not None:
+        removal = Txn.if_unchanged(Delete(STORE_SWITCHED_KEY), marker.mod_revision)
+        yield store_write_step(target, _("Mark {target} as in use again").format(**labels), removal)
+    marking = Txn.if_unchanged(Put(STORE_SWITCHED_KEY, target.value), 0)
+    yield store_write_step(
         comparison.source, _("Mark {source} as replaced by {target}").format(**labels), marking, risk=Risk.CAUTION
     )
-    command = Command((PROGRAM, "profile", "store", target.value), root=False)
+    command = Command((PROGRAM, "profile", "store", target.value), needs_root=False)
     title = _("Select {target} in the profile").format(**labels)
-    yield verified_in_profile(Step(title=title, node="", command=command, driver="profile", risk=Risk.CAUTION))
+    yield with_profile_postconditions(Step(title=title, node="", command=command, driver="profile", risk=Risk.CAUTION))
 
 
 def _copy_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
-    if comparison.may_be_filtered:
+    if comparison.acls_may_hide_keys:
         yield hidden_keys_consequence()
     yield from value_consequences(comparison.preview)
-    title = _("Registered services stay in {source}").format(**comparison.labels)
+    title = _("Registered services stay in {source}").format(**comparison.store_labels)
     advice = _("Before you stop {source}, register them in {target} and let load balancers follow them there.")
     if comparison.source is StoreKind.CONSUL:
-        yield Consequence(Severity.INFO, title, advice.format(**comparison.labels))
+        yield Consequence(Severity.INFO, title, advice.format(**comparison.store_labels))
     elif comparison.etcd_services:
         names = summarize_names([printable(name) for name in comparison.etcd_services])
-        yield Consequence(Severity.WARN, f"{title}: {names}", advice.format(**comparison.labels))
-    if skipped := len(comparison.preview.archive.leased):
+        yield Consequence(Severity.WARN, f"{title}: {names}", advice.format(**comparison.store_labels))
+    if skipped := len(comparison.preview.archive.leased_keys):
         title = ngettext("{n} key that expires is not copied", "{n} keys that expire are not copied", skipped)
         text = _("Heartbeats and locks belong to the processes that renew them.")
-        yield Consequence(Severity.INFO, title.format(n=count(skipped)), text)
+        yield Consequence(Severity.INFO, title.format(n=format_count(skipped)), text)
 
 
 def _switch_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
-    labels = comparison.labels
+    labels = comparison.store_labels
     preview = comparison.preview
-    if extra := len(preview.entries_of_kind(DifferenceKind.REMOVED)):
+    if extra := len(preview.differences_of_kind(DifferenceKind.REMOVED)):
         title = ngettext(
             "{n} key that is only in {target} will be deleted",
             "{n} keys that are only in {target} will be deleted",
             extra,
         )
         yield Consequence(
-            Severity.CRITICAL, title.format(n=count(extra), **labels), example_keys(preview, DifferenceKind.REMOVED)
+            Severity.CRITICAL,
+            title.format(n=format_count(extra), **labels),
+            example_keys(preview, DifferenceKind.REMOVED),
         )
     text = _(
         "Afterwards, install the heartbeat service on each node and the scaling engine again, and reconfigure your own "
@@ -169,9 +171,10 @@ def _switch_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
         Severity.WARN, _("Services on the nodes keep using {source}").format(**labels), text.format(**labels)
     )
     text = _(
-        "Their plans are refused until they run “{command}”. Releases without Consul support do not notice the switch."
+        "Other administrators cannot make changes until they run “{command}”. "
+        "Versions of the application without Consul support do not notice the switch."
     )
     command = f"{PROGRAM} profile store {comparison.target.value}"
     yield Consequence(Severity.WARN, _("Other administrators must change their profiles"), text.format(command=command))
     if reason := preview.store.no_history_reason():
-        yield Consequence(Severity.WARN, _("Old values can no longer be looked up"), reason)
+        yield Consequence(Severity.WARN, _("The history of keys is no longer available"), reason)

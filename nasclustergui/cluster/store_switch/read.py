@@ -11,7 +11,7 @@ from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import build_archive
 from nasclustergui.keyvalue.prefixes.model import preview_import
-from nasclustergui.keyvalue.store_marker import MOVED_KEY, is_bookkeeping_key, other_store
+from nasclustergui.keyvalue.store_marker import STORE_SWITCHED_KEY, is_bookkeeping_key, other_store
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
 from nasclustergui.subsystems.consul.subsystem import CONSUL
@@ -30,10 +30,10 @@ def compare_stores(session: Session, target: StoreKind, job: Job) -> StoreCompar
     )
     return StoreComparison(
         preview=preview_import(archive, existing_keys, copy.revision, StoreLocation(target)),
-        is_source_retired=any(kv.key == MOVED_KEY for kv in original.items),
-        target_marker=next((kv for kv in copy.items if kv.key == MOVED_KEY), None),
+        is_source_retired=any(kv.key == STORE_SWITCHED_KEY for kv in original.items),
+        target_moved_marker=next((kv for kv in copy.items if kv.key == STORE_SWITCHED_KEY), None),
         is_target_locked=any(kv.key == LOCK_KEY.encode() for kv in copy.items),
-        may_be_filtered=original.may_be_filtered or copy.may_be_filtered,
+        acls_may_hide_keys=original.may_be_filtered or copy.may_be_filtered,
         etcd_services=tuple(sorted({instance.service for kv in in_etcd.items if (instance := parse_instance(kv))})),
     )
 

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keys.values import hex_rows
-from nasclustergui.remote.keyvalue.types import visible
+from nasclustergui.remote.keyvalue.types import escape_unprintable
 
 MAX_LINES = 4_000  # per side; longer values are truncated with a note
 _MAX_LINE_PAIRS = 250_000  # limit on lines × lines for the full diff algorithm (about 50 ms)
@@ -47,7 +47,10 @@ def display_lines(value: bytes | None) -> list[str]:
         lines = [f"{16 * n:08x}  {digits}  {text}" for n, (digits, text) in enumerate(rows)]
     if (omitted := line_count - MAX_LINES) <= 0:
         return lines
-    return [*lines[:MAX_LINES], ngettext("… {n} more line", "… {n} more lines", omitted).format(n=count(omitted))]
+    return [
+        *lines[:MAX_LINES],
+        ngettext("… {n} more line", "… {n} more lines", omitted).format(n=format_count(omitted)),
+    ]
 
 
 def _format_json(text: str) -> str:
@@ -110,8 +113,8 @@ def summarize_value(value: bytes | None, known: bool = True, full_size: int = 0,
     if value is None:
         return "—" if known else _("unknown")
     if not is_text(value[: max_length * 4]) and not is_text(value):
-        return _("binary, {size}").format(size=size(max(full_size, len(value))))
+        return _("binary, {size}").format(size=format_size(max(full_size, len(value))))
     text = " ".join(value[: max_length * 8].decode("utf-8", "replace").split())
     if not text:
         return _("empty") if not value else _("whitespace only")
-    return visible(text if len(text) <= max_length else text[: max_length - 1] + "…")
+    return escape_unprintable(text if len(text) <= max_length else text[: max_length - 1] + "…")

@@ -32,17 +32,17 @@ class ChangeKind(StrEnum):
 class KeyChange(Keyed):
     """One entry of the feed: a change or a gap."""
 
-    number: int  # sequence number in this feed, starting at 1
+    sequence_number: int  # sequence number in this feed, starting at 1
     at: float  # time of receipt (Unix time)
     kind: ChangeKind
     key: bytes
     revision: int  # store revision
     old_value: bytes | None = None  # None if absent; truncated to `MAX_VALUE_BYTES`
     new_value: bytes | None = None  # None if deleted; truncated to `MAX_VALUE_BYTES`
-    old_known: bool = True  # False if the key existed but its old value was compacted
+    is_old_value_known: bool = True  # False if the key existed but its old value was compacted
     lease: int = 0  # ID of the key's lease, 0 for none
     old_flags: int = 0  # Consul's flags before the change
-    full_sizes: tuple[int, int] = (0, 0)  # sizes of the old and the new value before truncation
+    untruncated_sizes: tuple[int, int] = (0, 0)  # sizes of the old and the new value before truncation
     gap_start_revision: int = 0  # for a gap: its first revision; `revision` is its last
 
     @property
@@ -76,7 +76,7 @@ class ChangeFeed:
     The watch thread calls `on_events` and `on_state`. The counters include changes that are no longer kept.
 
     Attributes:
-        last_number: The sequence number of the newest change.
+        last_sequence_number: The sequence number of the newest change.
         change_count: The number of changes, not counting heartbeats.
         dropped_count: The number of changes that were discarded because of the limits.
     """
@@ -97,7 +97,7 @@ class ChangeFeed:
         self._changes: deque[KeyChange] = deque()
         self._heartbeats: deque[KeyChange] = deque(maxlen=MAX_HEARTBEATS)
         self._heartbeat_counts: Counter[bytes] = Counter()
-        self._bytes = self.last_number = self.change_count = self.dropped_count = self.gap_count = 0
+        self._bytes = self.last_sequence_number = self.change_count = self.dropped_count = self.gap_count = 0
         self.status = FeedStatus()
 
     # ---- Called by the watch
@@ -106,8 +106,8 @@ class ChangeFeed:
         now = self._clock()
         with self._lock:
             for event in events:
-                self.last_number += 1
-                change = _change_from_event(self.last_number, event.at or now, event)
+                self.last_sequence_number += 1
+                change = _change_from_event(self.last_sequence_number, event.at or now, event)
                 if change.is_heartbeat:
                     self._heartbeat_counts[change.key] += 1
                     self._heartbeats.append(change)
@@ -126,10 +126,10 @@ class ChangeFeed:
                     self._discard_after(state.revision)
                 if not self._has_history or 0 < before.next_revision <= state.revision:
                     self.gap_count = self.gap_count + 1
-                    self.last_number = self.last_number + 1
+                    self.last_sequence_number = self.last_sequence_number + 1
                     self._append(
                         KeyChange(
-                            number=self.last_number,
+                            sequence_number=self.last_sequence_number,
                             at=now,
                             kind=ChangeKind.GAP,
                             key=b"",
@@ -158,7 +158,7 @@ class ChangeFeed:
         heartbeats = [change for change in self._heartbeats if change.revision > revision]
         if len(retained) == len(self._changes) and not heartbeats:
             return
-        self.last_number += 1
+        self.last_sequence_number += 1
         self.change_count -= len(self._changes) - len(retained)
         self._changes = deque(retained)
         self._bytes = sum(map(_size_of, retained))
@@ -166,13 +166,13 @@ class ChangeFeed:
             self._heartbeats.remove(heartbeat)
             self._heartbeat_counts[heartbeat.key] -= 1
 
-    def end(self) -> None:
-        """Mark the feed as ended until `restart` is called."""
+    def mark_ended(self) -> None:
+        """Mark the feed as ended until `prepare_restart` is called."""
         with self._lock:
             if not self.status.ended:
                 self.status = replace(self.status, ended=True, since=self._clock())
 
-    def restart(self) -> int:
+    def prepare_restart(self) -> int:
         """Prepare for a new watch and return the revision at which it must start (0 for the current one)."""
         with self._lock:
             self.status = replace(self.status, ended=False, kind=None, since=self._clock())
@@ -197,11 +197,11 @@ class ChangeFeed:
         """Return the number of nodes that have sent heartbeats."""
         return len({key.removesuffix(HEARTBEAT_SUFFIX).rpartition(b"/")[2] for key in self.heartbeat_counts()})
 
-    def changes(self, heartbeats: bool = False) -> list[KeyChange]:
+    def changes(self, include_heartbeats: bool = False) -> list[KeyChange]:
         """Return the buffered changes, oldest first, optionally with heartbeats."""
         with self._lock:
-            if heartbeats:
-                return sorted([*self._changes, *self._heartbeats], key=lambda change: change.number)
+            if include_heartbeats:
+                return sorted([*self._changes, *self._heartbeats], key=lambda change: change.sequence_number)
             return list(self._changes)
 
     def clear(self) -> None:
@@ -210,7 +210,7 @@ class ChangeFeed:
             self._changes.clear()
             self._heartbeats.clear()
             self._heartbeat_counts.clear()
-            self._bytes = self.last_number = self.change_count = self.dropped_count = self.gap_count = 0
+            self._bytes = self.last_sequence_number = self.change_count = self.dropped_count = self.gap_count = 0
 
 
 def _change_from_event(number: int, at: float, event: WatchEvent) -> KeyChange:
@@ -226,20 +226,20 @@ def _change_from_event(number: int, at: float, event: WatchEvent) -> KeyChange:
     old = prev.value if prev else None
     new = None if deleted else kv.value
     lease = 0 if deleted else kv.lease
-    old_known = prev is not None or kind is ChangeKind.CREATED
+    is_old_value_known = prev is not None or kind is ChangeKind.CREATED
     sizes = (len(old or b""), len(new or b""))
     return KeyChange(
-        number=number,
+        sequence_number=number,
         at=at,
         kind=kind,
         key=kv.key,
         revision=kv.mod_revision,
         old_value=_truncate(old),
         new_value=_truncate(new),
-        old_known=old_known,
+        is_old_value_known=is_old_value_known,
         lease=lease,
         old_flags=prev.flags if prev else 0,
-        full_sizes=sizes,
+        untruncated_sizes=sizes,
     )
 
 
@@ -251,7 +251,7 @@ def _size_of(change: KeyChange) -> int:
     return len(change.key) + len(change.old_value or b"") + len(change.new_value or b"")
 
 
-def coverage_note(store: StoreLocation) -> str:
+def feed_limitations_note(store: StoreLocation) -> str:
     """Return which changes the feed cannot show, or "" if it shows all."""
     if store.kind.has_history:
         return ""
@@ -259,7 +259,7 @@ def coverage_note(store: StoreLocation) -> str:
 
 
 def gap_text(change: KeyChange, store: StoreLocation) -> str:
-    text = store.wording(
+    text = store.choose_text(
         etcd=_("History was compacted: changes between revision {first} and {last} cannot be shown."),
         consul=_("Some changes cannot be shown, for example because a snapshot was restored."),
     )

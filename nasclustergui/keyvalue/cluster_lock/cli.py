@@ -13,7 +13,7 @@ from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import PlanOutdated, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.store_kind import no_store_error
-from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
+from nasclustergui.keyvalue.cluster_lock.guard import StoreLockGuard
 from nasclustergui.session.session import Session
 
 
@@ -24,7 +24,9 @@ def show(session: Session, options: Namespace) -> Exit:
         holder_data = None
         if holder is not None:
             # In the JSON, "lane" is the first resource that the plan locks, and "more" the number of further plans.
-            holder_data = pick_fields(holder, "who title lane plan more instance") | {"since": holder.started or None}
+            holder_data = pick_fields(holder, "who title lane plan more instance") | {
+                "since": holder.started_at or None
+            }
         print_json({"state": status.state.value, "holder": holder_data})
     else:
         print_line(holder.description if holder is not None else _("No change is running on the cluster."))
@@ -35,14 +37,14 @@ def break_lock(session: Session, options: Namespace) -> Exit:
     status = _read_cluster_lock(session)
     if status.holder is None:
         raise PlanOutdated(_("The cluster lock is not currently held."))
-    return run_plan_command(session, session.guard.plan_break(session.profile.name), options)
+    return run_plan_command(session, session.cluster_lock.plan_break_lock(session.profile.name), options)
 
 
 def _read_cluster_lock(session: Session) -> LockStatus:
     """Read the cluster lock. Raises StoreError if it is unavailable."""
-    if not isinstance(session.guard, StoreGuard):
+    if not isinstance(session.cluster_lock, StoreLockGuard):
         raise no_store_error()
-    status = run_without_progress(_("Read the cluster lock"), session.guard.read)
+    status = run_without_progress(_("Read the cluster lock"), session.cluster_lock.read)
     if status.state is LockState.UNAVAILABLE:
         raise StoreError(status.unavailable_reason)
     return status

@@ -13,14 +13,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.execution.guard import LockHold
+from nasclustergui.execution.guard import LockHandle
 
 if TYPE_CHECKING:
     from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock, LockObserver
     from nasclustergui.remote.keyvalue.store import KeyValueStore
 
 
-class StoreGuard:
+class StoreLockGuard:
     """The cluster lock, a key that keeps two administrators from running plans at the same time."""
 
     def __init__(
@@ -43,14 +43,14 @@ class StoreGuard:
     def _observer(self) -> LockObserver:
         from nasclustergui.keyvalue.cluster_lock.lock import LockObserver
 
-        return LockObserver(self._lock.instance)
+        return LockObserver(self._lock.instance_id)
 
     @property
     def lock_status(self) -> LockStatus:
         """The last known state of the lock. Does no I/O."""
         return self._observer.status if "_observer" in self.__dict__ else LockStatus()
 
-    def plan_break(self, cluster: str) -> Plan:
+    def plan_break_lock(self, cluster: str) -> Plan:
         """Plan breaking the lock of its current holder."""
         from nasclustergui.keyvalue.cluster_lock.model import plan_break_lock
 
@@ -58,14 +58,14 @@ class StoreGuard:
             raise InvalidInput(_("The cluster lock is not held."))
         return plan_break_lock(holder, cluster, self._kind)
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> LockHandle:
         """Acquire the lock for a plan. Raises PlanOutdated if the cluster now keeps its lock in the other store."""
-        from nasclustergui.keyvalue.store_marker import has_moved, moved_error
+        from nasclustergui.keyvalue.store_marker import is_store_retired, store_switched_error
 
-        hold = self._lock.hold(plan, job, wait)
+        hold = self._lock.acquire(plan, job, wait)
         try:
-            if hold.tenure is not None and has_moved(self._store(), job):
-                raise moved_error(self._kind)
+            if hold.tenure is not None and is_store_retired(self._store(), job):
+                raise store_switched_error(self._kind)
         except BaseException:
             hold.release()
             raise
@@ -90,14 +90,14 @@ class StoreGuard:
         """Mark the lock as unavailable, with a sentence as the reason."""
         self._observer.mark_unavailable(reason)
 
-    def follow(self, client: KeyValueStore, request_refresh: Callable[[], None]) -> None:
+    def start_watch(self, client: KeyValueStore, request_refresh: Callable[[], None]) -> None:
         """Watch the lock until the client is closed. `request_refresh` asks for an early reading."""
-        self._observer.follow(client, lambda: self.on_change(), request_refresh)
+        self._observer.start_watch(client, lambda: self.on_change(), request_refresh)
 
     @property
     def is_held(self) -> bool:
         """Whether a plan of this instance holds the lock."""
-        return "_lock" in self.__dict__ and self._lock.held
+        return "_lock" in self.__dict__ and self._lock.is_held
 
     def close(self) -> None:
         """Release the lock if a plan still holds it. May block briefly."""

@@ -28,7 +28,7 @@ from nasclustergui.keyvalue.cluster_lock.model import (
     parse_holder,
     serialize_holder,
 )
-from nasclustergui.remote.keyvalue.store import retry_if_ambiguous
+from nasclustergui.remote.keyvalue.store import retry_if_outcome_unknown
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, EventKind, Get, Put, WatchKind
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ class ClusterLock:
     """The lock that lets only one application instance change the cluster at a time.
 
     It is held as long as any plan of this instance runs. Those plans wait for each other only if they change the same
-    resources. Thread-safe; `hold` and the methods of its result may block for up to `ACQUIRE_TIMEOUT`.
+    resources. Thread-safe; `acquire` and the methods of its result may block for up to `ACQUIRE_TIMEOUT`.
     """
 
     def __init__(self, client: Callable[[], KeyValueStore], user: str) -> None:
@@ -58,21 +58,21 @@ class ClusterLock:
         self._tenure: LockTenure | None = None
 
     @property
-    def instance(self) -> str:
-        """The ID of this application instance, as in `LockHolder.instance`."""
+    def instance_id(self) -> str:
+        """The ID of this application instance, as in `LockHolder.instance_id`."""
         return self._owner.instance
 
     @property
-    def held(self) -> bool:
+    def is_held(self) -> bool:
         """Whether a plan is currently running under the lock."""
         return self._tenure is not None
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> ClusterLockHold:
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> ClusterLockHandle:
         """Acquire the lock for a plan, waiting up to `wait` seconds (None: indefinitely) for another holder."""
-        first_resource = plan.lane
+        first_resource = plan.first_affected_resource
         running = RunningPlan(plan.title, first_resource, plan_id(plan), wall_time())
         deadline = None if wait is None else time.monotonic() + wait
-        hold = ClusterLockHold(self, running)
+        hold = ClusterLockHandle(self, running)
         waited = False
         while True:
             try:
@@ -85,13 +85,13 @@ class ClusterLock:
                 _report_waiting(job, str(taken))
             except NasError as error:
                 if not waited:  # once another holder was seen, an outage does not mean that its plan has ended
-                    job.remark(lock_unavailable_text(str(error)))
+                    job.add_notice(lock_unavailable_text(str(error)))
                     break
             job.sleep(POLL_INTERVAL)
-        job.waits_for = ""
+        job.waiting_for_text = ""
         return hold
 
-    def enter(self, hold: ClusterLockHold, job: Job, timeout: float) -> LockTenure:
+    def enter(self, hold: ClusterLockHandle, job: Job, timeout: float) -> LockTenure:
         """Acquire the lock, or share it if this instance already holds it. Raises LockHeld, NasError or Cancelled."""
         with self._mutex:
             client = self.client()
@@ -104,7 +104,7 @@ class ClusterLock:
             tenure.join(client, hold.running_plan)
             return tenure
 
-    def leave(self, hold: ClusterLockHold) -> None:
+    def leave(self, hold: ClusterLockHandle) -> None:
         """Release a plan's share of the lock."""
         with self._mutex:
             tenure = hold.tenure
@@ -124,7 +124,7 @@ class ClusterLock:
             tenure.close()
 
 
-class ClusterLockHold:
+class ClusterLockHandle:
     """One plan's share of the lock. `tenure` is None while the lock is unavailable."""
 
     def __init__(self, lock: ClusterLock, running: RunningPlan) -> None:
@@ -133,7 +133,7 @@ class ClusterLockHold:
         self.tenure: LockTenure | None = None
         self._next_try = 0.0
 
-    def check(self, job: Job) -> None:
+    def ensure_held(self, job: Job) -> None:
         """Verify between steps that the lock is still held. Raises LockLost."""
         if time.monotonic() < self._next_try:
             return
@@ -143,7 +143,7 @@ class ClusterLockHold:
         try:
             status, holder = self.tenure.read_status(self._lock.client(), ACQUIRE_TIMEOUT, job)
         except NasError as error:  # continuing without the lock is better than a half-finished change
-            job.remark(lock_unavailable_text(str(error)))
+            job.add_notice(lock_unavailable_text(str(error)))
             self._next_try = time.monotonic() + _RETRY_DELAY
             return
         if status is TenureStatus.EXPIRED:
@@ -165,21 +165,21 @@ class ClusterLockHold:
         except LockHeld as error:
             raise _lock_lost_error(join_sentences(_("The cluster lock expired."), str(error))) from error
         except NasError as error:
-            job.remark(lock_unavailable_text(str(error)))
+            job.add_notice(lock_unavailable_text(str(error)))
             return
         if expired is not tenure:
             expired.leave(None, self.running_plan)
         if (other := tenure.previous_holder) is not None:
             text = _("The cluster lock expired, and {who} ran “{title}” in the meantime.")
-            raise _lock_lost_error(text.format(who=other.user, title=other.title))
-        job.remark(_("The cluster lock expired and was acquired again. Nobody else held it in the meantime."))
+            raise _lock_lost_error(text.format(who=other.user, title=other.plan_title))
+        job.add_notice(_("The cluster lock expired and was acquired again. Nobody else held it in the meantime."))
 
     def _acquire_late(self, job: Job) -> None:
         """Try to acquire the lock for a plan that started without it, such as one that repairs the store."""
         try:
             self._lock.enter(self, job, _LATE_ACQUIRE_TIMEOUT)
         except LockHeld as error:
-            job.remark(lock_unavailable_text(str(error)))
+            job.add_notice(lock_unavailable_text(str(error)))
         except NasError:
             self._next_try = time.monotonic() + _RETRY_DELAY
 
@@ -188,11 +188,11 @@ class ClusterLockHold:
 
 
 def _report_waiting(job: Job, reason: str) -> None:
-    if job.waits_for != reason:
-        job.waits_for = reason
+    if job.waiting_for_text != reason:
+        job.waiting_for_text = reason
         message = _("Waiting: {reason}").format(reason=reason)
-        job.report(message)
-        job.write("", message)
+        job.report_progress(message)
+        job.write_output("", message)
 
 
 def _lock_lost_error(text: str) -> LockLost:
@@ -261,13 +261,13 @@ class LockTenure:
             if running in self._running:
                 self._running.remove(running)
             if not self._running:
-                self._lease_keeper.close(revoke=client is not None, seconds=_WRITE_TIMEOUT)
+                self._lease_keeper.close(revoke=client is not None, timeout_seconds=_WRITE_TIMEOUT)
             elif client is not None:
                 self._write(client)
 
     def close(self) -> None:
         """Revoke the lease now, even if plans are still running."""
-        self._lease_keeper.close(seconds=_WRITE_TIMEOUT / 2)
+        self._lease_keeper.close(timeout_seconds=_WRITE_TIMEOUT / 2)
 
     def replace_lost_lease(self, client: KeyValueStore) -> None:
         """Put the lock on a new lease, unless somebody else has acquired it since. Blocks while the store is down.
@@ -293,7 +293,7 @@ class LockTenure:
             Compare(LAST_HOLDER_KEY, CompareTarget.VALUE, self._first_value.encode()),
         ]
         value = serialize_holder(self._owner.user, self._owner.instance, running)
-        keeper = client.keep_lease(LOCK_TTL, avoid_node=running[-1].node)
+        keeper = client.grant_renewing_lease(LOCK_TTL, avoid_node=running[-1].affected_node)
         keeper.on_lost = self._lease_keeper.on_lost
         try:
             is_moved = client.txn(conditions, [Put(LOCK_KEY, value, keeper.id)]).succeeded
@@ -309,7 +309,7 @@ class LockTenure:
         value = serialize_holder(self._owner.user, self._owner.instance, self._running)
         is_ours = Compare(LOCK_KEY, CompareTarget.LEASE, self._lease_keeper.id)
         try:
-            client.txn([is_ours], [Put(LOCK_KEY, value, self._lease_keeper.id)], seconds=_WRITE_TIMEOUT)
+            client.txn([is_ours], [Put(LOCK_KEY, value, self._lease_keeper.id)], timeout_seconds=_WRITE_TIMEOUT)
         except NasError:  # the key then names an outdated plan, but still the right holder
             return
 
@@ -321,19 +321,21 @@ class LockTenure:
         self.broken = status is TenureStatus.BROKEN
         return status is TenureStatus.OURS
 
-    def read_status(self, client: KeyValueStore, seconds: float, job: Job) -> tuple[TenureStatus, LockHolder | None]:
+    def read_status(
+        self, client: KeyValueStore, timeout_seconds: float, job: Job
+    ) -> tuple[TenureStatus, LockHolder | None]:
         """Read the lock's status and its current holder. Raises NasError if the store does not respond."""
         if self.broken:
             return TenureStatus.BROKEN, None
-        deadline = time.monotonic() + seconds
+        deadline = time.monotonic() + timeout_seconds
         lease = self._lease_keeper.id  # it may be replaced meanwhile
-        kv = client.get(LOCK_KEY, seconds=seconds, job=job)
+        kv = client.get(LOCK_KEY, timeout_seconds=timeout_seconds, job=job)
         holder = parse_holder(kv) if kv else None
         if kv is not None and kv.lease == lease:
             return TenureStatus.OURS, holder
         if holder is not None and holder.instance_id == self._owner.instance:
             return TenureStatus.EXPIRED, None  # another plan of this instance has already reacquired it
-        alive = client.keep_alive(lease, seconds=max(0.5, deadline - time.monotonic()), job=job) > 0
+        alive = client.keep_alive(lease, timeout_seconds=max(0.5, deadline - time.monotonic()), job=job) > 0
         return (TenureStatus.BROKEN if alive else TenureStatus.EXPIRED), holder
 
 
@@ -341,9 +343,11 @@ def acquire_lock(
     client: KeyValueStore, owner: LockOwner, running: RunningPlan, deadline: float, job: Job
 ) -> LockTenure:
     """Acquire the lock before `deadline` (monotonic time). Raises LockHeld, NasError or Cancelled."""
-    current = client.get(LOCK_KEY, seconds=_seconds_until(deadline), job=job)
+    current = client.get(LOCK_KEY, timeout_seconds=_seconds_until(deadline), job=job)
     _raise_if_held(current, owner, client.kind)
-    keeper = client.keep_lease(LOCK_TTL, avoid_node=running.node, seconds=_seconds_until(deadline), job=job)
+    keeper = client.grant_renewing_lease(
+        LOCK_TTL, avoid_node=running.affected_node, timeout_seconds=_seconds_until(deadline), job=job
+    )
     try:
         unchanged = Compare(LOCK_KEY, CompareTarget.MOD_REVISION, current.mod_revision if current else 0)
         value = serialize_holder(owner.user, owner.instance, [running])
@@ -352,8 +356,10 @@ def acquire_lock(
             Put(LOCK_KEY, value, keeper.id),
             Put(LAST_HOLDER_KEY, value),
         ]
-        result = retry_if_ambiguous(
-            lambda: client.txn([unchanged], operations, [Get(LOCK_KEY)], seconds=_seconds_until(deadline), job=job)
+        result = retry_if_outcome_unknown(
+            lambda: client.txn(
+                [unchanged], operations, [Get(LOCK_KEY)], timeout_seconds=_seconds_until(deadline), job=job
+            )
         )
         # the previous holder on success, else the current one
         holder_key = next((kv for entry in result.results for kv in entry), None)
@@ -380,7 +386,7 @@ def _raise_if_held(kv: KeyValue | None, owner: LockOwner, store: StoreKind) -> N
     if (holder := _other_holder(kv, owner)) is not None:
         hint = _(
             "Only one change can run at a time, so nothing was done. Let your change wait for the lock. "
-            "If the other instance has stopped, the lock expires within {seconds} seconds."
+            "If the application that holds the lock has stopped, the lock expires within {seconds} seconds."
         )
         raise LockHeld(holder.description, hint=hint.format(seconds=store.lease_lifetime(LOCK_TTL)))
 
@@ -406,7 +412,7 @@ class LockObserver:
         """Read the lock. An error marks it as unavailable; only Cancelled is raised."""
         known_revision = self._revision
         try:
-            listing = client.get_prefix(LOCK_KEY, limit=1, seconds=_READ_TIMEOUT, job=job)
+            listing = client.get_prefix(LOCK_KEY, limit=1, timeout_seconds=_READ_TIMEOUT, job=job)
         except NasError as error:
             return self.mark_unavailable(str(error))
         kv = next((kv for kv in listing.items if kv.key == LOCK_KEY.encode()), None)
@@ -421,7 +427,7 @@ class LockObserver:
         self.status = LockStatus(LockState.UNAVAILABLE, unavailable_reason=reason)
         return self.status
 
-    def follow(
+    def start_watch(
         self, client: KeyValueStore, on_change: Callable[[], None], request_refresh: Callable[[], None]
     ) -> Watch:
         """Watch the lock. Calls `on_change` from another thread, and `request_refresh` when it should be read
@@ -452,4 +458,4 @@ class LockObserver:
                 return
             holder = parse_holder(kv)
             is_own_lock = holder.instance_id == self._instance
-            self.status = LockStatus(LockState.OURS if is_own_lock else LockState.HELD_BY_OTHER, holder)
+            self.status = LockStatus(LockState.HELD_BY_US if is_own_lock else LockState.HELD_BY_OTHER, holder)

@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, KeyValue
 
@@ -36,7 +36,7 @@ class RunningPlan:
     started: float
 
     @property
-    def node(self) -> str:
+    def affected_node(self) -> str:
         """The node that the plan changes and may take down, or ""."""
         kind, _slash, rest = self.lane.partition("/")
         return rest.partition("/")[0] if kind == "node" else ""
@@ -57,7 +57,7 @@ def parse_holder(kv: KeyValue) -> LockHolder:
     except ValueError:
         data = None
     if not isinstance(data, dict):
-        return LockHolder(_("someone"), instance_id="", title=shorten(kv.text), create_revision=kv.create_revision)
+        return LockHolder(_("someone"), instance_id="", plan_title=shorten(kv.text), create_revision=kv.create_revision)
     values = [data.get(name) for name in ("who", "instance", "title", "lane", "plan")]
     user, instance, title, lane, plan_id = (value if isinstance(value, str) else "" for value in values)
     started = _number_field(data, "started")
@@ -65,10 +65,10 @@ def parse_holder(kv: KeyValue) -> LockHolder:
     return LockHolder(
         user=user or _("someone"),
         instance_id=instance,
-        title=title,
+        plan_title=title,
         resource_path=lane,
         plan_id=plan_id,
-        started=started,
+        started_at=started,
         other_plan_count=other_plan_count,
         create_revision=kv.create_revision,
     )
@@ -89,7 +89,7 @@ def _number_field(data: dict[str, Any], key: str) -> float:
 def plan_break_lock(holder: LockHolder, cluster: str, store: StoreKind = StoreKind.ETCD) -> Plan:
     """Plan breaking this holder's lock. If another holder has acquired it in the meantime, nothing happens."""
     unchanged = Compare(LOCK_KEY, CompareTarget.CREATE_REVISION, holder.create_revision)
-    delete_step = write_step(
+    delete_step = store_write_step(
         store,
         _("Delete the lock"),
         Txn([unchanged], [Delete(LOCK_KEY)]),
@@ -119,8 +119,8 @@ def plan_break_lock(holder: LockHolder, cluster: str, store: StoreKind = StoreKi
         cluster=cluster,
         steps=(delete_step,),
         consequences=consequences,
-        undo=plan_undo,
-        seconds=1,
+        undo_text=plan_undo,
+        estimated_seconds=1,
         icon="lock",
         confirmation_name=holder.user,
         takes_cluster_lock=False,

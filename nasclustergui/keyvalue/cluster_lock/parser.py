@@ -12,8 +12,8 @@ def add_cluster_lock_commands(store_commands: CommandGroup, aliases: Sequence[st
     commands = store_commands.with_handlers_in("nasclustergui.keyvalue.cluster_lock")
     text = _("show or break the cluster lock, which allows one change at a time")
     commands.add_nested_command(
-        "cluster-lock", "show", _("show who holds the lock"), "cli:show", group_text=text, group_aliases=aliases
+        "cluster-lock", "show", _("show who holds the lock"), "cli:show", group_help=text, group_aliases=aliases
     )
     commands.add_nested_command(
-        "cluster-lock", "break", _("break another administrator's lock"), "cli:break_lock", change=True
+        "cluster-lock", "break", _("break another administrator's lock"), "cli:break_lock", runs_plan=True
     )

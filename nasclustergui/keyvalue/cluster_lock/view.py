@@ -19,7 +19,7 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 
-class ClusterLockStatus(QWidget):
+class ClusterLockPanel(QWidget):
     """Shows the status of the cluster lock, with a button to break it while another instance holds it."""
 
     def __init__(self, on_break: Callable[[], object]) -> None:
@@ -30,9 +30,9 @@ class ClusterLockStatus(QWidget):
         self.break_button = button(_("Break lock…"), "danger-quiet", small=True, on_click=on_break)
         texts = col(self.text, self.details, gap=1)
         self.setLayout(row(self._icon, stretched(texts), self.break_button, gap=10, margins=(16, 10, 12, 8)))
-        self.set_view(LockStatus())
+        self.show_status(LockStatus())
 
-    def set_view(self, status: LockStatus) -> None:
+    def show_status(self, status: LockStatus) -> None:
         state, text, details = _lock_status_texts(status)
         self._icon.set_state(state)
         self.text.set_text(text)
@@ -50,8 +50,12 @@ def _lock_status_texts(status: LockStatus) -> tuple[str, str, str]:
                 holder.description,
                 _("Only one change runs at a time. Yours waits until this one has finished."),
             )
-        case LockState.OURS if holder is not None:
-            return DisplayState.BUSY, _("This window is running “{title}”.").format(title=holder.title), explanation
+        case LockState.HELD_BY_US if holder is not None:
+            return (
+                DisplayState.BUSY,
+                _("This window is running “{title}”.").format(title=holder.plan_title),
+                explanation,
+            )
         case LockState.UNAVAILABLE:
             return DisplayState.UNKNOWN, _("Cluster lock unavailable"), status.unavailable_reason
         case LockState.FREE:

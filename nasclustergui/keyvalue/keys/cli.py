@@ -11,12 +11,12 @@ from uuid import UUID
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import pick_fields, print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note, write_bytes
+from nasclustergui.console.terminal import print_json, print_line, print_stderr, write_bytes
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, size
-from nasclustergui.keyvalue.command import KeyCommand
+from nasclustergui.core.units import format_count, format_size
+from nasclustergui.keyvalue.command import KeyCommandContext
 from nasclustergui.keyvalue.keys import plans, read, schema
 from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
 from nasclustergui.keyvalue.keyspace import KeySpace, ReadableRanges
@@ -24,92 +24,98 @@ from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.remote.keyvalue.types import KeyValue, printable, to_bytes
 
 
-def get(command: KeyCommand, options: Namespace) -> Exit:
+def get(command: KeyCommandContext, options: Namespace) -> Exit:
     """Print the raw value without a trailing newline or, with --json, the key with its metadata."""
-    details = command.read("read", read.read_key, command.store.full_key(options.key))
+    details = command.run_query("read", read.read_key, command.location.full_key(options.key))
     if details.kv is None:
-        raise read.no_such_key(details.key)
+        raise read.no_such_key_error(details.key)
     if options.json:
-        lease = {} if command.store.is_consul else {"lease_seconds_left": details.remaining_ttl}
-        print_json(key_data(details.kv, command.store, with_value=True) | lease)
+        lease = {} if command.location.is_consul else {"lease_seconds_left": details.remaining_ttl}
+        print_json(key_data(details.kv, command.location, with_value=True) | lease)
         return Exit.OK
     write_bytes(details.kv.value)
     return Exit.OK
 
 
-def list_keys(command: KeyCommand, options: Namespace) -> Exit:
+def list_keys(command: KeyCommandContext, options: Namespace) -> Exit:
     if options.limit < 0:
         raise InvalidInput(_("The limit must not be negative."), field="limit")
-    items, has_more, readable = command.read(
-        "read", _list_prefix, command.store.full_key(options.prefix), options.values, options.limit
+    items, has_more, readable = command.run_query(
+        "read", _list_prefix, command.location.full_key(options.prefix), options.values, options.limit
     )
     restriction = _report_restriction(readable, is_empty=not items)
     if options.json:
         print_json(
-            {"keys": [key_data(kv, command.store, options.values) for kv in items], "more": has_more, **restriction}
+            {"keys": [key_data(kv, command.location, options.values) for kv in items], "more": has_more, **restriction}
         )
         return Exit.OK
     if options.values:
         header = (_("Key"), _("Size"), _("Value"))
-        print_table([header, *((printable(kv.key), size(len(kv.value)), plans.excerpt(kv.value)) for kv in items)])
+        print_table(
+            [header, *((printable(kv.key), format_size(len(kv.value)), plans.excerpt(kv.value)) for kv in items)]
+        )
     else:
         for kv in items:
             print_line(printable(kv.key))
     if has_more:
-        print_note(_("More keys exist beyond the limit of {n}.").format(n=count(options.limit)))
+        print_stderr(_("More keys exist beyond the limit of {n}.").format(n=format_count(options.limit)))
     return Exit.OK
 
 
-def put(command: KeyCommand, options: Namespace) -> Exit:
-    key = command.store.full_key(options.key)
+def put(command: KeyCommandContext, options: Namespace) -> Exit:
+    key = command.location.full_key(options.key)
     value = _value_from_options(options)
     schema.require_valid_value(key, value)
-    details = command.read("read", read.read_key, key)
+    details = command.run_query("read", read.read_key, key)
     return command.run(
         plans.plan_save(
             key,
             before=details.kv,
             value=value,
-            cluster=command.cluster,
-            lease_left=details.remaining_ttl,
-            store=command.store,
+            cluster=command.cluster_name,
+            remaining_ttl=details.remaining_ttl,
+            store=command.location,
             flags=getattr(options, "flags", None),
         )
     )
 
 
-def delete(command: KeyCommand, options: Namespace) -> Exit:
-    details = command.read("read", read.read_key, command.store.full_key(options.key))
+def delete(command: KeyCommandContext, options: Namespace) -> Exit:
+    details = command.run_query("read", read.read_key, command.location.full_key(options.key))
     if details.kv is None:
-        raise read.no_such_key(details.key)
-    return command.run(plans.plan_delete(details.kv, command.cluster, store=command.store))
+        raise read.no_such_key_error(details.key)
+    return command.run(plans.plan_delete(details.kv, command.cluster_name, store=command.location))
 
 
-def find(command: KeyCommand, options: Namespace) -> Exit:
+def find(command: KeyCommandContext, options: Namespace) -> Exit:
     """Search the keys. Like grep, exit with status 1 if nothing was found."""
-    result, readable = command.read(_("Search"), _search, options.text, options.values)
+    result, readable = command.run_query(_("Search"), _search, options.text, options.values)
     restriction = _report_restriction(readable, is_empty=not result.hits)
     if options.json:
-        hits = [key_data(hit.kv, command.store, with_value=False) | {"excerpt": hit.excerpt} for hit in result.hits]
+        hits = [key_data(hit.kv, command.location, with_value=False) | {"excerpt": hit.excerpt} for hit in result.hits]
         print_json(
             {
                 "hits": hits,
                 "looked_at": result.scanned,
                 "keys": result.total,
-                "limit": result.limit or None,
+                "limit": result.exceeded_limit or None,
                 **restriction,
             }
         )
     else:
         for hit in result.hits:
             print_line(printable(hit.kv.key) + (f"  {hit.excerpt}" if hit.excerpt else ""))
-        if result.limit == "bytes":
+        if result.exceeded_limit == "bytes":
             text = _("Stopped after {size} of values: {searched} of {total} keys were searched.")
-            print_note(
-                text.format(size=size(read.MAX_SEARCH_BYTES), searched=count(result.scanned), total=count(result.total))
+            print_stderr(
+                text.format(
+                    size=format_size(read.MAX_SEARCH_BYTES),
+                    searched=format_count(result.scanned),
+                    total=format_count(result.total),
+                )
             )
-        elif result.limit:
-            print_note(_("Stopped after {n} matches.").format(n=count(len(result.hits))))
+        elif result.exceeded_limit:
+            print_stderr(_("Stopped after {n} matches.").format(n=format_count(len(result.hits))))
     return Exit.OK if result.hits else Exit.FAILED
 
 
@@ -151,7 +157,7 @@ def _list_prefix(
     store: KeySpace, prefix: bytes, values: bool, limit: int, job: Job
 ) -> tuple[list[KeyValue], bool, ReadableRanges]:
     readable = store.readable_ranges(job, prefix)
-    items, has_more = read.list_keys(store, readable.ranges, job, values=values, limit=limit)
+    items, has_more = read.list_keys(store, readable.ranges, job, with_values=values, limit=limit)
     return items, has_more, readable
 
 
@@ -161,14 +167,16 @@ def _report_restriction(readable: ReadableRanges, *, is_empty: bool) -> dict[str
         return {}
     if is_empty:
         raise StoreError(_("No readable key was found."), hint=readable.restriction_text(), permission_denied=True)
-    print_note(readable.restriction_text())
+    print_stderr(readable.restriction_text())
     return {"incomplete": True}
 
 
 def _search(store: KeySpace, text: str, values: bool, job: Job) -> tuple[read.SearchProgress, ReadableRanges]:
     def report(progress: read.SearchProgress) -> None:
-        text = _("{searched} of {total} keys").format(searched=count(progress.scanned), total=count(progress.total))
-        job.report(text, progress.scanned / progress.total if progress.total else None)
+        text = _("{searched} of {total} keys").format(
+            searched=format_count(progress.scanned), total=format_count(progress.total)
+        )
+        job.report_progress(text, progress.scanned / progress.total if progress.total else None)
 
     readable = store.readable_ranges(job)
     return read.search_keys(store, text, readable.ranges, job, in_values=values, on_progress=report), readable

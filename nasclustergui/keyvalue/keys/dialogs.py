@@ -29,7 +29,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     OutputView,
     TextArea,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -51,14 +51,14 @@ class KeyNameDialog(ValidatingDialog):
         self,
         title: str,
         subtitle: str,
-        make_plan: PlanFactory,
+        plan_factory: PlanFactory,
         name: str,
         profile: Profile | None,
         with_value: bool,
         parent: QWidget,
         store: StoreLocation,
     ) -> None:
-        """`make_plan` is called with the key and, if requested, the value."""
+        """`plan_factory` is called with the key and, if requested, the value."""
         super().__init__(
             title=title,
             description=subtitle,
@@ -66,7 +66,7 @@ class KeyNameDialog(ValidatingDialog):
             size=QSize(640, 460 if with_value else 260),
             parent=parent,
         )
-        self._plan_factory = make_plan
+        self._plan_factory = plan_factory
         self._store = store
         self._with_value = with_value
         self.key = QLineEdit(name)
@@ -90,11 +90,11 @@ class KeyNameDialog(ValidatingDialog):
         field = schema.definition_of(key)
         self.help_label.set_text(f"{field.title}: {field.help}" if field is not None else "")
         self.help_label.setVisible(field is not None)
-        self.key_field.set_invalid(_key_name_warning(self.key.text()))
-        self.value_field.set_invalid(schema.validation_error(key, value) if value else "")
+        self.key_field.set_error_text(_key_name_warning(self.key.text()))
+        self.value_field.set_error_text(schema.validation_error(key, value) if value else "")
         if not key or key.endswith(b"/"):
             return _("Enter the key name.")
-        return self.value_field.reason or self._store.rejection_reason(key, value, is_new_name=True)
+        return self.value_field.error_text or self._store.rejection_reason(key, value, is_new_name=True)
 
     def make_plan(self) -> Plan:
         key = self._store.full_key(self.key.text())
@@ -102,12 +102,12 @@ class KeyNameDialog(ValidatingDialog):
             return self._plan_factory(key, to_bytes(exact_text(self.value_edit)))
         return self._plan_factory(key)
 
-    def refuse(self, error: NasError) -> None:
+    def report_planning_error(self, error: NasError) -> None:
         if isinstance(error, InvalidInput):
             field = self.value_field if error.field == "value" and self._with_value else self.key_field
-            field.set_invalid(str(error))
+            field.set_error_text(str(error))
         else:
-            super().refuse(error)
+            super().report_planning_error(error)
 
 
 def _key_name_warning(key: str) -> str:
@@ -124,10 +124,10 @@ _SIDES = (MergeSide.BASE, MergeSide.MINE, MergeSide.THEIRS)
 class MergeDialog(DialogFrame):
     """Resolves an edit conflict.
 
-    Emits `decided` with (merged text, False), (None, True) to use my value, or (None, False) to keep theirs.
+    Emits `conflict_resolved` with (merged text, False), (None, True) to use my value, or (None, False) to keep theirs.
     """
 
-    decided = Signal(object, bool)
+    conflict_resolved = Signal(object, bool)
 
     def __init__(self, conflict: EditConflict, profile: Profile | None = None, parent: QWidget | None = None) -> None:
         title = _("Merge {key}").format(key=printable(conflict.draft.key))
@@ -156,14 +156,14 @@ class MergeDialog(DialogFrame):
         ]
         columns = row(*(stretched(pane) for pane in panes), gap=12)
         self._status = Label("", "strong")
-        below = box(
+        below = as_widget(
             col(row(self._status, FLEXIBLE_SPACE, self._conflict_tools, gap=10), stretched(self.result_edit), gap=6)
         )
         below.setVisible(self.merged is not None)
         body = col(stretched(columns), stretched(below), gap=12, margins=(24, 16, 24, 16))
         self.reason_label = ElidedLabel("", "caption", "text_secondary")
         buttons = (self.cancel_button, self.theirs_button, self.mine_button, self.review_button)
-        self.compose(
+        self.set_body_and_footer(
             body,
             row(stretched(self.reason_label, factor=100), FLEXIBLE_SPACE, *buttons, gap=8, margins=(24, 12, 24, 12)),
         )
@@ -187,7 +187,7 @@ class MergeDialog(DialogFrame):
         go_forward = partial(self.move_to_conflict, 1)
         before = button("", "quiet", "chevron-up", small=True, tip=_("Previous conflict"), on_click=go_back)
         after = button("", "quiet", "chevron-down", small=True, tip=_("Next conflict"), on_click=go_forward)
-        self._conflict_tools = box(row(before, after, *self.side_buttons.values(), gap=6))
+        self._conflict_tools = as_widget(row(before, after, *self.side_buttons.values(), gap=6))
 
     # ---- Conflicts
 
@@ -278,7 +278,7 @@ class MergeDialog(DialogFrame):
 
     def _decide(self, text: str | None, mine: bool) -> None:
         super().accept()
-        self.decided.emit(text, mine)
+        self.conflict_resolved.emit(text, mine)
 
 
 def _side_title(side: MergeSide) -> str:

@@ -16,7 +16,7 @@ class ValueDraft:
     """An unsaved edit of a key's value."""
 
     key: bytes
-    base: KeyValue | None  # the key when editing began, None if it did not exist
+    base_kv: KeyValue | None  # the key when editing began, None if it did not exist
     original: EditableText  # the value as it was loaded into the editor
     text: str  # the current text in the editor
     imported_value: bytes | None = None  # the contents of a loaded file, which replace the text
@@ -26,15 +26,15 @@ class ValueDraft:
         """The bytes that saving would write. Raises InvalidInput for an invalid hex dump."""
         if self.imported_value is not None:
             return self.imported_value
-        if self.base is not None and self.text == self.original.text:
-            return self.base.value
+        if self.base_kv is not None and self.text == self.original.text:
+            return self.base_kv.value
         return values.to_value(self.text, self.original)
 
     @property
     def dirty(self) -> bool:
-        if self.imported_value is None and self.base is not None:
+        if self.imported_value is None and self.base_kv is not None:
             return self.text != self.original.text
-        return self.base is None or self.imported_value != self.base.value
+        return self.base_kv is None or self.imported_value != self.base_kv.value
 
     def validation_error(self) -> str:
         """Return why the draft cannot be saved, or "". The syntax of long JSON and YAML is not checked here."""
@@ -57,16 +57,16 @@ class ValueDraft:
         if editable.value_format is not value_format:
             text = _("This value cannot be edited as text without altering it, so it is shown in hexadecimal.")
             raise InvalidInput(text, field="form")
-        if self.base is None:
+        if self.base_kv is None:
             return replace(self, original=editable, text=editable.text)
-        stored = values.to_editable_text(self.base.value, value_format)
-        unchanged = value == self.base.value and self.imported_value is None
+        stored = values.to_editable_text(self.base_kv.value, value_format)
+        unchanged = value == self.base_kv.value and self.imported_value is None
         return replace(self, original=stored if unchanged else replace(editable, text=stored.text), text=editable.text)
 
     def rebased_on(self, base: KeyValue | None) -> ValueDraft:
         """Return the draft with the same text, based on a newer version of the key."""
         stored = values.to_editable_text(base.value, self.original.value_format).text if base is not None else ""
-        return replace(self, base=base, original=replace(self.original, text=stored))
+        return replace(self, base_kv=base, original=replace(self.original, text=stored))
 
 
 def start_draft(kv: KeyValue, value_format: ValueFormat | None = None) -> ValueDraft:
@@ -88,7 +88,7 @@ class EditConflict:
 def build_conflict(draft: ValueDraft, theirs: KeyValue | None) -> EditConflict:
     """Merge base, mine and theirs. This takes seconds for 10,000 lines, so call it in a worker thread."""
     value_format = draft.original.value_format
-    base = values.to_editable_text(draft.base.value if draft.base is not None else b"", value_format)
+    base = values.to_editable_text(draft.base_kv.value if draft.base_kv is not None else b"", value_format)
     other = values.to_editable_text(theirs.value if theirs is not None else b"", value_format)
     mine = values.to_editable_text(draft.imported_value, value_format) if draft.imported_value is not None else None
     text = mine.text if mine is not None else draft.text

@@ -8,14 +8,22 @@ from uuid import UUID
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_text
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.units import duration, size
+from nasclustergui.core.units import format_duration, format_size
 from nasclustergui.keyvalue.keys import schema
 from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
-from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
-from nasclustergui.remote.keyvalue.txn import Txn, unchanged
-from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, KeyValue, Put, printable, visible
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
+from nasclustergui.remote.keyvalue.txn import Txn, compare_mod_revision
+from nasclustergui.remote.keyvalue.types import (
+    Compare,
+    CompareTarget,
+    Delete,
+    KeyValue,
+    Put,
+    escape_unprintable,
+    printable,
+)
 
 _EXCERPT_LENGTH = 60  # characters
 
@@ -25,16 +33,16 @@ def plan_save(
     before: KeyValue | None,
     value: bytes,
     cluster: str,
-    lease_left: int | None = None,
+    remaining_ttl: int | None = None,
     *,
-    store: StoreLocation = IN_ETCD,
+    store: StoreLocation = ETCD_LOCATION,
     flags: int | None = None,
 ) -> Plan:
     """Plan saving a value.
 
     Args:
         before: The key as it was when editing began, or None if it did not exist.
-        lease_left: The remaining TTL of its lease in seconds.
+        remaining_ttl: The remaining TTL of its lease in seconds.
         flags: Consul's flags for the key, or None to keep them.
     """
     if before is None:
@@ -49,13 +57,15 @@ def plan_save(
     title = _("{old} changes to {new}").format(
         old=_quoted(_masked(key, before.value)), new=_quoted(_masked(key, value))
     )
-    text = _("Size before: {old}, after: {new}.").format(old=size(len(before.value)), new=size(len(value)))
+    text = _("Size before: {old}, after: {new}.").format(
+        old=format_size(len(before.value)), new=format_size(len(value))
+    )
     if flags != before.flags:
         text += " " + _("The flags change from {old} to {new}.").format(old=before.flags, new=flags)
     consequences = (
         *_schema_consequences(key),
         Consequence(Severity.INFO, title, text),
-        *_lease_consequences(before, store, lease_left),
+        *_lease_consequences(before, store, remaining_ttl),
         *_history_consequences(store),
     )
     return _key_plan(
@@ -63,7 +73,9 @@ def plan_save(
     )
 
 
-def plan_create(key: bytes, value: bytes, cluster: str, *, store: StoreLocation = IN_ETCD, flags: int = 0) -> Plan:
+def plan_create(
+    key: bytes, value: bytes, cluster: str, *, store: StoreLocation = ETCD_LOCATION, flags: int = 0
+) -> Plan:
     _require_valid_name(key, store)
     _require_valid_value(key, value, store)
     undo = Txn([_has_value(key, value)], [Delete(key)])
@@ -75,7 +87,9 @@ def plan_create(key: bytes, value: bytes, cluster: str, *, store: StoreLocation 
         _risk(key),
     )
     value_text = excerpt(_masked(key, value))
-    created = Consequence(Severity.INFO, _("New key, {size}: {value}").format(size=size(len(value)), value=value_text))
+    created = Consequence(
+        Severity.INFO, _("New key, {size}: {value}").format(size=format_size(len(value)), value=value_text)
+    )
     return _key_plan(
         store,
         main_step,
@@ -86,9 +100,9 @@ def plan_create(key: bytes, value: bytes, cluster: str, *, store: StoreLocation 
     )
 
 
-def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = IN_ETCD) -> Plan:
+def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = ETCD_LOCATION) -> Plan:
     key = before.key
-    undo = Txn([unchanged(key, 0)], [Put(key, before.value, flags=before.flags)])
+    undo = Txn([compare_mod_revision(key, 0)], [Put(key, before.value, flags=before.flags)])
     main_step = _undoable_step(
         store,
         _("Delete {key}").format(key=printable(key)),
@@ -122,7 +136,7 @@ def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = IN_ETC
     )
 
 
-def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreLocation = IN_ETCD) -> Plan:
+def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreLocation = ETCD_LOCATION) -> Plan:
     """Plan renaming a key in one transaction, which fails if the new name exists."""
     _require_valid_name(new_key, store)
     if before.lease and store.is_consul:
@@ -131,9 +145,9 @@ def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreL
     key = before.key
     if key == new_key:
         raise AlreadyInEffect(_("The key already has this name."), field="key")
-    conditions = [unchanged(key, before.mod_revision), unchanged(new_key, 0)]
+    conditions = [compare_mod_revision(key, before.mod_revision), compare_mod_revision(new_key, 0)]
     change = Txn(conditions, [Put(new_key, before.value, before.lease, before.flags), Delete(key)])
-    conditions = [_has_value(new_key, before.value), unchanged(key, 0)]
+    conditions = [_has_value(new_key, before.value), compare_mod_revision(key, 0)]
     undo = Txn(conditions, [Put(key, before.value, before.lease, before.flags), Delete(new_key)])
     title = _("Rename {key} to {name}").format(key=printable(key), name=printable(new_key))
     main_step = _undoable_step(store, title, change, undo, Risk.CAUTION)
@@ -152,18 +166,18 @@ def excerpt(value: bytes) -> str:
     try:
         text = value.decode("utf-8")
     except UnicodeDecodeError:
-        return _("binary data, {size}").format(size=size(len(value)))
+        return _("binary data, {size}").format(size=format_size(len(value)))
     line = " ".join(text.split())
     if not line:
         return _("(empty)")
-    return visible(line if len(line) <= _EXCERPT_LENGTH else line[:_EXCERPT_LENGTH].rstrip() + "…")
+    return escape_unprintable(line if len(line) <= _EXCERPT_LENGTH else line[:_EXCERPT_LENGTH].rstrip() + "…")
 
 
 def _masked(key: bytes, value: bytes) -> bytes:
     """Mask the secrets in a value for display in a plan."""
     if value and is_secret_name(printable(key).rpartition("/")[2]):
-        return HIDDEN.encode()
-    return mask_text(value.decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
+        return SECRET_MASK.encode()
+    return mask_secret_patterns(value.decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
 
 
 def _undoable_step(store: StoreLocation, title: str, change: Txn, undo: Txn, risk: Risk) -> Step:
@@ -180,9 +194,9 @@ def _key_plan(
         cluster=cluster,
         steps=(main_step,),
         consequences=tuple(sorted((*consequences, guarded), key=lambda consequence: -consequence.severity)),
-        undo=undo_text,
-        touches=(store.keys_resource,),
-        seconds=1,
+        undo_text=undo_text,
+        affected_resources=(store.keys_resource,),
+        estimated_seconds=1,
         icon=icon,
     )
 
@@ -215,7 +229,9 @@ def _require_valid_value(key: bytes, value: bytes, store: StoreLocation) -> None
     schema.require_valid_value(key, value)
     if len(value) > MAX_VALUE_BYTES:
         text = _("The value is {size}; etcd is designed for small values and accepts at most 1.5 MiB.")
-        raise InvalidInput(text.format(size=size(len(value))), field="value", hint=_("Store large data on a volume."))
+        raise InvalidInput(
+            text.format(size=format_size(len(value))), field="value", hint=_("Store large data on a volume.")
+        )
 
 
 def _schema_consequences(key: bytes) -> tuple[Consequence, ...]:
@@ -250,6 +266,6 @@ def _lease_consequences(kv: KeyValue, store: StoreLocation, seconds_left: int | 
     text = _("It is deleted when the lease expires.")
     if seconds_left is not None:
         text = _("It is deleted when the lease expires, in {time} unless it is renewed.").format(
-            time=duration(seconds_left)
+            time=format_duration(seconds_left)
         )
     return (Consequence(Severity.INFO, title, text),)

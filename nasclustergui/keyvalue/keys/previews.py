@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_text
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.remote.keyvalue.types import KeyValue, decoded, to_bytes
+from nasclustergui.remote.keyvalue.types import KeyValue, decode_escaping_invalid, to_bytes
 
 _MAX_LENGTH = 160  # characters
 _MAX_MASKED_BYTES = 4096  # more than a preview can show
@@ -23,13 +23,13 @@ class ValuePreview(NamedTuple):
 
 
 def has_secret_name(key: bytes) -> bool:
-    return is_secret_name(decoded(key))
+    return is_secret_name(decode_escaping_invalid(key))
 
 
 def preview_of(kv: KeyValue) -> ValuePreview:
     if has_secret_name(kv.key):
-        return ValuePreview(kv.mod_revision, HIDDEN)
-    beginning = to_bytes(mask_text(decoded(kv.value[:_MAX_MASKED_BYTES])))
+        return ValuePreview(kv.mod_revision, SECRET_MASK)
+    beginning = to_bytes(mask_secret_patterns(decode_escaping_invalid(kv.value[:_MAX_MASKED_BYTES])))
     return ValuePreview(kv.mod_revision, summarize_value(beginning, full_size=len(kv.value), max_length=_MAX_LENGTH))
 
 

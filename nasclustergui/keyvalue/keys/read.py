@@ -10,13 +10,19 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput, NotFound, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import is_secret_name, mask_text
+from nasclustergui.core.masking import is_secret_name, mask_secret_patterns
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
 from nasclustergui.keyvalue.keyspace import KeyRange, KeySpace, prefix_range
 from nasclustergui.local import files
-from nasclustergui.remote.keyvalue.types import KeyValue, Listing, decoded, prefix_end, visible
+from nasclustergui.remote.keyvalue.types import (
+    KeyValue,
+    Listing,
+    decode_escaping_invalid,
+    escape_unprintable,
+    prefix_end,
+)
 
 FIRST_PAGE_SIZE = 128  # keys; slightly more than fit on a screen
 MAX_PAGE_SIZE = 25_000  # keys; few large pages, since etcd scans the rest of the range for each
@@ -33,7 +39,7 @@ def read_children(
     *,
     start: bytes = b"",
     min_entries: int = FIRST_PAGE_SIZE,
-) -> LevelPage:
+) -> ChildrenPage:
     """Read about `min_entries` entries directly under `prefix`, beginning at `start`.
 
     Folders larger than a page are skipped over, so ten folders of 10,000 keys cost ten short pages. Small folders are
@@ -46,8 +52,8 @@ def read_children(
         if part is None:
             continue
         if (next_start := _scan_range(store, span=part, level=level, min_entries=min_entries, job=job)) is not None:
-            return LevelPage(tuple(level.entries), level.start, next_start, level.revision)
-    return LevelPage(tuple(level.entries), level.start, next_start=None, revision=level.revision)
+            return ChildrenPage(tuple(level.entries), level.start, next_start, level.revision)
+    return ChildrenPage(tuple(level.entries), level.start, next_start=None, revision=level.revision)
 
 
 class _LevelBuilder:
@@ -71,7 +77,7 @@ def _scan_range(store: KeySpace, span: KeyRange, level: _LevelBuilder, min_entri
         before = len(level.entries)
         for kv in page.items:
             path, folder = child_of(level.prefix, kv.key)
-            if not level.entries or level.entries[-1].path != path or level.entries[-1].folder != folder:
+            if not level.entries or level.entries[-1].path != path or level.entries[-1].is_folder != folder:
                 level.entries.append(TreeEntry(path, folder, None if folder else kv))
         if not page.more:
             return None
@@ -105,7 +111,7 @@ def count_keys(store: KeySpace, part: KeyRange, spans: Sequence[KeyRange], job: 
 
 
 def list_keys(
-    store: KeySpace, spans: Sequence[KeyRange], job: Job, *, values: bool = False, limit: int = 0
+    store: KeySpace, spans: Sequence[KeyRange], job: Job, *, with_values: bool = False, limit: int = 0
 ) -> tuple[list[KeyValue], bool]:
     """Return the keys in the ranges and whether `limit` (0: none) truncated them.
 
@@ -115,7 +121,7 @@ def list_keys(
     for span in spans:
         if limit and len(keys) >= limit:
             return keys, True
-        for page in read_pages(store, span, values, job, limit=limit - len(keys)):
+        for page in read_pages(store, span, with_values, job, limit=limit - len(keys)):
             keys += page.items
             if page.more and len(keys) == limit:
                 return keys, True
@@ -123,21 +129,26 @@ def list_keys(
 
 
 def read_pages(
-    store: KeySpace, span: KeyRange, values: bool, job: Job, limit: int = 0, max_page_size: int = MAX_PAGE_SIZE
+    store: KeySpace, span: KeyRange, with_values: bool, job: Job, limit: int = 0, max_page_size: int = MAX_PAGE_SIZE
 ) -> Iterator[Listing]:
     """Yield the range's keys, at most `limit` if it is positive, in pages that fit into a gRPC reply."""
     start_key = span.start
-    page_size = FIRST_PAGE_SIZE if values else max_page_size
+    page_size = FIRST_PAGE_SIZE if with_values else max_page_size
     while True:
         page, page_size = read_fitting_page(
-            store, start_key, span.end, limit=min(limit, page_size) if limit > 0 else page_size, values=values, job=job
+            store,
+            start_key,
+            span.end,
+            limit=min(limit, page_size) if limit > 0 else page_size,
+            values=with_values,
+            job=job,
         )
         yield page
         if not page.more:
             return
         start_key = page.items[-1].key + b"\0"
         limit = limit - len(page.items)
-        if values:  # adapt the page size to the size of the values
+        if with_values:  # adapt the page size to the size of the values
             page_bytes = sum(len(kv.value) for kv in page.items)
             page_size = max(1, min(max_page_size, _PAGE_BYTES * len(page.items) // max(1, page_bytes)))
 
@@ -164,12 +175,12 @@ def read_key(store: KeySpace, key: bytes, job: Job) -> KeyDetails:
 def require_key(store: KeySpace, key: bytes, job: Job) -> KeyValue:
     """Read a key. Raises NotFound."""
     if (kv := store.client.get(key, job=job)) is None:
-        raise no_such_key(key)
+        raise no_such_key_error(key)
     return kv
 
 
-def no_such_key(key: bytes) -> InvalidInput:
-    return NotFound(_("The key {key} does not exist.").format(key=decoded(key)), field="key")
+def no_such_key_error(key: bytes) -> InvalidInput:
+    return NotFound(_("The key {key} does not exist.").format(key=decode_escaping_invalid(key)), field="key")
 
 
 def read_value_file(path: Path) -> bytes:
@@ -177,7 +188,7 @@ def read_value_file(path: Path) -> bytes:
     content = files.read_file(path, MAX_VALUE_BYTES + 1)
     if len(content) > MAX_VALUE_BYTES:
         text = _("{file} is larger than {size}; a key-value store is designed for small values.")
-        raise InvalidInput(text.format(file=path, size=size(MAX_VALUE_BYTES)), field="file")
+        raise InvalidInput(text.format(file=path, size=format_size(MAX_VALUE_BYTES)), field="file")
     return content
 
 
@@ -207,12 +218,12 @@ class SearchHit(NamedTuple):
 
 
 class SearchProgress(NamedTuple):
-    """The search results so far. `limit` names the limit that stopped the search ("hits" or "bytes"), or is ""."""
+    """The search results so far. `exceeded_limit` is "hits" or "bytes" if that stopped the search, else ""."""
 
     hits: tuple[SearchHit, ...] = ()
     scanned: int = 0
     total: int = 0
-    limit: str = ""
+    exceeded_limit: str = ""
     done: bool = False
 
 
@@ -251,13 +262,13 @@ def search_keys(
                 hits=tuple(hits[:MAX_SEARCH_HITS]),
                 scanned=scanned,
                 total=max(total, scanned),
-                limit=limit_reached,
+                exceeded_limit=limit_reached,
                 done=bool(limit_reached),
             )
             on_progress(progress)
             if limit_reached:
                 return progress
-    return SearchProgress(hits=tuple(hits), scanned=scanned, total=scanned, limit="", done=True)
+    return SearchProgress(hits=tuple(hits), scanned=scanned, total=scanned, exceeded_limit="", done=True)
 
 
 def _match(kv: KeyValue, needle: str, in_values: bool) -> SearchHit | None:
@@ -269,17 +280,17 @@ def _match(kv: KeyValue, needle: str, in_values: bool) -> SearchHit | None:
         version=kv.version,
         lease=kv.lease,
     )
-    if needle in decoded(kv.key).casefold():
+    if needle in decode_escaping_invalid(kv.key).casefold():
         return SearchHit(without_value)
     if not in_values:
         return None
-    value = decoded(kv.value)
+    value = decode_escaping_invalid(kv.value)
     position = value.casefold().find(needle)
     if position < 0:
         return None
     part = value[max(0, position - _EXCERPT_CONTEXT) : position + len(needle) + _EXCERPT_CONTEXT]
-    is_secret = is_secret_name(decoded(kv.key)) or mask_text(value) != value
-    return SearchHit(without_value, visible(" ".join(part.split())), is_secret)
+    is_secret = is_secret_name(decode_escaping_invalid(kv.key)) or mask_secret_patterns(value) != value
+    return SearchHit(without_value, escape_unprintable(" ".join(part.split())), is_secret)
 
 
 def child_of(prefix: bytes, key: bytes) -> tuple[bytes, bool]:
@@ -296,16 +307,16 @@ class TreeEntry(NamedTuple):
     """An entry of a tree level: a folder, or a key with its metadata but not its value."""
 
     path: bytes
-    folder: bool
+    is_folder: bool
     kv: KeyValue | None = None
 
     @property
     def next_key(self) -> bytes:
         """The first key after this entry."""
-        return prefix_end(self.path) if self.folder else self.path + b"\0"
+        return prefix_end(self.path) if self.is_folder else self.path + b"\0"
 
 
-class LevelPage(NamedTuple):
+class ChildrenPage(NamedTuple):
     """A page of a tree level, beginning at `start`, in byte order."""
 
     children: tuple[TreeEntry, ...]
@@ -313,13 +324,13 @@ class LevelPage(NamedTuple):
     next_start: bytes | None  # start of the next page, None on the last
     revision: int  # the data is at least as new as this store revision
 
-    def split(self, count: int) -> tuple[LevelPage, LevelPage | None]:
+    def split(self, count: int) -> tuple[ChildrenPage, ChildrenPage | None]:
         """Split off the first `count` entries. Return them and a page with the rest, if any."""
         if len(self.children) <= count:
             return self, None
         next_start = self.children[count - 1].next_key
-        first = LevelPage(self.children[:count], self.start, next_start, self.revision)
-        return first, LevelPage(self.children[count:], next_start, self.next_start, self.revision)
+        first = ChildrenPage(self.children[:count], self.start, next_start, self.revision)
+        return first, ChildrenPage(self.children[count:], next_start, self.next_start, self.revision)
 
 
 class KeyDetails(NamedTuple):

@@ -17,7 +17,7 @@ import yaml
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded, check_json_limits
-from nasclustergui.core.yaml_limits import MAX_VALUES, YamlLimitExceeded, check_yaml_limits
+from nasclustergui.core.yaml_limits import DEFAULT_MAX_YAML_VALUES, YamlLimitExceeded, check_yaml_limits
 
 MAX_HEX_BYTES = 64 << 10  # bytes of a binary value that can be shown and edited (about 4,000 lines)
 MAX_LINE_LENGTH = 20_000  # characters; Qt lays out whole lines and needs minutes for a million characters
@@ -100,7 +100,9 @@ def to_value(text: str, original: EditableText) -> bytes:
     """Convert edited text back to the bytes to store. Raises InvalidInput for an invalid or truncated hex dump."""
     if original.value_format is ValueFormat.BINARY:
         if original.truncated:
-            raise InvalidInput(_("Only the beginning of this value is shown."), hint=_("Import it from a file."))
+            raise InvalidInput(
+                _("Only the beginning of this value is shown."), hint=_("Load the new value from a file.")
+            )
         return parse_hex_dump(text)
     if original.json_separators is not None and not json_error(text):
         text = json_compact(text, original.json_separators)
@@ -181,7 +183,7 @@ def json_pretty(text: str) -> str:
 def yaml_error(text: str) -> str:
     """Return why the text is not valid YAML, or "". Tags that construct objects are rejected (safe loader)."""
     try:
-        check_yaml_limits(text, MAX_VALUES + len(text), yaml.SafeLoader)
+        check_yaml_limits(text, DEFAULT_MAX_YAML_VALUES + len(text), yaml.SafeLoader)
         for _document in yaml.safe_load_all(text):
             pass
     except YamlLimitExceeded as error:

@@ -27,7 +27,7 @@ class _PrefixedNameForm(PlanForm):
         reason = super().validation_error()
         if self.name.text() not in ("", LOCKS_PREFIX, ELECTIONS_PREFIX):
             return reason
-        self.fields["name"].set_invalid("")
+        self.fields["name"].set_error_text("")
         return _("Enter a name.")
 
 

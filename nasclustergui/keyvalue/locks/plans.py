@@ -65,9 +65,9 @@ def _waiting_plan(
         cluster=cluster,
         steps=(main_step,),
         consequences=consequences,
-        touches=(resource,),
-        seconds=None,
-        cancel_effect=cancel_text,
+        affected_resources=(resource,),
+        estimated_seconds=None,
+        cancel_effect_text=cancel_text,
         icon=icon,
         takes_cluster_lock=False,
     )

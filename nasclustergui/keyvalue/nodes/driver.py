@@ -7,7 +7,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
-from nasclustergui.keyvalue.waiting import journal_tail, wait_until
+from nasclustergui.keyvalue.waiting import journal_tail, wait_while_pending
 from nasclustergui.remote.keyvalue.store import KeyValueStore
 from nasclustergui.remote.node import Nodes
 
@@ -22,7 +22,7 @@ def is_registered(store: KeyValueStore, name: str, job: Job) -> bool:
 
 
 def wait_registered(store: KeyValueStore, nodes: Nodes, step: Step, job: Job) -> None:
-    name = step.args["name"]
+    name = step.driver_args["name"]
 
     def timeout_error(_why: str) -> NasError:
         journal = journal_tail(nodes, step.node, unit="nascluster-heartbeat", lines=3, job=job)
@@ -35,11 +35,13 @@ def wait_registered(store: KeyValueStore, nodes: Nodes, step: Step, job: Job) ->
         return NasError(text, hint=hint, details=journal)
 
     waiting_text = _("Waiting for the heartbeat of {node}").format(node=name)
-    wait_until(lambda: "" if is_registered(store, name, job) else waiting_text, REGISTER_TIMEOUT, job, timeout_error)
+    wait_while_pending(
+        lambda: "" if is_registered(store, name, job) else waiting_text, REGISTER_TIMEOUT, job, timeout_error
+    )
 
 
 def wait_unregistered(store: KeyValueStore, step: Step, job: Job) -> None:
-    name = step.args["name"]
+    name = step.driver_args["name"]
 
     hint = _("Another process on that node, or on a node with the same name, keeps registering it.")
     text = _("{node} is still registered in {store}, although its heartbeat was stopped.").format(
@@ -47,7 +49,7 @@ def wait_unregistered(store: KeyValueStore, step: Step, job: Job) -> None:
     )
     waiting_text = _("Waiting for the registration of {node} to expire").format(node=name)
     timeout_error = NasError(text, hint=hint)
-    wait_until(
+    wait_while_pending(
         lambda: waiting_text if is_registered(store, name, job) else "",
         UNREGISTER_TIMEOUT,
         job,

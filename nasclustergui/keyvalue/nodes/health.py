@@ -8,7 +8,7 @@ from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import short_time
-from nasclustergui.keyvalue.nodes.model import Drain, NodeRecords
+from nasclustergui.keyvalue.nodes.model import DrainMarker, NodeRecords
 
 
 def node_problems(records: NodeRecords) -> tuple[Problem, ...]:
@@ -23,11 +23,11 @@ def node_problems(records: NodeRecords) -> tuple[Problem, ...]:
 def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
     store = records.store.label
     if records.error and records.has_leader:  # otherwise the missing leader explains it
-        title = _("Node heartbeats are unavailable")
+        title = _("Node heartbeats cannot be read")
         if records.login_refused:
-            title = _("{store} login failed, node heartbeats are unavailable").format(store=store)
+            title = _("{store} login failed, node heartbeats cannot be read").format(store=store)
         text = records.error
-        todo = tuple(filter(None, (records.hint,)))
+        advice = tuple(filter(None, (records.hint,)))
         refresh = Action(f"{records.store}.read", subject="", label=_("Refresh"))
         # same severity as a missing heartbeat
         yield Problem(
@@ -35,7 +35,7 @@ def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=title,
             text=text,
-            todo=todo,
+            advice=advice,
             action=refresh,
             subject=store,
         )
@@ -44,12 +44,12 @@ def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
         "has stopped."
     ).format(store=store)
     if records.store is StoreKind.ETCD:
-        advice = _("Check that {node} is up and can reach the etcd members.")
+        check_advice = _("Check that {node} is up and can reach the etcd members.")
     else:
-        advice = _("Check that {node} is up and that its Consul agent is running.")
+        check_advice = _("Check that {node} is up and that its Consul agent is running.")
     for name in records.unregistered_nodes:
         title = _("No heartbeat from node {node}")
-        todo = (advice.format(node=name), _("Restart its heartbeat service."))
+        advice = (check_advice.format(node=name), _("Restart its heartbeat service."))
         action = Action("node.heartbeat", name, _("Heartbeat service…"))
         key = f"{records.store}/registration/{name}"
         yield Problem(
@@ -57,22 +57,22 @@ def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=title.format(node=name),
             text=text,
-            todo=todo,
+            advice=advice,
             action=action,
             subject=name,
-            hidden_if_unreachable=name,  # not shown separately while this node is unreachable
+            hidden_by_outage_of=name,  # not shown separately while this node is unreachable
         )
 
 
 def _stray_heartbeat_problems(records: NodeRecords) -> Iterator[Problem]:
-    if nodes := records.stray_heartbeats:
+    if nodes := records.nodes_on_old_store:
         title = _("Heartbeats still go to {store}: {nodes}")
         yield Problem(
             key=f"{records.store}/stray-heartbeats",
             severity=Severity.WARN,
             title=title.format(store=records.store.label, nodes=summarize_names(nodes)),
             text=_("The cluster has switched to the other store, in which these nodes are not registered."),
-            todo=(
+            advice=(
                 _("Update the heartbeat service on each of them."),
                 _("If your own software registers the nodes, point it at the new store too."),
             ),
@@ -81,7 +81,7 @@ def _stray_heartbeat_problems(records: NodeRecords) -> Iterator[Problem]:
 
 
 def _drain_problems(records: NodeRecords) -> Iterator[Problem]:
-    text = _("No new work is placed on it. Its bricks remain and keep serving files. {note}")
+    text = _("No new work is placed on the node. Its bricks remain and keep serving files. {note}")
     for name, drain in sorted(records.drains.items()):
         if name in records.pending_maintenance and (drain.created_at or 0.0) >= (
             records.pending_maintenance[name].created_at or 0.0
@@ -89,7 +89,7 @@ def _drain_problems(records: NodeRecords) -> Iterator[Problem]:
             continue  # the drain is part of the maintenance and ends with it
         title = _("Node {node} is being drained").format(node=name)
         undrain_advice = _("Undrain {node} when the work on it is finished.").format(node=name)
-        todo = (undrain_advice, _("Or remove it from the cluster."))
+        advice = (undrain_advice, _("Or remove it from the cluster."))
         action = Action("node.undrain", name, _("Undrain…"))
         note = text.format(note=drain_note(drain))
         yield Problem(
@@ -97,7 +97,7 @@ def _drain_problems(records: NodeRecords) -> Iterator[Problem]:
             severity=Severity.INFO,
             title=title,
             text=note,
-            todo=todo,
+            advice=advice,
             action=action,
             subject=name,
             since=drain.created_at,
@@ -110,8 +110,9 @@ def _maintenance_problems(records: NodeRecords) -> Iterator[Problem]:
         title = _("Maintenance is unfinished: {nodes}").format(
             nodes=summarize_names(sorted(records.pending_maintenance))
         )
-        todo = _(
-            "It continues automatically while its plan is running. Otherwise resume it, or end it from the node's menu."
+        advice = _(
+            "The maintenance continues automatically while its plan is running. "
+            "Otherwise resume it, or end it from the node's menu."
         )
         action = Action("node.resume_maintenance", name, _("Resume…"))
         # No subject node: the silence that maintenance sets for a node would hide this problem.
@@ -120,13 +121,13 @@ def _maintenance_problems(records: NodeRecords) -> Iterator[Problem]:
             severity=Severity.INFO,
             title=title,
             text=drain_note(first),
-            todo=(todo,),
+            advice=(advice,),
             action=action,
             since=first.created_at,
         )
 
 
-def drain_note(drain: Drain) -> str:
+def drain_note(drain: DrainMarker) -> str:
     """Describe who drained the node, when and why, for example "By anna@desk since 12:03: new disks." """
     user = drain.created_by or _("someone")
     text = _("By {who} since {time}") if drain.created_at else _("By {who}")

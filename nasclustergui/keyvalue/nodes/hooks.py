@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.core.units import short_time
 from nasclustergui.keyvalue.nodes.health import drain_note
 from nasclustergui.keyvalue.nodes.model import NodeRecords
@@ -13,15 +13,15 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent, Role
 
 
-def node_records(state: ClusterState, *, fresh: bool = False) -> NodeRecords | None:
+def node_records(state: ClusterState, *, none_if_stale: bool = False) -> NodeRecords | None:
     """Return the records in the cluster's own store, or None if it has none or it was never read.
 
-    With `fresh`, also return None if its latest reading failed.
+    With `none_if_stale`, also return None if its latest reading failed.
     """
-    store = cluster_store(state.profile)
-    if store is None or store not in state.states or (fresh and store in state.errors):
+    store = cluster_store_kind(state.profile)
+    if store is None or store not in state.states_by_subsystem or (none_if_stale and store in state.read_errors):
         return None
-    records: NodeRecords = state.states[store].node_records
+    records: NodeRecords = state.states_by_subsystem[store].node_records
     return records
 
 
@@ -41,7 +41,7 @@ def drain_components(records: NodeRecords) -> Iterator[NodeComponent]:
     for drain in records.drains.values():
         since = _("since {time}").format(time=short_time(drain.created_at)) if drain.created_at else ""
         detail = ", ".join(part for part in (since, drain.created_by) if part)
-        yield NodeComponent(drain.node, state="drain", status_text=_("Draining"), status_detail=detail)
+        yield NodeComponent(drain.node, node_severity="drain", status_text=_("Draining"), status_detail=detail)
 
 
 def missing_heartbeats(records: NodeRecords) -> dict[str, str]:

@@ -22,18 +22,19 @@ class Registration:
     last_heartbeat: str = ""
 
 
-@stored_as(created_by="who", created_at="at", reason="why")
+@stored_as(pre_drain_settings="existing_settings", created_by="who", created_at="at", reason="why")
 @dataclass(frozen=True)
-class Drain:
+class DrainMarker:
     """The marker `/cluster/nodes/<name>/drain`: no new work may be placed on the node, whether it is online or not."""
 
     node: str
     created_by: str = ""  # "user@host", "" if unknown
     created_at: float | None = None  # Unix time, None if unknown
     reason: str = ""  # free text, may be empty
-    existing_settings: tuple[str, ...] = ()  # what was set before the drain, and so stays set after it
+    pre_drain_settings: tuple[str, ...] = ()  # what was set before the drain, and so stays set after it
 
 
+@stored_as(nodes_on_old_store="stray_heartbeats")
 @dataclass(frozen=True)
 class NodeRecords:
     """One reading of the keys under `NODES_PREFIX`. Empty for a store that does not hold the cluster's keys.
@@ -48,7 +49,7 @@ class NodeRecords:
         last_roles: The role with which each node was last registered.
         drains: By node, as last read.
         pending_maintenance: By node, as last read. It has the format of a drain.
-        stray_heartbeats: The nodes that still register here although the cluster has switched to the other store.
+        nodes_on_old_store: The nodes that still register here although the cluster has switched to the other store.
     """
 
     store: StoreKind
@@ -59,9 +60,9 @@ class NodeRecords:
     hint: str = ""
     login_refused: bool = False
     last_roles: Mapping[str, str] = field(default_factory=dict)
-    drains: Mapping[str, Drain] = field(default_factory=dict)
-    pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)
-    stray_heartbeats: tuple[str, ...] = ()
+    drains: Mapping[str, DrainMarker] = field(default_factory=dict)
+    pending_maintenance: Mapping[str, DrainMarker] = field(default_factory=dict)
+    nodes_on_old_store: tuple[str, ...] = ()
 
     @property
     def registered_nodes(self) -> frozenset[str]:

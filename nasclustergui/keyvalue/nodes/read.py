@@ -11,9 +11,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.keyvalue.nodes.drain import parse_drains
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords, Registration
-from nasclustergui.keyvalue.store_marker import has_moved, moved_error
+from nasclustergui.keyvalue.store_marker import is_store_retired, store_switched_error
 from nasclustergui.remote.keyvalue.store import KeyValueStore
-from nasclustergui.remote.keyvalue.types import KeyValue, visible
+from nasclustergui.remote.keyvalue.types import KeyValue, escape_unprintable
 
 READ_TIMEOUT = 3.0
 
@@ -29,14 +29,14 @@ def refresh_records(
     try:
         if not has_leader:
             raise StoreError(
-                _("{store} has no leader, so node heartbeats are unavailable.").format(store=previous.store.label)
+                _("{store} has no leader, so node heartbeats cannot be read.").format(store=previous.store.label)
             )
-        items = store.get_prefix(NODES_PREFIX, seconds=READ_TIMEOUT, job=job).items
+        items = store.get_prefix(NODES_PREFIX, timeout_seconds=READ_TIMEOUT, job=job).items
     except StoreError as error:
         return replace(previous, error=str(error), hint=error.hint, login_refused=error.login_failed), error
     registrations = parse_registrations(items)
-    if not registrations and has_moved(store, job):  # Otherwise it would pass for a cluster without heartbeats.
-        moved = moved_error(previous.store)
+    if not registrations and is_store_retired(store, job):  # Otherwise it would pass for a cluster without heartbeats.
+        moved = store_switched_error(previous.store)
         return replace(previous, error=str(moved), hint=moved.hint), None
     roles = {registration.name: registration.role for registration in registrations if registration.role}
     records = replace(
@@ -55,5 +55,5 @@ def parse_registrations(items: Iterable[KeyValue]) -> tuple[Registration, ...]:
     for name, keys in group_entries(items, NODES_PREFIX).items():
         if any(kv.lease for kv in keys.values()):
             fields = (keys.get(field) for field in ("ip", "role", "status", "last_heartbeat"))
-            result.append(Registration(name, *(visible(kv.text) if kv else "" for kv in fields)))
+            result.append(Registration(name, *(escape_unprintable(kv.text) if kv else "" for kv in fields)))
     return tuple(result)

@@ -29,7 +29,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded, check_json_limits
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.changes.diff import common_prefix_length, is_text
 from nasclustergui.local.files import read_limited, write_private
 from nasclustergui.local.paths import data_dir
@@ -52,8 +52,8 @@ class KeyArchive:
     """
 
     prefix: bytes
-    keys: tuple[KeyValue, ...]
-    leased: tuple[KeyValue, ...] = ()
+    unleased_keys: tuple[KeyValue, ...]
+    leased_keys: tuple[KeyValue, ...] = ()
     cluster: str = ""
     revision: int = 0
     exported_at: float = 0.0
@@ -62,7 +62,7 @@ class KeyArchive:
     @property
     def all_keys(self) -> tuple[KeyValue, ...]:
         """All keys, including the leased ones."""
-        return (*self.keys, *self.leased)
+        return (*self.unleased_keys, *self.leased_keys)
 
 
 def build_archive(
@@ -72,16 +72,21 @@ def build_archive(
     unleased = tuple(kv for kv in keys if not kv.lease)
     leased = tuple(kv for kv in keys if kv.lease)
     return KeyArchive(
-        prefix=prefix, keys=unleased, leased=leased, cluster=cluster, revision=revision, exported_at=exported_at
+        prefix=prefix,
+        unleased_keys=unleased,
+        leased_keys=leased,
+        cluster=cluster,
+        revision=revision,
+        exported_at=exported_at,
     )
 
 
 def to_json(archive: KeyArchive) -> str:
     """Serialize the archive as JSON, in ASCII only so that any editor can handle it."""
     data = _header(archive)
-    data["keys"] = [_entry(kv) for kv in archive.keys]
-    if archive.leased:
-        data["leased"] = [_entry(kv) | {"lease": f"{kv.lease:x}"} for kv in archive.leased]
+    data["keys"] = [_entry(kv) for kv in archive.unleased_keys]
+    if archive.leased_keys:
+        data["leased"] = [_entry(kv) | {"lease": f"{kv.lease:x}"} for kv in archive.leased_keys]
     return json.dumps(data, indent=1) + "\n"
 
 
@@ -89,16 +94,16 @@ def to_yaml(archive: KeyArchive) -> str:
     """Serialize the archive as YAML, for reading and version control. Raises InvalidInput for binary data."""
     import yaml
 
-    binary = next((kv for kv in archive.keys if not (is_text(kv.key) and is_text(kv.value))), None)
+    binary = next((kv for kv in archive.unleased_keys if not (is_text(kv.key) and is_text(kv.value))), None)
     if binary is not None or not is_text(archive.prefix):
         name = binary.name if binary is not None else printable(archive.prefix)
         text = _("{key} is binary, and YAML exports support only text.").format(key=name)
         raise InvalidInput(text, field="file", hint=_("Export to a .json file instead."))
-    if flagged := next((kv for kv in archive.keys if kv.flags), None):
+    if flagged := next((kv for kv in archive.unleased_keys if kv.flags), None):
         text = _("{key} has flags, which YAML exports cannot hold.").format(key=flagged.name)
         raise InvalidInput(text, field="file", hint=_("Export to a .json file instead."))
     data = _header(archive)
-    data["keys"] = {kv.key.decode(): kv.value.decode() for kv in archive.keys}
+    data["keys"] = {kv.key.decode(): kv.value.decode() for kv in archive.unleased_keys}
     return str(yaml.dump(data, Dumper=_dumper(), sort_keys=False, allow_unicode=True, width=1 << 20))
 
 
@@ -150,11 +155,11 @@ def parse_archive(text: str, name: str) -> KeyArchive:
     if data and isinstance(data, list):
         return _from_consul(data)
     if not isinstance(data, dict):
-        raise _invalid_file_error(_("It does not contain an object."))
+        raise _invalid_file_error(_("The top level of the file is not an object."))
     if "kvs" in data and "format" not in data:
         return _from_etcdctl(data)
     if data.get("format") != FORMAT:
-        raise _invalid_file_error(_("Its “format” is not {format}.").format(format=FORMAT))
+        raise _invalid_file_error(_("The file's “format” field is not {format}.").format(format=FORMAT))
     if str(data.get("version")) != str(VERSION):
         text = _("The file has format version {version}, but the application supports version {known}.")
         hint = _("Use a newer version of the application.")
@@ -164,10 +169,10 @@ def parse_archive(text: str, name: str) -> KeyArchive:
 
 def _decode_document(text: str, name: str) -> Any:
     if name.lower().endswith(YAML_SUFFIXES):
-        from nasclustergui.core.yaml_lines import YamlLines  # slow to import
+        from nasclustergui.core.yaml_lines import YamlDocument  # slow to import
 
         try:
-            return YamlLines(text, MAX_YAML_VALUES).data  # scalars such as "no" and 3 stay strings
+            return YamlDocument(text, MAX_YAML_VALUES).data  # scalars such as "no" and 3 stay strings
         except InvalidInput as error:
             raise _invalid_file_error(str(error)) from error
     try:
@@ -194,8 +199,8 @@ def _parse_document(data: Mapping[str, Any]) -> KeyArchive:
         raise InvalidInput(text.format(key=outside_prefix.name, prefix=printable(prefix)), field="file")
     return KeyArchive(
         prefix=prefix,
-        keys=entries,
-        leased=leased,
+        unleased_keys=entries,
+        leased_keys=leased,
         cluster=str(data.get("cluster", "")),
         revision=_int_field(data, "revision"),
         exported_at=_export_time(data),
@@ -266,7 +271,7 @@ def _utf8(text: Any) -> bytes:
 
 def _require_list(value: Any) -> list[Any]:
     if not isinstance(value, list):
-        raise _invalid_file_error(_("It has no “keys” list."))
+        raise _invalid_file_error(_("The file has no “keys” list."))
     return value
 
 
@@ -353,9 +358,11 @@ def save_archive(path: Path, archive: KeyArchive) -> int:
         raise InvalidInput(text, field="file", hint=_("Choose another file. Nothing was changed."))
     text = to_yaml(archive) if path.name.lower().endswith(YAML_SUFFIXES) else to_json(archive)
     if len(text.encode()) > MAX_FILE_BYTES or len(archive.all_keys) > MAX_KEYS:
-        text = _("This export could not be imported again: a file may hold at most {size} and {n} keys.")
+        text = _("This export would be too large to import: a file may hold at most {size} and {n} keys.")
         hint = _("Export narrower prefixes one at a time. Nothing was changed.")
-        raise InvalidInput(text.format(size=size(MAX_FILE_BYTES), n=count(MAX_KEYS)), field="file", hint=hint)
+        raise InvalidInput(
+            text.format(size=format_size(MAX_FILE_BYTES), n=format_count(MAX_KEYS)), field="file", hint=hint
+        )
     try:
         write_private(path, text)
     except OSError as error:
@@ -370,11 +377,13 @@ def load_archive(path: Path) -> KeyArchive:
     try:
         if (file_size := path.stat().st_size) > MAX_FILE_BYTES:
             text = _("{file} is {size}; the limit for key export files is {maximum}.")
-            raise InvalidInput(text.format(file=path, size=size(file_size), maximum=size(MAX_FILE_BYTES)), field="file")
+            raise InvalidInput(
+                text.format(file=path, size=format_size(file_size), maximum=format_size(MAX_FILE_BYTES)), field="file"
+            )
         text = read_limited(path, MAX_FILE_BYTES, allow_pipes=True).decode("utf-8-sig")
     except OSError as error:
         text = _("{file} cannot be read: {reason}.").format(file=path, reason=os_error_text(error))
         raise InvalidInput(text, field="file") from error
     except UnicodeDecodeError as error:
-        raise _invalid_file_error(_("It is not a text file.")) from error
+        raise _invalid_file_error(_("The file is not a text file.")) from error
     return parse_archive(text, path.name)

@@ -12,7 +12,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, PlanOutdated, StoreError
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive, load_archive, save_archive
 from nasclustergui.keyvalue.prefixes.model import KeyEdit, delete_edit, split_into_batches
@@ -32,12 +32,12 @@ def run_export(store: KeySpace, command: Command, job: Job) -> Result:
     path = Path(file)
     written = save_archive(path, archive)
     reloaded = load_archive(path)
-    if (reloaded.keys, reloaded.leased) != (archive.keys, archive.leased):
+    if (reloaded.unleased_keys, reloaded.leased_keys) != (archive.unleased_keys, archive.leased_keys):
         text = _("The contents of {file} differ from what was written.").format(file=path)
         raise InvalidInput(text, hint=_("Check the disk of this workstation."))
     n = len(archive.all_keys)
     text = ngettext("{n} key, {size}, in {file}", "{n} keys, {size}, in {file}", n)
-    return Result(0, text.format(n=count(n), size=size(written), file=path) + "\n")
+    return Result(0, text.format(n=format_count(n), size=format_size(written), file=path) + "\n")
 
 
 def run_delete(store: KeySpace, command: Command, job: Job) -> Result:
@@ -94,11 +94,11 @@ class PrefixDeletion:
         started = time.monotonic()
         try:
             for batch in split_into_batches(map(delete_edit, self._keys), self._kind):
-                self._job.check()
+                self._job.raise_if_cancelled()
                 self._delete(batch)
                 self._report_progress(started)
         except (Cancelled, NasError):
-            self._job.write("", _("{summary} The other keys are unchanged.").format(summary=self.summary()))
+            self._job.write_output("", _("{summary} The other keys are unchanged.").format(summary=self.summary()))
             raise
         if self.skipped:
             names = ", ".join(map(printable, self.skipped[:5])) + (" …" if len(self.skipped) > 5 else "")
@@ -106,27 +106,27 @@ class PrefixDeletion:
                 "{summary} {n} has changed since the backup and is kept: {keys}",
                 "{summary} {n} have changed since the backup and are kept: {keys}",
                 len(self.skipped),
-            ).format(summary=self.summary(), n=count(len(self.skipped)), keys=names)
+            ).format(summary=self.summary(), n=format_count(len(self.skipped)), keys=names)
             raise PlanOutdated(text, hint=_("Run the deletion again to back up and delete the remaining keys."))
-        if remaining := self._client.count(self._archive.prefix, job=self._job)[0]:
+        if remaining := self._client.count_and_revision(self._archive.prefix, job=self._job)[0]:
             text = ngettext(
                 "{n} key was written in the meantime and is kept.",
                 "{n} keys were written in the meantime and are kept.",
                 remaining,
             )
-            self._job.write("", text.format(n=count(remaining)))
+            self._job.write_output("", text.format(n=format_count(remaining)))
 
     def summary(self) -> str:
         n = len(self._keys)
         text = ngettext("{deleted} of {n} key deleted.", "{deleted} of {n} keys deleted.", n)
-        return text.format(deleted=count(self.deleted), n=count(n))
+        return text.format(deleted=format_count(self.deleted), n=format_count(n))
 
     def _report_progress(self, started: float) -> None:
         done = self.deleted + len(self.skipped)
-        self._job.report(self._job.step, done / len(self._keys))
+        self._job.report_progress(self._job.activity_text, done / len(self._keys))
         seconds_left = (time.monotonic() - started) / max(done, 1) * (len(self._keys) - done)
         # the shortest, the likely and the longest remaining time
-        self._job.seconds_left = (0.7 * seconds_left, seconds_left, 2 * seconds_left)
+        self._job.seconds_left_range = (0.7 * seconds_left, seconds_left, 2 * seconds_left)
 
     def _delete(self, batch: Sequence[KeyEdit]) -> None:
         """Delete one batch. After a failure or an unknown outcome, re-read the keys and retry the rest.
@@ -137,7 +137,7 @@ class PrefixDeletion:
             try:
                 result = self._client.txn([edit.condition for edit in batch], [edit.operation for edit in batch])
             except StoreError as error:
-                if not error.ambiguous or attempt == _MAX_ATTEMPTS - 1:
+                if not error.outcome_unknown or attempt == _MAX_ATTEMPTS - 1:
                     raise
                 time.sleep(_RETRY_INTERVAL)
             else:

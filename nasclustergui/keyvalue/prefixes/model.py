@@ -11,10 +11,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keys.schema import validation_error
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.store_marker import is_bookkeeping_key
-from nasclustergui.remote.keyvalue.txn import unchanged
+from nasclustergui.remote.keyvalue.txn import compare_mod_revision
 from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
@@ -67,29 +67,29 @@ class ImportPreview:
 
     archive: KeyArchive
     revision: int  # the store revision that the import's conditions refer to
-    entries: tuple[KeyDifference, ...]  # sorted by key; REMOVED means that the key is only in the store
+    differences: tuple[KeyDifference, ...]  # sorted by key; REMOVED means that the key is only in the store
     unchanged_count: int  # number of equal keys
     existing_count: int  # number of keys under the prefix in the store
     # keys of the file that have a lease in the store; a process maintains them, so the import skips them
     leased_keys: tuple[bytes, ...] = ()
     invalid_values: tuple[tuple[bytes, str], ...] = ()  # (key, reason) for values that fail the schema
-    store: StoreLocation = IN_ETCD
+    store: StoreLocation = ETCD_LOCATION
 
-    def entries_of_kind(self, kind: DifferenceKind) -> tuple[KeyDifference, ...]:
-        return tuple(entry for entry in self.entries if entry.kind is kind)
+    def differences_of_kind(self, kind: DifferenceKind) -> tuple[KeyDifference, ...]:
+        return tuple(entry for entry in self.differences if entry.kind is kind)
 
     def leased_keys_text(self) -> str:
         """Name the keys that differ from the file but cannot be imported, or return ""."""
         if not self.leased_keys:
             return ""
         names = summarize_names(map(printable, self.leased_keys))
-        return _("These keys differ, but a running process holds them in {store}: {keys}.").format(
+        return _("These keys differ, but are leased or locked in {store}: {keys}.").format(
             store=self.store.label, keys=names
         )
 
     def edits(self, delete_extra: bool) -> Iterator[KeyEdit]:
         """Yield the edits that import the file. With `delete_extra`, keys that are not in the file are deleted."""
-        for entry in self.entries:
+        for entry in self.differences:
             if entry.after is not None:
                 yield write_edit(entry.key, entry.after.value, entry.before, flags=entry.after.flags)
             elif delete_extra and entry.before is not None:
@@ -110,11 +110,11 @@ def preview_import(
     In each entry, `before` is the store and `after` the file.
     """
     current_by_key = {kv.key: kv for kv in current}
-    archived_keys = {kv.key for kv in archive.keys} | {kv.key for kv in archive.leased}
+    archived_keys = {kv.key for kv in archive.unleased_keys} | {kv.key for kv in archive.leased_keys}
     entries: list[KeyDifference] = []
     leased_keys: list[bytes] = []
     unchanged = 0
-    for archived in archive.keys:
+    for archived in archive.unleased_keys:
         kv = archived if store.is_consul else replace(archived, flags=0)  # etcd has no flags
         if (old := current_by_key.get(kv.key)) is not None and (old.value, old.flags) == (kv.value, kv.flags):
             unchanged += 1
@@ -132,7 +132,7 @@ def preview_import(
     return ImportPreview(
         archive=archive,
         revision=revision,
-        entries=tuple(entries),
+        differences=tuple(entries),
         unchanged_count=unchanged,
         existing_count=len(current),
         leased_keys=tuple(leased_keys),
@@ -166,7 +166,8 @@ class KeyEdit:
 def write_edit(key: bytes, value: bytes, current: KeyValue | None, *, flags: int = 0) -> KeyEdit:
     """Return an edit that writes the key if it still matches `current` (None: absent). The lease is kept."""
     return KeyEdit(
-        unchanged(key, current.mod_revision if current else 0), Put(key, value, current.lease if current else 0, flags)
+        compare_mod_revision(key, current.mod_revision if current else 0),
+        Put(key, value, current.lease if current else 0, flags),
     )
 
 
@@ -179,7 +180,7 @@ def delete_edit(current: KeyValue) -> KeyEdit:
         return KeyEdit(
             Compare(current.key, CompareTarget.CREATE_REVISION, current.create_revision), Delete(current.key)
         )
-    return KeyEdit(unchanged(current.key, current.mod_revision), Delete(current.key))
+    return KeyEdit(compare_mod_revision(current.key, current.mod_revision), Delete(current.key))
 
 
 def split_into_batches(edits: Iterable[KeyEdit], store: StoreKind = StoreKind.ETCD) -> Iterator[tuple[KeyEdit, ...]]:

@@ -13,9 +13,9 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keyspace import hidden_keys_warning
-from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import YAML_SUFFIXES
 from nasclustergui.keyvalue.prefixes.model import (
     DifferenceKind,
@@ -30,7 +30,7 @@ PROGRAM = "nasclustergui"
 CLUSTER_WIDE_PREFIXES = (b"", b"/", b"/cluster", b"/cluster/")
 EXPORT_COMMANDS = {StoreKind.ETCD: ("etcd", "export"), StoreKind.CONSUL: ("consul", "kv", "export")}
 DELETE_COMMANDS = {StoreKind.ETCD: ("etcd", "del-prefix"), StoreKind.CONSUL: ("consul", "kv", "delete-prefix")}
-KEYS_DELETED = "keys.deleted"  # the name of the verifier of a prefix deletion
+KEYS_DELETED_VERIFIER = "keys.deleted"  # the name of the verifier of a prefix deletion
 MAX_EXAMPLES = 5
 _KEYS_PER_SECOND = 1500  # for the estimated duration of an import or deletion
 
@@ -47,7 +47,7 @@ class PrefixStats:
     example_keys: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()  # registered nodes whose keys are included
     sibling_key: str = ""  # a sibling key that also matches the prefix, such as "…/smbd" for "…/smb"
-    store: StoreLocation = IN_ETCD
+    store: StoreLocation = ETCD_LOCATION
     may_be_filtered: bool = False  # as in `Listing`
 
     @property
@@ -56,7 +56,7 @@ class PrefixStats:
 
 
 def backup_step(store: StoreLocation, prefix: bytes, revision: int, key_count: int, file: Path, cluster: str) -> Step:
-    title = ngettext("Back up {n} key", "Back up {n} keys", key_count).format(n=count(key_count))
+    title = ngettext("Back up {n} key", "Back up {n} keys", key_count).format(n=format_count(key_count))
     arguments = ("--cluster", cluster, "--revision", str(revision), "--", _as_argument(prefix), str(file))
     command = _app_command(store, EXPORT_COMMANDS[store.kind], arguments)
     return Step(title=title, node="", command=command, driver=store.kind.value, undo_text=_("The file is kept"))
@@ -74,14 +74,14 @@ def _deletion_step(title: str, stats: PrefixStats, file: Path, cluster: str) -> 
         driver=store.kind.value,
         risk=Risk.DESTRUCTIVE,
         undo_text=_("Undo: import the backup"),
-        postconditions=(Postcondition(deleted, KEYS_DELETED, verifier_args),),
+        postconditions=(Postcondition(deleted, KEYS_DELETED_VERIFIER, verifier_args),),
     )
 
 
 def _app_command(store: StoreLocation, subcommand: Sequence[str], arguments: Sequence[str]) -> Command:
     """Build a command of this application, for operations that the store's own command line does not have."""
     datacenter = ("--datacenter", store.datacenter) if store.datacenter else ()
-    return Command((PROGRAM, *subcommand, *datacenter, *arguments), timeout=None, root=False)
+    return Command((PROGRAM, *subcommand, *datacenter, *arguments), timeout=None, needs_root=False)
 
 
 def _as_argument(prefix: bytes) -> str:
@@ -100,28 +100,28 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
     title = ngettext("Delete the only key in etcd", "Delete all {n} keys in etcd", stats.key_count)
     if stats.name:
         title = ngettext("Delete {n} key under {prefix}", "Delete {n} keys under {prefix}", n)
-    title = title.format(n=count(n), prefix=stats.name)
+    title = title.format(n=format_count(n), prefix=stats.name)
     backup = backup_step(store, stats.prefix, stats.revision, key_count=n, file=file, cluster=cluster)
     steps = [backup, _deletion_step(title, stats, file, cluster)]
-    plan_undo = store.wording(
+    plan_undo = store.choose_text(
         etcd=_("Import {file} to restore all keys that had no lease."),
         consul=_("Import {file} to restore all keys that were not locked."),
     ).format(file=file)
     cancel_text = _(
         "Keys that are already deleted stay deleted and the rest are kept. The job reports how many were deleted."
     )
-    seconds = 2.0 + n / _KEYS_PER_SECOND
+    estimated_seconds = 2.0 + n / _KEYS_PER_SECOND
     consequences = _delete_consequences(stats)
     return Plan(
         title=store.plan_title(title),
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=plan_undo,
-        cancel_effect=cancel_text,
-        touches=(store.keys_resource,),
+        undo_text=plan_undo,
+        cancel_effect_text=cancel_text,
+        affected_resources=(store.keys_resource,),
         icon="trash-2",
-        seconds=seconds,
+        estimated_seconds=estimated_seconds,
         confirmation_name=stats.name,
     )
 
@@ -139,11 +139,13 @@ def _delete_consequences(stats: PrefixStats) -> Iterator[Consequence]:
         )
     title = ngettext("{n} key will be deleted, {size}", "{n} keys will be deleted, {size}", stats.key_count)
     text = _("For example: {keys}.").format(keys=", ".join(stats.example_keys))
-    yield Consequence(Severity.CRITICAL, title.format(n=count(stats.key_count), size=size(stats.total_bytes)), text)
+    yield Consequence(
+        Severity.CRITICAL, title.format(n=format_count(stats.key_count), size=format_size(stats.total_bytes)), text
+    )
     if stats.may_be_filtered:
         yield hidden_keys_consequence()
     if stats.sibling_key:
-        text = _("It also matches {key}. End the prefix with “/” to match only the keys under it.")
+        text = _("The prefix also matches {key}. End it with “/” to match only the keys under it.")
         yield Consequence(
             Severity.CRITICAL, _("The prefix ends in the middle of a name"), text.format(key=stats.sibling_key)
         )
@@ -151,12 +153,12 @@ def _delete_consequences(stats: PrefixStats) -> Iterator[Consequence]:
         text = _("These nodes appear offline until they register again: {nodes}.").format(nodes=", ".join(stats.nodes))
         yield Consequence(Severity.CRITICAL, _("Node registrations are included"), text)
     if stats.leased_count:
-        title = store.wording(
+        title = store.choose_text(
             etcd=ngettext("{n} of the keys has a lease", "{n} of the keys have leases", stats.leased_count),
             consul=ngettext("{n} of the keys is locked", "{n} of the keys are locked", stats.leased_count),
         )
         text = _("The backup lists them, but an import skips them: the process that owns them must write them again.")
-        yield Consequence(Severity.WARN, title.format(n=count(stats.leased_count)), text)
+        yield Consequence(Severity.WARN, title.format(n=format_count(stats.leased_count)), text)
     text = _(
         "Each transaction deletes at most {n} keys, and only if they match the backup. "
         "Keys changed in the meantime are kept."
@@ -176,7 +178,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         n = len(preview.invalid_values)
         text = ngettext("{n} value in the file is invalid.", "{n} values in the file are invalid.", n)
         hint = _("{key}: {reason} Correct the file.").format(key=printable(key), reason=reason)
-        raise InvalidInput(text.format(n=count(n)), field="file", hint=hint)
+        raise InvalidInput(text.format(n=format_count(n)), field="file", hint=hint)
     edits = tuple(preview.edits(delete_extra))
     if not edits:
         raise AlreadyInEffect(
@@ -184,8 +186,8 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
             field="file",
             hint=_("Nothing to do."),
         )
-    changed = len(preview.entries_of_kind(DifferenceKind.CHANGED))
-    extra = len(preview.entries_of_kind(DifferenceKind.REMOVED))
+    changed = len(preview.differences_of_kind(DifferenceKind.CHANGED))
+    extra = len(preview.differences_of_kind(DifferenceKind.REMOVED))
     removed = extra if delete_extra else 0
     risk = edit_risk(deletes=bool(removed), overwrites=bool(changed))
     steps = list(edit_steps(edits, risk, store))
@@ -197,7 +199,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
                 store, prefix, preview.revision, key_count=preview.existing_count, file=backup, cluster=cluster
             ),
         )
-    plan_undo = store.wording(
+    plan_undo = store.choose_text(
         etcd=_("Nothing is overwritten. Delete the new keys, or restore the previous revision."),
         consul=_("Nothing is overwritten. Delete the new keys."),
     )
@@ -206,18 +208,18 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
     title = _("Import {file}").format(file=name)
     cancel_text = _("Keys that are already written are kept. Import the file again to see what remains.")
     consequences = sorted(_import_consequences(preview, removed, extra), key=lambda consequence: -consequence.severity)
-    seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
+    estimated_seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
     confirm = printable(prefix)
     return Plan(
         title=store.plan_title(title),
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=plan_undo,
-        cancel_effect=cancel_text,
-        touches=(store.keys_resource,),
+        undo_text=plan_undo,
+        cancel_effect_text=cancel_text,
+        affected_resources=(store.keys_resource,),
         icon="upload",
-        seconds=seconds,
+        estimated_seconds=estimated_seconds,
         confirmation_name=confirm,
     )
 
@@ -230,7 +232,7 @@ def _import_consequences(preview: ImportPreview, removed: int, extra: int) -> It
             removed,
         )
         yield Consequence(
-            Severity.CRITICAL, title.format(n=count(removed)), example_keys(preview, DifferenceKind.REMOVED)
+            Severity.CRITICAL, title.format(n=format_count(removed)), example_keys(preview, DifferenceKind.REMOVED)
         )
     yield from value_consequences(preview)
     if leased_count := len(preview.leased_keys):
@@ -239,18 +241,18 @@ def _import_consequences(preview: ImportPreview, removed: int, extra: int) -> It
             "They have leases in etcd, and overwriting them would detach them from the processes that renew "
             "those leases."
         )
-        text = preview.store.wording(etcd=text, consul=_("They are locked by sessions."))
-        yield Consequence(Severity.WARN, title.format(n=count(leased_count)), text)
-    if leased := len(preview.archive.leased):
+        text = preview.store.choose_text(etcd=text, consul=_("They are locked by sessions."))
+        yield Consequence(Severity.WARN, title.format(n=format_count(leased_count)), text)
+    if leased := len(preview.archive.leased_keys):
         title = ngettext("{n} key in the file is skipped", "{n} keys in the file are skipped", leased)
         text = _("They had leases when they were exported; without a lease they would never expire.")
-        text = preview.store.wording(
+        text = preview.store.choose_text(
             etcd=text, consul=_("They belonged to a session or lease when they were exported.")
         )
-        yield Consequence(Severity.INFO, title.format(n=count(leased)), text)
+        yield Consequence(Severity.INFO, title.format(n=format_count(leased)), text)
     if extra and not removed:
         title = ngettext("{n} key that is not in the file is kept", "{n} keys that are not in the file are kept", extra)
-        yield Consequence(Severity.OK, title.format(n=count(extra)), text="")
+        yield Consequence(Severity.OK, title.format(n=format_count(extra)), text="")
     text = _("Each transaction runs only if its keys have not changed since the preview.")
     yield Consequence(Severity.OK, _("Concurrent changes are not overwritten"), text)
 
@@ -261,18 +263,20 @@ def hidden_keys_consequence() -> Consequence:
 
 def value_consequences(preview: ImportPreview) -> Iterator[Consequence]:
     """Describe the keys that are overwritten and added."""
-    if changed := len(preview.entries_of_kind(DifferenceKind.CHANGED)):
+    if changed := len(preview.differences_of_kind(DifferenceKind.CHANGED)):
         title = ngettext("{n} value will be overwritten", "{n} values will be overwritten", changed)
-        yield Consequence(Severity.WARN, title.format(n=count(changed)), example_keys(preview, DifferenceKind.CHANGED))
-    if not preview.store.is_consul and any(kv.flags for kv in preview.archive.keys):
+        yield Consequence(
+            Severity.WARN, title.format(n=format_count(changed)), example_keys(preview, DifferenceKind.CHANGED)
+        )
+    if not preview.store.is_consul and any(kv.flags for kv in preview.archive.unleased_keys):
         yield Consequence(Severity.WARN, _("Consul's flags are dropped"), _("etcd stores only keys and values."))
-    if added := len(preview.entries_of_kind(DifferenceKind.ADDED)):
+    if added := len(preview.differences_of_kind(DifferenceKind.ADDED)):
         title = ngettext("{n} key is new", "{n} keys are new", added)
-        yield Consequence(Severity.OK, title.format(n=count(added)), example_keys(preview, DifferenceKind.ADDED))
+        yield Consequence(Severity.OK, title.format(n=format_count(added)), example_keys(preview, DifferenceKind.ADDED))
 
 
 def example_keys(preview: ImportPreview, kind: DifferenceKind) -> str:
-    entries = preview.entries_of_kind(kind)
+    entries = preview.differences_of_kind(kind)
     names = ", ".join(entry.name for entry in entries[:MAX_EXAMPLES])
     return f"{names} …" if len(entries) > MAX_EXAMPLES else names
 
@@ -291,7 +295,12 @@ def edit_steps(edits: Sequence[KeyEdit], risk: Risk, store: StoreLocation) -> It
         title = _("Change keys {first} to {last} of {n} in one transaction, {size}")
         if len(batch) == 1:
             title = _("Delete {key}") if isinstance(batch[0].operation, Delete) else _("Write {key}")
-        fields = {"first": count(first), "last": count(last), "n": count(len(edits)), "key": batch[0].name}
-        title = title.format(size=size(sum(edit.request_size for edit in batch)), **fields)
+        fields = {
+            "first": format_count(first),
+            "last": format_count(last),
+            "n": format_count(len(edits)),
+            "key": batch[0].name,
+        }
+        title = title.format(size=format_size(sum(edit.request_size for edit in batch)), **fields)
         change = Txn([edit.condition for edit in batch], [edit.operation for edit in batch])
         yield store.write_step(title, change, undo_text=_("Undo: see the plan's undo note"), risk=risk)

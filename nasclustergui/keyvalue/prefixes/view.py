@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QCheckBox, QFileDialog, QWidget
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, join_sentences, ngettext, pgettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, short_time, size
+from nasclustergui.core.units import format_count, format_size, short_time
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
@@ -37,7 +37,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -52,7 +52,7 @@ FILE_FILTER = "*.json *.yaml *.yml"
 class PrefixView(KeySection):
     """Export, import and deletion of a prefix. `stats` is the latest count, or None before the first."""
 
-    filter_hint = N_("Filter keys")
+    filter_placeholder = N_("Filter keys")
 
     def __init__(self, reader: AnyKeyReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
@@ -69,7 +69,7 @@ class PrefixView(KeySection):
         self.cancel_button.hide()
         self.status_label: Label = Label("", "body", "text", wrap=True)
         self.examples_label = ElidedLabel("", "caption", "text_muted")
-        self.folder = ElidedLabel("", "caption", "text_muted", middle=True)
+        self.folder = ElidedLabel("", "caption", "text_muted", elide_middle=True)
         self.folder_button = button(_("Change…"), "link", small=True, on_click=self._choose_folder)
         self.import_view = ImportPreviewView(reader, self._backup_path)
         self.import_view.plan_proposed.connect(self.plan_proposed)
@@ -77,13 +77,13 @@ class PrefixView(KeySection):
         self.stack = ContentStack(
             self.import_view, _("Comparing the file with {store}…").format(store=self.location.label)
         )
-        self.stack.retry.connect(self._refresh_preview)
+        self.stack.retry_requested.connect(self._refresh_preview)
         text = _("Select an export file to preview its changes before importing.")
         self.stack.show_empty("upload", _("No import in progress"), text)
         self.action_bar = ActionBar(
             [self.export_button, self.import_button],
             menu=lambda: [[self.export_button, self.import_button, self.delete_button]],
-            leading=[self.prefix_edit, self.count_button, self.cancel_button],
+            left_widgets=[self.prefix_edit, self.count_button, self.cancel_button],
         )
         backups = row(
             Label(_("Backup folder"), "caption", "text_muted"), self.folder, self.folder_button, FLEXIBLE_SPACE, gap=6
@@ -91,7 +91,7 @@ class PrefixView(KeySection):
         facts = Panel(
             col(self.status_label, self.examples_label, backups, gap=4, margins=(14, 10, 14, 8)), fill="inset", radius=8
         )
-        top = box(col(facts, margins=(12, 8, 12, 8)))
+        top = as_widget(col(facts, margins=(12, 8, 12, 8)))
         self.setLayout(col(self.action_bar, top, Separator(), stretched(self.stack), gap=0))
         self.setFocusProxy(self.prefix_edit)
         self._show()
@@ -137,7 +137,7 @@ class PrefixView(KeySection):
     def _on_failed(self, error: NasError) -> None:
         self.cancel_button.hide()
         self.stats = None
-        self.status_label.set_text(error.with_hint)
+        self.status_label.set_text(error.message_with_hint)
         self.examples_label.set_text("")
         self._show_buttons()
 
@@ -185,7 +185,7 @@ class PrefixView(KeySection):
 
     def export(self) -> None:
         prefix = self.prefix
-        cluster = self.reader.cluster
+        cluster = self.reader.cluster_name
         name = self.ask_export_file(str(Path.home() / archive_files.suggest_file_name(cluster, prefix)))
         if not name:
             return
@@ -193,7 +193,9 @@ class PrefixView(KeySection):
         def work(store: KeySpace, job: Job) -> tuple[DisplayState, str]:
             archive = prefix_queries.export_prefix(store, prefix, cluster, revision=0, job=job)
             written = archive_files.save_archive(Path(name), archive)
-            summary = export_summary(store.location, len(archive.keys), len(archive.leased), written, name)
+            summary = export_summary(
+                store.location, len(archive.unleased_keys), len(archive.leased_keys), written, name
+            )
             if archive.may_be_filtered:
                 return DisplayState.WARNING, join_sentences(summary, hidden_keys_warning())
             return DisplayState.OK, summary
@@ -201,7 +203,7 @@ class PrefixView(KeySection):
         self._run(_("Exporting to {file}…").format(file=name), work, self._on_exported)
 
     def _on_exported(self, notice: tuple[DisplayState, str]) -> None:
-        self.notice.emit(*notice)
+        self.toast_requested.emit(*notice)
         self.count()
 
     # ---- Import
@@ -236,7 +238,7 @@ class PrefixView(KeySection):
         self.reader.read(self, work, done, self.stack.show_failed)
 
     def _backup_path(self, prefix: bytes) -> Path:
-        return self.backup_folder / archive_files.suggest_file_name(self.reader.cluster, prefix)
+        return self.backup_folder / archive_files.suggest_file_name(self.reader.cluster_name, prefix)
 
     def _choose_folder(self) -> None:
         name = QFileDialog.getExistingDirectory(self.window(), _("Select backup folder"), str(self.backup_folder))
@@ -246,7 +248,7 @@ class PrefixView(KeySection):
 
     def delete(self) -> None:
         """Count the keys again and propose deleting them."""
-        cluster = self.reader.cluster
+        cluster = self.reader.cluster_name
         self._count(
             lambda stats: self.propose(lambda: plan_delete_prefix(stats, self._backup_path(stats.prefix), cluster))
         )
@@ -259,25 +261,25 @@ def stats_summary(stats: PrefixStats) -> str:
     text = ngettext("{n} key in etcd, {size}", "{n} keys in etcd, {size}", stats.key_count)
     if prefix_text:
         text = ngettext("{n} key under {prefix}, {size}", "{n} keys under {prefix}, {size}", stats.key_count)
-    summary = text.format(n=count(stats.key_count), prefix=prefix_text, size=size(stats.total_bytes))
+    summary = text.format(n=format_count(stats.key_count), prefix=prefix_text, size=format_size(stats.total_bytes))
     if stats.leased_count:
-        leased = stats.store.wording(
+        leased = stats.store.choose_text(
             etcd=ngettext("{n} with a lease", "{n} with leases", stats.leased_count), consul=_("{n} locked")
         )
-        summary += ", " + leased.format(n=count(stats.leased_count))
+        summary += ", " + leased.format(n=format_count(stats.leased_count))
     return summary + ". " + _("Counted at revision {n}.").format(n=stats.revision)
 
 
 def export_summary(store: StoreLocation, keys: int, leased: int, written: int, file: str) -> str:
     text = ngettext("{n} key exported to {file}, {size}.", "{n} keys exported to {file}, {size}.", keys)
-    summary = text.format(n=count(keys), file=file, size=size(written))
+    summary = text.format(n=format_count(keys), file=file, size=format_size(written))
     if leased:
         leased_text = ngettext(
             "{n} key with a lease is listed but cannot be imported.",
             "{n} keys with leases are listed but cannot be imported.",
             leased,
         )
-        leased_text = store.wording(
+        leased_text = store.choose_text(
             etcd=leased_text,
             consul=ngettext(
                 "{n} locked key is listed but cannot be imported.",
@@ -285,7 +287,7 @@ def export_summary(store: StoreLocation, keys: int, leased: int, written: int, f
                 leased,
             ),
         )
-        summary += " " + leased_text.format(n=count(leased))
+        summary += " " + leased_text.format(n=format_count(leased))
     return summary
 
 
@@ -305,7 +307,7 @@ class ImportPreviewView(KeySection):
         self.preview: ImportPreview | None = None
         self._name = ""
         self._backup_path = backup_path
-        self.title = ElidedLabel("", "strong", "text", middle=True)
+        self.title = ElidedLabel("", "strong", "text", elide_middle=True)
         self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.delete_extra = QCheckBox(_("Delete extra keys"))
         self.delete_extra.toggled.connect(lambda _on: self._show())
@@ -313,8 +315,8 @@ class ImportPreviewView(KeySection):
         self.review_button = tool_button(_("Review import…"), "list-checks", self._review)
         self.banner = Banner(DisplayState.CRITICAL, title="", text="")
         self.banner.hide()
-        self.tree = build_table(_("Import preview"), _preview_columns(self.location), flat=True, severity_first=False)
-        self.tree.row_changed.connect(lambda _key: self._show_detail())
+        self.tree = build_table(_("Import preview"), _preview_columns(self.location), flat=True, sort_by_severity=False)
+        self.tree.current_row_changed.connect(lambda _key: self._show_detail())
         self.diff = DiffView()
         texts = col(self.title, self.status_label, gap=1)
         tools = row(
@@ -349,12 +351,12 @@ class ImportPreviewView(KeySection):
         self.tree.update_rows(
             build_rows(
                 _preview_columns(self.location, delete_extra, invalid),
-                preview.entries[:MAX_LISTED],
+                preview.differences[:MAX_LISTED],
                 lambda entry: entry.name,
             )
         )
-        if not self.tree.current_key() and self.tree.rows.shown_count():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if not self.tree.current_key() and self.tree.tree_model.visible_row_count():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._show_invalid(preview)
         reason = (
             ""
@@ -365,7 +367,7 @@ class ImportPreviewView(KeySection):
         if invalid:
             reason = _("The file contains invalid values.")
         self.review_button.set_enabled(not reason, reason)
-        self.delete_extra.setEnabled(bool(preview.entries_of_kind(DifferenceKind.REMOVED)))
+        self.delete_extra.setEnabled(bool(preview.differences_of_kind(DifferenceKind.REMOVED)))
         self._show_detail()
 
     def _show_invalid(self, preview: ImportPreview) -> None:
@@ -376,7 +378,7 @@ class ImportPreviewView(KeySection):
         key, reason = preview.invalid_values[0]
         title = ngettext("{n} value is invalid for its key", "{n} values are invalid for their keys", n)
         text = _("{key}: {reason} Correct the file, then refresh.").format(key=printable(key), reason=reason)
-        self.banner.set_message(DisplayState.CRITICAL, title.format(n=count(n)), text)
+        self.banner.set_message(DisplayState.CRITICAL, title.format(n=format_count(n)), text)
 
     def _show_detail(self) -> None:
         if (entry := self.selected_item(KeyDifference)) is None:
@@ -392,7 +394,7 @@ class ImportPreviewView(KeySection):
             delete_extra = self.delete_extra.isChecked()
             backup = self._backup_path(preview.archive.prefix)
             self.propose(
-                lambda: plan_import(preview, name, self.reader.cluster, delete_extra=delete_extra, backup=backup)
+                lambda: plan_import(preview, name, self.reader.cluster_name, delete_extra=delete_extra, backup=backup)
             )
 
 
@@ -422,11 +424,11 @@ def _preview_columns(
         text = summarize_value(kv.value if kv else None)
         if kv is not None and kv.flags:
             text += " · " + _("flags {n}").format(n=kv.flags)
-        return Cell(text, CellKind.MONO, role="text_secondary")
+        return Cell(text, CellKind.MONO, color_role="text_secondary")
 
     def file_value(entry: KeyDifference) -> Cell:
         reason = faults.get(entry.key, "")
-        return Cell(reason, role="critical") if reason else value(entry.after)
+        return Cell(reason, color_role="critical") if reason else value(entry.after)
 
     return [
         Column(_("Change"), kind_cell, width=state_column_width(labels.values())),
@@ -438,22 +440,26 @@ def _preview_columns(
 
 def preview_summary(preview: ImportPreview) -> str:
     added, changed, extra = (
-        len(preview.entries_of_kind(kind))
+        len(preview.differences_of_kind(kind))
         for kind in (DifferenceKind.ADDED, DifferenceKind.CHANGED, DifferenceKind.REMOVED)
     )
     parts = [
-        ngettext("{n} new", "{n} new", added).format(n=count(added)),
-        ngettext("{n} changed", "{n} changed", changed).format(n=count(changed)),
-        ngettext("{n} unchanged", "{n} unchanged", preview.unchanged_count).format(n=count(preview.unchanged_count)),
-        ngettext("{n} only in {store}", "{n} only in {store}", extra).format(n=count(extra), store=preview.store.label),
+        ngettext("{n} new", "{n} new", added).format(n=format_count(added)),
+        ngettext("{n} changed", "{n} changed", changed).format(n=format_count(changed)),
+        ngettext("{n} unchanged", "{n} unchanged", preview.unchanged_count).format(
+            n=format_count(preview.unchanged_count)
+        ),
+        ngettext("{n} only in {store}", "{n} only in {store}", extra).format(
+            n=format_count(extra), store=preview.store.label
+        ),
     ]
-    if preview.archive.leased:
-        parts.append(_("{n} skipped (leased in the file)").format(n=count(len(preview.archive.leased))))
+    if preview.archive.leased_keys:
+        parts.append(_("{n} skipped (leased in the file)").format(n=format_count(len(preview.archive.leased_keys))))
     if preview.leased_keys:
-        text = preview.store.wording(etcd=_("{n} skipped (leased in etcd)"), consul=_("{n} skipped (locked)"))
-        parts.append(text.format(n=count(len(preview.leased_keys))))
+        text = preview.store.choose_text(etcd=_("{n} skipped (leased in etcd)"), consul=_("{n} skipped (locked)"))
+        parts.append(text.format(n=format_count(len(preview.leased_keys))))
     if preview.archive.exported_at:
         parts.append(_("exported {time}").format(time=short_time(preview.archive.exported_at)))
-    if len(preview.entries) > MAX_LISTED:
-        parts.append(_("the first {n} are listed").format(n=count(MAX_LISTED)))
+    if len(preview.differences) > MAX_LISTED:
+        parts.append(_("the first {n} are listed").format(n=format_count(MAX_LISTED)))
     return " · ".join(parts)

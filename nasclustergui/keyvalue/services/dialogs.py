@@ -21,7 +21,7 @@ from nasclustergui.core.services import (
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
 from nasclustergui.ui.widgets.fields import combo, side_by_side
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, as_widget, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -36,7 +36,7 @@ class ServiceRegistrationForm(PlanForm):
         self.preset = combo([(_("Custom"), ""), (_("Web UI"), "web"), ("API", "api"), ("SMB", "smb"), ("NFS", "nfs")])
         self.name = QLineEdit()
         self.port = QSpinBox(minimum=1, maximum=MAX_PORT, value=80)
-        self.address = QLineEdit(placeholderText=_("Each node's own"))
+        self.address = QLineEdit(placeholderText=_("Each node's address"))
         self.instance_id = QLineEdit(placeholderText=_("Same as the name"))
         self.tags = QLineEdit(placeholderText=_("Separated by commas"))
         self.protocol = combo([*((protocol.name, protocol.value) for protocol in CheckProtocol), (_("No check"), "")])
@@ -77,7 +77,7 @@ class ServiceRegistrationForm(PlanForm):
             FLEXIBLE_SPACE,
             gap=12,
         )
-        self.build_layout(stretched(FormScrollArea(box(body))))
+        self.build_layout(stretched(FormScrollArea(as_widget(body))))
 
     def definition(self) -> ServiceDefinition:
         return ServiceDefinition(

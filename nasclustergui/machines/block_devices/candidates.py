@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import (
     MIN_XFS_BYTES,
     BrickDiskSpec,
@@ -57,4 +57,4 @@ def _unusable_reason(device: SurveyedDevice) -> str:
         return _("it may not be blank: {contents}").format(contents=describe_contents(device))
     if device.state is not DeviceState.BLANK:
         return _("it is not blank: {contents}").format(contents=describe_contents(device))
-    return _("it is smaller than {size}").format(size=size(MIN_XFS_BYTES)) if device.size < MIN_XFS_BYTES else ""
+    return _("it is smaller than {size}").format(size=format_size(MIN_XFS_BYTES)) if device.size < MIN_XFS_BYTES else ""

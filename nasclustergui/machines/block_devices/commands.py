@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.block_devices.model import Preparation, SurveyedDevice
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.block_devices.model import DiskPreparation, SurveyedDevice
 from nasclustergui.machines.fstab import BOOT_OPTIONS, WRITE_FSTAB_SCRIPT
 from nasclustergui.machines.scripts import shell
 
@@ -28,50 +28,57 @@ _READ_UUID = """source=$(findmnt -n -o SOURCE --mountpoint "$1") &&
   wipefs --no-act --noheadings --output UUID "$source\""""
 
 
-def volume_group(preparation: Preparation) -> str:
+def volume_group(preparation: DiskPreparation) -> str:
     return f"brick_{preparation.uuid[:8]}"
 
 
-def filesystem_device(device: SurveyedDevice, preparation: Preparation) -> str:
+def filesystem_device(device: SurveyedDevice, preparation: DiskPreparation) -> str:
     """Return the device that holds the file system, as the kernel's mount table names it."""
     return f"/dev/mapper/{volume_group(preparation)}-brick" if preparation.thin else device.path
 
 
-def format_disk(device: SurveyedDevice, preparation: Preparation) -> Command:
+def format_disk(device: SurveyedDevice, preparation: DiskPreparation) -> Command:
     """Return the command that checks that this is still the same blank disk, and formats it."""
     group = volume_group(preparation) if preparation.thin else ""
     arguments = (preparation.uuid, preparation.mount_point, group)
-    script = compact_script("disks", "format.sh")
-    return guarded_disk_command(script, device, arguments, same_attachment=not (device.serial or device.wwn))
+    script = load_compact_script("disks", "format.sh")
+    return guarded_disk_command(script, device, arguments, fail_if_reattached=not (device.serial or device.wwn))
 
 
 def wipe_disk(device: SurveyedDevice) -> Command:
     """Return the command that checks that this is still the same disk with the same contents, and wipes it."""
     # Some enclosures report their own serial number for any disk, so the attachment is always compared.
-    evidence = tuple(finding.line for finding in device.evidence)
-    return guarded_disk_command(compact_script("disks", "wipe.sh"), device, evidence, same_attachment=True)
+    evidence = tuple(finding.line for finding in device.findings)
+    return guarded_disk_command(load_compact_script("disks", "wipe.sh"), device, evidence, fail_if_reattached=True)
 
 
 def guarded_disk_command(
-    script: str, device: SurveyedDevice, arguments: tuple[str, ...], *, same_attachment: bool
+    script: str, device: SurveyedDevice, arguments: tuple[str, ...], *, fail_if_reattached: bool
 ) -> Command:
     """Build a command that runs the script only if the device path still refers to the surveyed disk.
 
-    With `same_attachment`, the node must also not have rebooted, nor the disk been plugged in again, since the survey.
+    With `fail_if_reattached`, the node must also not have rebooted, nor the disk been plugged in again, since the
+    survey.
     """
-    identity = (device.path, device.serial, device.wwn, str(device.size), device.attachment if same_attachment else "")
+    identity = (
+        device.path,
+        device.serial,
+        device.wwn,
+        str(device.size),
+        device.attachment_id if fail_if_reattached else "",
+    )
     return shell(
-        compact_script("disks", "probe.sh", "guard.sh") + script, *identity, *arguments, timeout=_WRITE_TIMEOUT
+        load_compact_script("disks", "probe.sh", "guard.sh") + script, *identity, *arguments, timeout=_WRITE_TIMEOUT
     )
 
 
-def add_to_fstab(preparation: Preparation) -> Command:
+def add_to_fstab(preparation: DiskPreparation) -> Command:
     line = f"UUID={preparation.uuid} {preparation.mount_point} xfs {','.join(MOUNT_OPTIONS)} 0 0"
     script = _ADD_MOUNT_POINT + WRITE_FSTAB_SCRIPT
-    return shell(script, preparation.mount_point, line, fstab_backup(preparation), timeout=120.0)
+    return shell(script, preparation.mount_point, line, fstab_backup_path(preparation), timeout=120.0)
 
 
-def fstab_backup(preparation: Preparation) -> str:
+def fstab_backup_path(preparation: DiskPreparation) -> str:
     return f"/etc/fstab.before-{preparation.uuid[:8]}"
 
 
@@ -91,6 +98,6 @@ def read_fstab_source(mount_point: str) -> Command:
     return Command(("findmnt", "--fstab", "--noheadings", "--output", "SOURCE", "--mountpoint", mount_point))
 
 
-def read_evidence(device: SurveyedDevice) -> Command:
+def probe_disk_usage(device: SurveyedDevice) -> Command:
     """Return the command that lists the signs that a disk holds data or is in use."""
-    return shell(compact_script("disks", "probe.sh") + 'evidence_of "$1"', device.path)
+    return shell(load_compact_script("disks", "probe.sh") + 'evidence_of "$1"', device.path)

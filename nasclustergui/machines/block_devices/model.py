@@ -27,7 +27,7 @@ class DeviceState(StrEnum):
     UNKNOWN = "unknown"
 
 
-class EvidenceKind(StrEnum):
+class DiskFindingKind(StrEnum):
     """What a check found. Except for DUPLICATE, the values are printed by `resources/disks/probe.sh`."""
 
     ZEROS = "zeros"
@@ -44,15 +44,21 @@ class EvidenceKind(StrEnum):
     DUPLICATE = "duplicate"
 
 
-_IN_USE = {EvidenceKind.MOUNTED, EvidenceKind.SWAP, EvidenceKind.HOLDER, EvidenceKind.READ_ONLY, EvidenceKind.FSTAB}
-_INCONCLUSIVE = {EvidenceKind.UNREADABLE, EvidenceKind.MISSING_TOOL, EvidenceKind.DUPLICATE}
+_IN_USE = {
+    DiskFindingKind.MOUNTED,
+    DiskFindingKind.SWAP,
+    DiskFindingKind.HOLDER,
+    DiskFindingKind.READ_ONLY,
+    DiskFindingKind.FSTAB,
+}
+_INCONCLUSIVE = {DiskFindingKind.UNREADABLE, DiskFindingKind.MISSING_TOOL, DiskFindingKind.DUPLICATE}
 
 
 @dataclass(frozen=True)
-class Evidence:
+class DiskFinding:
     """One finding about a disk. The detail of a signature is its type, followed by its UUID if it has one."""
 
-    kind: EvidenceKind
+    kind: DiskFindingKind
     detail: str = ""
 
     @property
@@ -62,7 +68,7 @@ class Evidence:
 
 
 @dataclass(frozen=True)
-class Preparation:
+class DiskPreparation:
     """How far this application got with preparing a disk. The node has a record of the UUID that the disk carries."""
 
     uuid: str
@@ -80,8 +86,8 @@ class SurveyedDevice:
         path: For example "/dev/sdb".
         size: In bytes.
         serial: The serial number, or "" if it has none.
-        attachment: Changes when the node boots or another disk takes this name.
-        links: Its names in /dev/disk/by-id and /dev/disk/by-path.
+        attachment_id: Changes when the node boots or another disk takes this name.
+        udev_symlinks: Its names in /dev/disk/by-id and /dev/disk/by-path.
     """
 
     path: str
@@ -90,10 +96,10 @@ class SurveyedDevice:
     wwn: str = ""
     model: str = ""
     rotational: bool = False
-    attachment: str = ""
-    links: tuple[str, ...] = ()
-    evidence: tuple[Evidence, ...] = ()
-    preparation: Preparation | None = None
+    attachment_id: str = ""
+    udev_symlinks: tuple[str, ...] = ()
+    findings: tuple[DiskFinding, ...] = ()
+    preparation: DiskPreparation | None = None
 
     @property
     def name(self) -> str:
@@ -102,15 +108,15 @@ class SurveyedDevice:
     @property
     def stable_name(self) -> str:
         """The name to store for it: one that survives a reboot if there is one, otherwise its path."""
-        return min(self.links, default=self.wwn or self.serial or self.path)
+        return min(self.udev_symlinks, default=self.wwn or self.serial or self.path)
 
     @property
     def is_in_use(self) -> bool:
-        return any(finding.kind in _IN_USE for finding in self.evidence)
+        return any(finding.kind in _IN_USE for finding in self.findings)
 
     @property
     def state(self) -> DeviceState:
-        kinds = {finding.kind for finding in self.evidence}
+        kinds = {finding.kind for finding in self.findings}
         if not kinds or kinds & _INCONCLUSIVE:
             return DeviceState.IN_USE if self.is_in_use else DeviceState.UNKNOWN
         if self.preparation is not None:
@@ -118,11 +124,11 @@ class SurveyedDevice:
             return DeviceState.PREPARED if is_finished else DeviceState.UNFINISHED
         if self.is_in_use:
             return DeviceState.IN_USE
-        return DeviceState.BLANK if kinds == {EvidenceKind.ZEROS} else DeviceState.HAS_DATA
+        return DeviceState.BLANK if kinds == {DiskFindingKind.ZEROS} else DeviceState.HAS_DATA
 
-    def details(self, kind: EvidenceKind) -> tuple[str, ...]:
+    def finding_details(self, kind: DiskFindingKind) -> tuple[str, ...]:
         """Return the details of all findings of one kind."""
-        return tuple(finding.detail for finding in self.evidence if finding.kind is kind)
+        return tuple(finding.detail for finding in self.findings if finding.kind is kind)
 
 
 @dataclass(frozen=True)
@@ -132,7 +138,7 @@ class DiskSurvey:
     Attributes:
         mount_points: Where something is mounted now.
         fstab: The source of each mount point in /etc/fstab.
-        tools: Which of the programs for preparing a disk are installed.
+        installed_tools: Which of the programs for preparing a disk are installed.
         supports_thin: Whether the kernel has device-mapper's thin provisioning.
     """
 
@@ -140,7 +146,7 @@ class DiskSurvey:
     devices: tuple[SurveyedDevice, ...] = ()
     mount_points: frozenset[str] = frozenset()
     fstab: Mapping[str, str] = field(default_factory=dict)
-    tools: frozenset[str] = frozenset()
+    installed_tools: frozenset[str] = frozenset()
     supports_thin: bool = False
 
     @property
@@ -153,15 +159,15 @@ class DiskSurvey:
         """The partly prepared disks, followed by the blank ones."""
         return (*(disk for disk in self.devices if disk.state is DeviceState.UNFINISHED), *self.blank_devices)
 
-    def at_path(self, path: str) -> SurveyedDevice | None:
+    def device_at_path(self, path: str) -> SurveyedDevice | None:
         return next((disk for disk in self.devices if disk.path == path), None)
 
-    def find(self, name: str) -> SurveyedDevice:
+    def require_device(self, name: str) -> SurveyedDevice:
         """Return the disk with this path, kernel name, link, serial number or WWN. Raises InvalidInput."""
         matches = [
             disk
             for disk in self.devices
-            if name in (disk.path, disk.name, *disk.links)
+            if name in (disk.path, disk.name, *disk.udev_symlinks)
             or (name and name.casefold() in (disk.serial.casefold(), disk.wwn.casefold()))
         ]
         if len(matches) == 1:
@@ -189,7 +195,7 @@ class BrickDiskSpec:
     """A disk to prepare for bricks.
 
     Attributes:
-        device: Any name that `DiskSurvey.find` accepts.
+        device: Any name that `DiskSurvey.require_device` accepts.
         thin: Whether to put the file system on thin LVM, which GlusterFS snapshots need.
         replaces_disk: Whether it takes over the fstab entry of a failed disk with the same mount point.
     """

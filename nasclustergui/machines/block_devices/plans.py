@@ -16,8 +16,8 @@ from nasclustergui.machines.block_devices import commands
 from nasclustergui.machines.block_devices.model import (
     BrickDiskSpec,
     DeviceState,
+    DiskFindingKind,
     DiskSurvey,
-    EvidenceKind,
     SurveyedDevice,
 )
 from nasclustergui.machines.block_devices.steps import (
@@ -33,7 +33,7 @@ from nasclustergui.machines.packages import install_step
 @replannable
 def plan_prepare_disks(survey: DiskSurvey, specs: Sequence[BrickDiskSpec], cluster: str) -> Plan:
     """Plan to format and mount disks of one node, or to finish doing so. Raises InvalidInput."""
-    names = {"disks": ", ".join(survey.find(spec.device).path for spec in specs), "node": survey.node}
+    names = {"disks": ", ".join(survey.require_device(spec.device).path for spec in specs), "node": survey.node}
     steps = _steps_with_packages(survey, specs)
     if not steps:
         raise AlreadyInEffect(_("Already prepared on {node}: {disks}.").format(**names))
@@ -42,10 +42,10 @@ def plan_prepare_disks(survey: DiskSurvey, specs: Sequence[BrickDiskSpec], clust
         cluster=cluster,
         steps=steps,
         consequences=brick_disk_consequences(survey, specs),
-        undo=_("Unmount the disk, remove its line from /etc/fstab, and wipe it."),
+        undo_text=_("Unmount the disk, remove its line from /etc/fstab, and wipe it."),
         confirmation_name=survey.node,
-        touches=(_mounts_resource(survey),),
-        cancel_effect=_("A disk may be left partly prepared. Prepare it again to finish."),
+        affected_resources=(_mounts_resource(survey),),
+        cancel_effect_text=_("A disk may be left partly prepared. Prepare it again to finish."),
         icon="hard-drive",
     )
 
@@ -62,21 +62,23 @@ def with_disk_preparation(
         plan,
         steps=(*in_parallel(_("Prepare the disks"), steps), *plan.steps),
         consequences=tuple(sorted(dict.fromkeys((*plan.consequences, *consequences)), key=lambda item: -item.severity)),
-        undo=join_sentences(plan.undo, kept),
-        touches=(*plan.touches, *map(_mounts_resource, surveys)),
-        seconds=None,
-        cancel_effect=join_sentences(plan.cancel_effect, kept),
+        undo_text=join_sentences(plan.undo_text, kept),
+        affected_resources=(*plan.affected_resources, *map(_mounts_resource, surveys)),
+        estimated_seconds=None,
+        cancel_effect_text=join_sentences(plan.cancel_effect_text, kept),
     )
 
 
 @replannable
 def plan_wipe_disk(survey: DiskSurvey, name: str, cluster: str) -> Plan:
     """Plan to make a disk blank. Raises InvalidInput if it is in use or its contents are unknown."""
-    device = survey.find(name)
+    device = survey.require_device(name)
     check_wipeable(survey, device)
     title = _("Wipe {disk} on {node}").format(disk=device.path, node=survey.node)
     is_blank = command_succeeds(
-        _("{disk} is blank").format(disk=device.path), commands.read_evidence(device), output=EvidenceKind.ZEROS.value
+        _("{disk} is blank").format(disk=device.path),
+        commands.probe_disk_usage(device),
+        expected_output=DiskFindingKind.ZEROS.value,
     )
     step = Step(
         title=title,
@@ -105,11 +107,11 @@ def plan_wipe_disk(survey: DiskSurvey, name: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=_("The contents can only be restored from a backup."),
+        undo_text=_("The contents can only be restored from a backup."),
         confirmation_name=f"{survey.node}:{device.name}",
-        touches=(_mounts_resource(survey),),
-        seconds=5.0,
-        cancel_effect=_("The contents may already be lost."),
+        affected_resources=(_mounts_resource(survey),),
+        estimated_seconds=5.0,
+        cancel_effect_text=_("The contents may already be lost."),
         icon="trash-2",
     )
 

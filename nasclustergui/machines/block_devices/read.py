@@ -7,13 +7,13 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.block_devices.model import (
     LVM_SIGNATURE,
+    DiskFinding,
+    DiskFindingKind,
+    DiskPreparation,
     DiskSurvey,
-    Evidence,
-    EvidenceKind,
-    Preparation,
     SurveyedDevice,
 )
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
@@ -21,10 +21,10 @@ from nasclustergui.remote.node import Node
 
 
 def survey_command() -> Command:
-    return shell(compact_script("disks", "probe.sh", "survey.sh"), timeout=75.0)
+    return shell(load_compact_script("disks", "probe.sh", "survey.sh"), timeout=75.0)
 
 
-def read_survey(node: Node, job: Job) -> DiskSurvey:
+def read_disk_survey(node: Node, job: Job) -> DiskSurvey:
     """Examine all disks of the node. Raises NasError."""
     command = survey_command()
     return parse_survey(check_result(node.name, command, node.run(command, job)), node.name)
@@ -42,7 +42,7 @@ def parse_survey(result: Result, node: str) -> DiskSurvey:
     devices = [
         replace(
             device,
-            evidence=device.evidence + _find_duplicates(device, devices),
+            findings=device.findings + _find_duplicates(device, devices),
             preparation=_find_preparation(device, records, fstab),
         )
         for device in devices
@@ -52,7 +52,7 @@ def parse_survey(result: Result, node: str) -> DiskSurvey:
         devices=tuple(sorted(devices, key=lambda device: (len(device.path), device.path))),
         mount_points=frozenset(tags.get("mount", ())),
         fstab=fstab,
-        tools=frozenset(tags.get("tool", ())),
+        installed_tools=frozenset(tags.get("tool", ())),
         supports_thin="thin" in tags,
     )
 
@@ -67,9 +67,9 @@ def _parse_device(line: str, tags: Mapping[str, list[str]]) -> SurveyedDevice:
     pairs = _split_pairs(tags.get(path, ()))
     facts = dict(pairs)
     findings = _split_pairs([value for name, value in pairs if name == "evidence"])
-    evidence = [Evidence(EvidenceKind(kind), detail) for kind, detail in findings]
+    evidence = [DiskFinding(DiskFindingKind(kind), detail) for kind, detail in findings]
     if "complete" not in facts or not evidence:
-        evidence.append(Evidence(EvidenceKind.UNREADABLE, path))
+        evidence.append(DiskFinding(DiskFindingKind.UNREADABLE, path))
     return SurveyedDevice(
         path=path,
         size=int(size),
@@ -77,18 +77,18 @@ def _parse_device(line: str, tags: Mapping[str, list[str]]) -> SurveyedDevice:
         wwn=facts.get("wwn", ""),
         model=facts.get("model", ""),
         rotational=rotational == "1",
-        attachment=facts.get("attachment", ""),
-        links=tuple(sorted(value for name, value in pairs if name == "link")),
-        evidence=tuple(evidence),
+        attachment_id=facts.get("attachment", ""),
+        udev_symlinks=tuple(sorted(value for name, value in pairs if name == "link")),
+        findings=tuple(evidence),
     )
 
 
-def _find_duplicates(device: SurveyedDevice, devices: Sequence[SurveyedDevice]) -> tuple[Evidence, ...]:
+def _find_duplicates(device: SurveyedDevice, devices: Sequence[SurveyedDevice]) -> tuple[DiskFinding, ...]:
     """Name the devices that may be other paths to the same disk, unless a multipath device already combines them."""
-    if not (device.serial or device.wwn) or device.details(EvidenceKind.HOLDER):
+    if not (device.serial or device.wwn) or device.finding_details(DiskFindingKind.HOLDER):
         return ()
     return tuple(
-        Evidence(EvidenceKind.DUPLICATE, other.path)
+        DiskFinding(DiskFindingKind.DUPLICATE, other.path)
         for other in devices
         if other is not device and (other.serial, other.wwn, other.size) == (device.serial, device.wwn, device.size)
     )
@@ -96,20 +96,20 @@ def _find_duplicates(device: SurveyedDevice, devices: Sequence[SurveyedDevice]) 
 
 def _find_preparation(
     device: SurveyedDevice, records: Mapping[str, str], fstab: Mapping[str, str]
-) -> Preparation | None:
+) -> DiskPreparation | None:
     """Recognise a disk whose only signature has a UUID that this application recorded on the node."""
-    signatures = _split_pairs(device.details(EvidenceKind.SIGNATURE))
+    signatures = _split_pairs(device.finding_details(DiskFindingKind.SIGNATURE))
     if len(signatures) != 1:
         return None
     signature_type, found_uuid = signatures[0]
     if signature_type not in ("xfs", LVM_SIGNATURE):
         return None
-    mounts = device.details(EvidenceKind.MOUNTED)
+    mounts = device.finding_details(DiskFindingKind.MOUNTED)
     for uuid, mount_point in records.items():
         was_moved = bool(mounts) and mount_point not in mounts
         # LVM groups the same digits differently.
         if uuid.replace("-", "") == found_uuid.replace("-", "") and not was_moved:
-            return Preparation(
+            return DiskPreparation(
                 uuid=uuid,
                 mount_point=mount_point,
                 thin=signature_type == LVM_SIGNATURE,

@@ -12,16 +12,16 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.core.units import size
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices import commands
 from nasclustergui.machines.block_devices.model import (
     MIN_THIN_BYTES,
     MIN_XFS_BYTES,
     BrickDiskSpec,
     DeviceState,
+    DiskPreparation,
     DiskSurvey,
-    Preparation,
     SurveyedDevice,
 )
 from nasclustergui.machines.block_devices.text import describe_contents, describe_device, thin_lvm_notice
@@ -51,7 +51,7 @@ def missing_packages(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> tupl
     needed: dict[str, str] = {}
     for _device, preparation in _disks_to_prepare(survey, specs):
         needed |= _PACKAGES | (_THIN_PACKAGES if preparation.thin else {})
-    return tuple(package for tool, package in needed.items() if tool not in survey.tools)
+    return tuple(package for tool, package in needed.items() if tool not in survey.installed_tools)
 
 
 def brick_disk_consequences(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> tuple[Consequence, ...]:
@@ -62,7 +62,9 @@ def brick_disk_consequences(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) 
         title = _("Blank disks on {node} are formatted").format(node=survey.node)
         consequences.append(Consequence(Severity.WARN, title, "; ".join(blank)))
     if unfinished := [describe_device(device) for device, _preparation in pending if device.preparation is not None]:
-        title = _("Partly prepared disks on {node} are finished; their files are kept").format(node=survey.node)
+        title = _("Preparation of the partly prepared disks on {node} is resumed; their files are kept").format(
+            node=survey.node
+        )
         consequences.append(Consequence(Severity.INFO, title, "; ".join(unfinished)))
     for _device, preparation in pending:
         if not preparation.in_fstab and (old_source := survey.fstab.get(preparation.mount_point)):
@@ -84,9 +86,9 @@ def check_mount_point(path: str) -> None:
         raise InvalidInput(text, hint=hint, field="mount_point")
 
 
-def resolve_spec(survey: DiskSurvey, spec: BrickDiskSpec) -> tuple[SurveyedDevice, Preparation]:
+def resolve_spec(survey: DiskSurvey, spec: BrickDiskSpec) -> tuple[SurveyedDevice, DiskPreparation]:
     """Return the disk and its preparation, which is new for a blank disk. Raises InvalidInput."""
-    device = survey.find(spec.device)
+    device = survey.require_device(spec.device)
     check_preparable(survey, device)
     check_mount_point(spec.mount_point)
     preparation = device.preparation or _new_preparation(survey, device, spec)
@@ -112,20 +114,20 @@ def check_preparable(survey: DiskSurvey, device: SurveyedDevice) -> None:
     raise InvalidInput(text, hint=hint, field="device")
 
 
-def _new_preparation(survey: DiskSurvey, device: SurveyedDevice, spec: BrickDiskSpec) -> Preparation:
+def _new_preparation(survey: DiskSurvey, device: SurveyedDevice, spec: BrickDiskSpec) -> DiskPreparation:
     if spec.thin and not survey.supports_thin:
         text = _("The kernel of {node} does not support thin LVM (module dm-thin-pool).")
         raise InvalidInput(text.format(node=survey.node), field="thin")
     minimum = MIN_THIN_BYTES if spec.thin else MIN_XFS_BYTES
     if device.size < minimum:
         text = _("{disk} on {node} is smaller than {size}.")
-        raise InvalidInput(text.format(disk=device.path, node=survey.node, size=size(minimum)), field="device")
+        raise InvalidInput(text.format(disk=device.path, node=survey.node, size=format_size(minimum)), field="device")
     # Derived instead of random, so that a rebuilt plan equals the confirmed one. The boot ID makes it unique.
-    seed = "\n".join((device.attachment, device.path, device.serial, spec.mount_point))
-    return Preparation(uuid=str(uuid5(NAMESPACE_URL, seed)), mount_point=spec.mount_point, thin=spec.thin)
+    seed = "\n".join((device.attachment_id, device.path, device.serial, spec.mount_point))
+    return DiskPreparation(uuid=str(uuid5(NAMESPACE_URL, seed)), mount_point=spec.mount_point, thin=spec.thin)
 
 
-def _check_mount_point_is_free(survey: DiskSurvey, spec: BrickDiskSpec, preparation: Preparation) -> None:
+def _check_mount_point_is_free(survey: DiskSurvey, spec: BrickDiskSpec, preparation: DiskPreparation) -> None:
     path = spec.mount_point
     own_source = f"UUID={preparation.uuid}"
     if not preparation.mounted and any(f"{other}/".startswith(f"{path}/") for other in survey.mount_points):
@@ -137,19 +139,21 @@ def _check_mount_point_is_free(survey: DiskSurvey, spec: BrickDiskSpec, preparat
     raise InvalidInput(text.format(path=path, node=survey.node), field="mount_point")
 
 
-def _disks_to_prepare(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[SurveyedDevice, Preparation]]:
+def _disks_to_prepare(
+    survey: DiskSurvey, specs: Sequence[BrickDiskSpec]
+) -> list[tuple[SurveyedDevice, DiskPreparation]]:
     for first, second in combinations(specs, 2):
-        if (device := survey.find(first.device)) == survey.find(second.device):
-            text = _("{disk} on {node} is named twice.").format(disk=device.path, node=survey.node)
+        if (device := survey.require_device(first.device)) == survey.require_device(second.device):
+            text = _("{disk} on {node} is specified twice.").format(disk=device.path, node=survey.node)
             raise InvalidInput(text, field="device")
-        if overlap([first.mount_point], [second.mount_point]):
+        if resources_overlap([first.mount_point], [second.mount_point]):
             text = _("Two disks on {node} cannot share {path}.").format(node=survey.node, path=first.mount_point)
             raise InvalidInput(text, field="mount_point")
     resolved = (resolve_spec(survey, spec) for spec in specs)
     return [(device, preparation) for device, preparation in resolved if device.state is not DeviceState.PREPARED]
 
 
-def _steps(node: str, device: SurveyedDevice, preparation: Preparation) -> Iterator[Step]:
+def _steps(node: str, device: SurveyedDevice, preparation: DiskPreparation) -> Iterator[Step]:
     if not preparation.mounted:
         yield _format_step(node, device, preparation)
     if not preparation.in_fstab:
@@ -158,7 +162,7 @@ def _steps(node: str, device: SurveyedDevice, preparation: Preparation) -> Itera
         yield _mount_step(node, preparation)
 
 
-def _format_step(node: str, device: SurveyedDevice, preparation: Preparation) -> Step:
+def _format_step(node: str, device: SurveyedDevice, preparation: DiskPreparation) -> Step:
     if device.preparation is not None:
         title = _("Finish formatting {disk} if that was interrupted")
     elif preparation.thin:
@@ -168,7 +172,7 @@ def _format_step(node: str, device: SurveyedDevice, preparation: Preparation) ->
     has_filesystem = command_succeeds(
         _("{disk} has the new file system").format(disk=device.path),
         commands.read_uuid(commands.filesystem_device(device, preparation)),
-        output=preparation.uuid,
+        expected_output=preparation.uuid,
     )
     return Step(
         title=title.format(disk=device.path),
@@ -181,29 +185,29 @@ def _format_step(node: str, device: SurveyedDevice, preparation: Preparation) ->
     )
 
 
-def _fstab_step(node: str, preparation: Preparation) -> Step:
+def _fstab_step(node: str, preparation: DiskPreparation) -> Step:
     path = preparation.mount_point
     is_listed = command_succeeds(
         _("/etc/fstab mounts {path} by UUID").format(path=path),
         commands.read_fstab_source(path),
-        output=f"UUID={preparation.uuid}",
+        expected_output=f"UUID={preparation.uuid}",
     )
     return Step(
         title=_("Add {path} to /etc/fstab").format(path=path),
         node=node,
         command=commands.add_to_fstab(preparation),
         driver=DRIVER,
-        undo_text=_("The previous file is kept as {name}").format(name=commands.fstab_backup(preparation)),
+        undo_text=_("The previous file is kept as {name}").format(name=commands.fstab_backup_path(preparation)),
         postconditions=(is_listed,),
     )
 
 
-def _mount_step(node: str, preparation: Preparation) -> Step:
+def _mount_step(node: str, preparation: DiskPreparation) -> Step:
     path = preparation.mount_point
     is_mounted = command_succeeds(
         _("The new file system is mounted at {path}").format(path=path),
         commands.read_mounted_uuid(path),
-        output=preparation.uuid,
+        expected_output=preparation.uuid,
     )
     return Step(
         title=_("Mount {path}").format(path=path),

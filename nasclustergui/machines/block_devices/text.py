@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import (
     LVM_SIGNATURE,
     DeviceState,
-    Evidence,
-    EvidenceKind,
+    DiskFinding,
+    DiskFindingKind,
     SurveyedDevice,
 )
 
@@ -27,13 +27,13 @@ def state_label(state: DeviceState) -> str:
 def describe_device(device: SurveyedDevice) -> str:
     """Return for example "/dev/sdb (3.6 TiB, ST4000NM, serial number ZC1)"."""
     serial = _("serial number {serial}").format(serial=device.serial) if device.serial else _("no serial number")
-    return f"{device.path} ({', '.join(filter(None, (size(device.size), device.model, serial)))})"
+    return f"{device.path} ({', '.join(filter(None, (format_size(device.size), device.model, serial)))})"
 
 
 def describe_contents(device: SurveyedDevice) -> str:
     """List the evidence for the disk's state, without a full stop."""
-    mounts = device.details(EvidenceKind.MOUNTED)
-    findings = (item for item in device.evidence if item.kind is not EvidenceKind.FSTAB or item.detail not in mounts)
+    mounts = device.finding_details(DiskFindingKind.MOUNTED)
+    findings = (item for item in device.findings if item.kind is not DiskFindingKind.FSTAB or item.detail not in mounts)
     return ", ".join(dict.fromkeys(_describe_evidence(finding) for finding in findings))
 
 
@@ -45,21 +45,21 @@ def thin_lvm_notice() -> str:
     return _("If snapshots fill the thin pool, writes to the brick fail. Watch it with “lvs”.")
 
 
-def _describe_evidence(evidence: Evidence) -> str:
-    if evidence.kind is EvidenceKind.SIGNATURE:
+def _describe_evidence(evidence: DiskFinding) -> str:
+    if evidence.kind is DiskFindingKind.SIGNATURE:
         return _describe_signature(evidence.detail.partition(" ")[0])
     return {
-        EvidenceKind.ZEROS: _("no signature, only zeros where sampled"),
-        EvidenceKind.MOUNTED: _("mounted at {name}"),
-        EvidenceKind.SWAP: _("active swap"),
-        EvidenceKind.HOLDER: _("part of {name}"),
-        EvidenceKind.READ_ONLY: _("read-only"),
-        EvidenceKind.FSTAB: _("listed in /etc/fstab for {name}"),
-        EvidenceKind.PARTITION: _("partition {name}"),
-        EvidenceKind.DATA: _("unrecognised data"),
-        EvidenceKind.UNREADABLE: _("{name} cannot be read"),
-        EvidenceKind.MISSING_TOOL: _("{name} is not installed"),
-        EvidenceKind.DUPLICATE: _("same serial number as {name}"),
+        DiskFindingKind.ZEROS: _("no signature, only zeros where sampled"),
+        DiskFindingKind.MOUNTED: _("mounted at {name}"),
+        DiskFindingKind.SWAP: _("active swap"),
+        DiskFindingKind.HOLDER: _("part of {name}"),
+        DiskFindingKind.READ_ONLY: _("read-only"),
+        DiskFindingKind.FSTAB: _("listed in /etc/fstab for {name}"),
+        DiskFindingKind.PARTITION: _("partition {name}"),
+        DiskFindingKind.DATA: _("unrecognised data"),
+        DiskFindingKind.UNREADABLE: _("{name} cannot be read"),
+        DiskFindingKind.MISSING_TOOL: _("{name} is not installed"),
+        DiskFindingKind.DUPLICATE: _("same serial number as {name}"),
     }[evidence.kind].format(name=evidence.detail)
 
 

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING
+
+from nasclustergui import deprecated_names
 
 
 @dataclass(frozen=True)
@@ -40,7 +43,7 @@ KUBERNETES = ClusterService(
 )
 PROMETHEUS = ClusterService("prometheus", "Prometheus", ("prometheus",), stateless=True)
 
-CATALOG = (
+KNOWN_SERVICES = (
     GLUSTERFS,
     ETCD,
     HAPROXY,
@@ -64,7 +67,7 @@ CATALOG = (
 )
 
 
-def service_of(process: str, services: Iterable[ClusterService] = CATALOG) -> ClusterService | None:
+def service_of(process: str, services: Iterable[ClusterService] = KNOWN_SERVICES) -> ClusterService | None:
     """Return the service that a process of this name belongs to."""
     for service in services:
         if any(_matches(process, pattern) for pattern in service.processes):
@@ -76,3 +79,7 @@ def _matches(process: str, pattern: str) -> bool:
     """Like `fnmatchcase`, but without compiling a pattern whose first letter rules it out."""
     first = pattern[:1]
     return (first in "*?[" or process.startswith(first)) and fnmatchcase(process, pattern)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -14,7 +14,7 @@ from nasclustergui.machines.daemons.catalog import ClusterService
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 
 
-class GapKind(StrEnum):
+class CoverageGapKind(StrEnum):
     """The kind of a coverage gap. The values appear in JSON output."""
 
     UNCHECKED_SERVICE = "unchecked-service"
@@ -22,34 +22,34 @@ class GapKind(StrEnum):
 
 
 @dataclass(frozen=True)
-class Gap:
+class CoverageGap:
     """A part of the cluster that exists but is not checked.
 
     Attributes:
-        subject: The node that runs the service, or the member that is missing from the profile.
+        node_name: The node that runs the service, or the member that is missing from the profile.
         reason: Why it is not checked, as a sentence.
-        todo: How to close the gap, as a sentence.
-        blocks: The nodes whose reboot is not approved because of the gap. If empty, the gap is informational.
+        advice: How to close the gap, as a sentence.
+        blocks_reboot_of: The nodes whose reboot is not approved because of the gap. If empty, the gap is informational.
         profile_can_fix: Whether extending the profile closes the gap.
     """
 
-    kind: GapKind
+    kind: CoverageGapKind
     service: ClusterService
-    subject: str
+    node_name: str
     reason: str
-    todo: str = ""
-    blocks: frozenset[str] = frozenset()
+    advice: str = ""
+    blocks_reboot_of: frozenset[str] = frozenset()
     profile_can_fix: bool = False
 
     @property
-    def group(self) -> str:
+    def key_prefix(self) -> str:
         """The first part of its key: "etcd", or "etcd-member" for a missing node."""
-        return self.service.id if self.kind is GapKind.UNCHECKED_SERVICE else f"{self.service.id}-member"
+        return self.service.id if self.kind is CoverageGapKind.UNCHECKED_SERVICE else f"{self.service.id}-member"
 
     @property
     def key(self) -> str:
         """The key under which a dismissal is stored, e.g. "etcd/node1"."""
-        return f"{self.group}/{self.subject}"
+        return f"{self.key_prefix}/{self.node_name}"
 
 
 @dataclass(frozen=True)
@@ -91,29 +91,31 @@ class DaemonInventory:
 
 
 def unchecked_service_gap(
-    service: ClusterService, node: str, reason: str, todo: str = "", *, profile_can_fix: bool = False
-) -> Gap:
+    service: ClusterService, node: str, reason: str, advice: str = "", *, profile_can_fix: bool = False
+) -> CoverageGap:
     """Return the gap for a service that runs on a node of the profile."""
-    return Gap(
-        kind=GapKind.UNCHECKED_SERVICE,
+    return CoverageGap(
+        kind=CoverageGapKind.UNCHECKED_SERVICE,
         service=service,
-        subject=node,
+        node_name=node,
         reason=reason,
-        todo=todo,
-        blocks=frozenset({node}),
+        advice=advice,
+        blocks_reboot_of=frozenset({node}),
         profile_can_fix=profile_can_fix,
     )
 
 
-def missing_node_gap(service: ClusterService, name: str, reason: str, blocks: Iterable[str] = ()) -> Gap:
+def missing_node_gap(
+    service: ClusterService, name: str, reason: str, blocks_reboot_of: Iterable[str] = ()
+) -> CoverageGap:
     """Return the gap for a member of the service that is not in the profile."""
-    return Gap(
-        kind=GapKind.MISSING_NODE,
+    return CoverageGap(
+        kind=CoverageGapKind.MISSING_NODE,
         service=service,
-        subject=name,
+        node_name=name,
         reason=reason,
-        todo=_("Add the missing nodes to the profile."),
-        blocks=frozenset(blocks),
+        advice=_("Add the missing nodes to the profile."),
+        blocks_reboot_of=frozenset(blocks_reboot_of),
         profile_can_fix=True,
     )
 
@@ -121,7 +123,7 @@ def missing_node_gap(service: ClusterService, name: str, reason: str, blocks: It
 def with_container_note(reason: str, daemons: Iterable[Daemon]) -> str:
     """Append a note to the reason if one of the daemons runs in a container."""
     if any(daemon.in_container for daemon in daemons):
-        return join_sentences(reason, _("It runs in a container."))
+        return join_sentences(reason, _("The service runs in a container."))
     return reason
 
 

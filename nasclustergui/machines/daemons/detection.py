@@ -5,37 +5,38 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.profile import Profile
 
 
 @dataclass(frozen=True)
-class Neighbour:
+class DetectedPeer:
     """Another machine that a service lists as a member.
 
     Attributes:
         hosts: Its host names and addresses, as known to the service.
-        confirmed: Whether it is a current member. False if it only appears in a configuration file, which may be
-            outdated.
+        is_current_member: False if it only appears in a configuration file, which may be outdated.
     """
 
     hosts: tuple[str, ...]
-    confirmed: bool = True
+    is_current_member: bool = True
 
 
 @dataclass(frozen=True)
-class Detection:
+class ServiceDetection:
     """What one service reported on one node.
 
     `settings` holds the values needed to extend a profile, without secrets.
     """
 
-    neighbours: tuple[Neighbour, ...] = ()
+    peers: tuple[DetectedPeer, ...] = ()
     settings: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
-class ProfileOffer:
+class ProfileProposal:
     """A profile as extended by a subsystem.
 
     Attributes:
@@ -48,10 +49,14 @@ class ProfileOffer:
     notes: tuple[str, ...] = ()
 
 
-def is_local(host: str) -> bool:
+def is_loopback_or_wildcard(host: str) -> bool:
     """Return whether the host is a loopback or wildcard address, and so doesn't identify another machine."""
     try:
         address = ip_address(host)
     except ValueError:
         return host == "localhost"
     return address.is_loopback or address.is_unspecified
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -6,15 +6,17 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
+from nasclustergui.core.stored import stored_as
 
 
+@stored_as(process_name="process", service_id="service")
 @dataclass(frozen=True)
 class Daemon:
     """A running cluster daemon, including its forked workers.
 
     Attributes:
-        service: ID of its `ClusterService`, e.g. "etcd".
-        process: Its name in the process list, e.g. "ceph-osd".
+        service_id: ID of its `ClusterService`, e.g. "etcd".
+        process_name: Its name in the process list, e.g. "ceph-osd".
         pid: PID of its main process.
         unit: Its systemd service, e.g. "etcd.service". Empty for a kernel thread, in a container, and for a process
             started from a login session or by cron.
@@ -23,8 +25,8 @@ class Daemon:
         kernel_thread: Whether it is a kernel thread.
     """
 
-    service: str
-    process: str
+    service_id: str
+    process_name: str
     pid: int = 0
     unit: str = ""
     in_container: bool = False
@@ -32,24 +34,25 @@ class Daemon:
     kernel_thread: bool = False
 
 
+@stored_as(listening_ports="ports")
 @dataclass(frozen=True)
 class NodeDaemons:
     """The result of scanning one node.
 
     Attributes:
-        ports: Listening TCP ports, in ascending order.
+        listening_ports: Listening TCP ports, in ascending order.
         addresses: Global IP addresses, excluding those of container bridges.
         error: Why the scan failed, as a sentence. If set, the other fields are empty.
     """
 
     daemons: tuple[Daemon, ...] = ()
-    ports: tuple[int, ...] = ()
+    listening_ports: tuple[int, ...] = ()
     addresses: tuple[str, ...] = ()
     error: str = ""
 
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""
-        return tuple(daemon for daemon in self.daemons if daemon.service == service)
+        return tuple(daemon for daemon in self.daemons if daemon.service_id == service)
 
 
 if not TYPE_CHECKING:

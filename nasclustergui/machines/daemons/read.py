@@ -9,8 +9,8 @@ from functools import lru_cache
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
-from nasclustergui.machines.addresses import OWN_INTERFACES
-from nasclustergui.machines.daemons.catalog import CATALOG, ClusterService, service_of
+from nasclustergui.machines.addresses import NODE_INTERFACES_SCRIPT
+from nasclustergui.machines.daemons.catalog import KNOWN_SERVICES, ClusterService, service_of
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.machines.scripts import shell, unexpected_output_error
 from nasclustergui.remote.node import Node
@@ -35,7 +35,7 @@ for table in /proc/net/tcp /proc/net/tcp6; do
 done
 OWN_INTERFACES 2>/dev/null
 echo @end
-""".replace("OWN_INTERFACES", OWN_INTERFACES)
+""".replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
 _PROCESS_LINE = re.compile(r"/proc/(\d+)/(status|cgroup):([^:]*):\s*(.*)")
 _PORT_LINE = re.compile(r"@port ([0-9A-F]{4})")
 _ADDRESS_LINE = re.compile(r"\d+: (\S+)\s+inet6? ([0-9a-f.:]+)[/ ].*")
@@ -62,23 +62,25 @@ class _Process:
         return len(self.status.get("NSpid", "").split())
 
 
-def scan_command(services: Sequence[ClusterService] = CATALOG) -> Command:
+def scan_command(services: Sequence[ClusterService] = KNOWN_SERVICES) -> Command:
     """Return the command that lists the processes of these services. It needs no root unless /proc hides them."""
     names = (process for service in services for process in service.processes)
     pattern = "|".join(name.replace(".", "[.]").replace("*", ".*") for name in names)
-    return replace(shell(_SCRIPT, pattern, timeout=TIMEOUT), root=False, recorded=False, only_reads=True)
+    return replace(
+        shell(_SCRIPT, pattern, timeout=TIMEOUT), needs_root=False, include_in_recording=False, read_only=True
+    )
 
 
-def read_daemons(node: Node, job: Job, services: Sequence[ClusterService] = CATALOG) -> NodeDaemons:
+def read_daemons(node: Node, job: Job, services: Sequence[ClusterService] = KNOWN_SERVICES) -> NodeDaemons:
     """Scan one node. Raises NodeError, UnexpectedOutput or Cancelled."""
     command = scan_command(services)
     result = node.run(command, job)
     if result.stdout.strip() == _HIDDEN:  # /proc is mounted with hidepid
-        result = node.run(replace(command, root=True), job)
+        result = node.run(replace(command, needs_root=True), job)
     return _parse_scan_cached(node.name, result, tuple(services))
 
 
-def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = CATALOG) -> NodeDaemons:
+def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = KNOWN_SERVICES) -> NodeDaemons:
     """Parse the output of `scan_command`. Raises UnexpectedOutput if it is incomplete."""
     lines = result.stdout.splitlines()
     processes: dict[int, _Process] = {}
@@ -101,7 +103,7 @@ def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = C
     if result.status or lines[-1:] != ["@end"] or 1 not in processes:
         raise unexpected_output_error(node, result)
     return NodeDaemons(
-        daemons=_find_daemons(processes, services), ports=tuple(sorted(ports)), addresses=tuple(addresses)
+        daemons=_find_daemons(processes, services), listening_ports=tuple(sorted(ports)), addresses=tuple(addresses)
     )
 
 
@@ -123,8 +125,8 @@ def _find_daemons(processes: dict[int, _Process], services: Sequence[ClusterServ
         in_container = own_namespace or bool(container_id) or any(map(_CONTAINER_GROUP.search, paths))
         unit = "" if in_container else _systemd_unit(process)
         daemon = Daemon(
-            service=service.id,
-            process=name,
+            service_id=service.id,
+            process_name=name,
             pid=pid,
             unit=unit,
             in_container=in_container,

@@ -22,7 +22,7 @@ class VersionComparison:
     """The versions of one program, each mapped to the nodes that have it. The version "" means not installed."""
 
     name: str
-    nodes: Mapping[str, tuple[str, ...]]
+    nodes_by_version: Mapping[str, tuple[str, ...]]
 
     @property
     def differs(self) -> bool:
@@ -30,7 +30,7 @@ class VersionComparison:
 
         Nodes without the program don't count, as they may have other roles.
         """
-        return len([version for version in self.nodes if version]) > 1
+        return len([version for version in self.nodes_by_version if version]) > 1
 
 
 def compare_versions(facts: Mapping[str, MachineFacts]) -> tuple[VersionComparison, ...]:
@@ -41,7 +41,7 @@ def compare_versions(facts: Mapping[str, MachineFacts]) -> tuple[VersionComparis
 
 
 def _installed_versions(software: Software) -> dict[str, str]:
-    return {SYSTEM: software.system, KERNEL: software.kernel, **software.packages}
+    return {SYSTEM: software.os_name, KERNEL: software.kernel, **software.packages}
 
 
 def _compare_program(name: str, by_node: Mapping[str, Mapping[str, str]]) -> VersionComparison:
@@ -75,19 +75,19 @@ def _kernel_flavour(release: str) -> str:
 
 @dataclass(frozen=True)
 class ClockSkew:
-    """The offset of a clock from the median, in `seconds` (positive: ahead) ± `uncertainty`.
+    """The offset of a clock from the median, in `seconds_ahead` (positive: ahead) ± `uncertainty`.
 
     `name` is a node or WORKSTATION.
     """
 
     name: str
-    seconds: float
+    seconds_ahead: float
     uncertainty: float
 
     @property
     def is_excessive(self) -> bool:
         """Whether the offset exceeds MAX_SKEW_SECONDS even after subtracting the measurement error."""
-        return abs(self.seconds) - self.uncertainty > MAX_SKEW_SECONDS
+        return abs(self.seconds_ahead) - self.uncertainty > MAX_SKEW_SECONDS
 
 
 def clock_skews(clocks: Mapping[str, ClockOffset]) -> tuple[ClockSkew, ...]:

@@ -6,27 +6,29 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.core.stored import stored_as
-from nasclustergui.machines.details.smart import Smart
+from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.joining.model import ClockOffset
 
 
+@stored_as(critical_celsius="critical")
 @dataclass(frozen=True)
 class Sensor:
-    """An hwmon temperature sensor, in °C. `critical` is the limit reported by the chip."""
+    """An hwmon temperature sensor, in °C. `critical_celsius` is the limit reported by the chip."""
 
     chip: str
     label: str
     celsius: float
-    critical: float | None = None
+    critical_celsius: float | None = None
 
 
+@stored_as(virtualization="virtual")
 @dataclass(frozen=True)
 class Hardware:
     """Hardware information from the firmware and the kernel.
 
     Attributes:
         vendor, product, serial, board, bios, bios_date: From DMI; "" if unavailable.
-        virtual: "kvm", "lxc" etc., "none" for bare metal, or "" if unknown.
+        virtualization: "kvm", "lxc" etc., "none" for bare metal, or "" if unknown.
         cpu: CPU model name.
         sockets, cores, threads: Totals for the machine.
         memory, swap: Sizes in bytes.
@@ -39,7 +41,7 @@ class Hardware:
     board: str = ""
     bios: str = ""
     bios_date: str = ""
-    virtual: str = ""
+    virtualization: str = ""
     cpu: str = ""
     sockets: int | None = None
     cores: int | None = None
@@ -51,6 +53,7 @@ class Hardware:
     sensors: tuple[Sensor, ...] = ()
 
 
+@stored_as(stacked_device_types="layers")
 @dataclass(frozen=True)
 class BlockDevice:
     """A whole disk, including its partitions and the devices stacked on it.
@@ -60,7 +63,7 @@ class BlockDevice:
         transport: "sata", "nvme", "usb" etc., or "".
         rotating: Whether it is a spinning disk; None if unknown.
         mounts: Mount points on the disk, its partitions and the devices stacked on them.
-        layers: Types of the stacked devices, e.g. "part", "lvm", "raid1", "crypt".
+        stacked_device_types: Types of the stacked devices, e.g. "part", "lvm", "raid1", "crypt".
     """
 
     path: str
@@ -72,7 +75,7 @@ class BlockDevice:
     read_only: bool = False
     state: str = ""
     mounts: tuple[str, ...] = ()
-    layers: tuple[str, ...] = ()
+    stacked_device_types: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -114,6 +117,7 @@ class RaidArray:
     progress: str = ""
 
 
+@stored_as(tx_bytes="sent", rx_bytes="received", speed_mbps="speed")
 @dataclass(frozen=True)
 class NetworkInterface:
     """A network interface.
@@ -123,7 +127,7 @@ class NetworkInterface:
         up: Its operational state; None if the kernel doesn't know.
         carrier: Whether a link is detected.
         addresses: In CIDR notation, e.g. "10.77.0.11/24".
-        speed: In Mbit/s.
+        speed_mbps: In Mbit/s.
         master: The bond or bridge that it belongs to.
         errors, dropped: Packets since boot, in both directions.
         received, sent: Bytes since boot.
@@ -136,38 +140,39 @@ class NetworkInterface:
     mtu: int | None = None
     mac: str = ""
     addresses: tuple[str, ...] = ()
-    speed: int | None = None
+    speed_mbps: int | None = None
     duplex: str = ""
     driver: str = ""
     master: str = ""
     errors: int | None = None
     dropped: int | None = None
-    received: int | None = None
-    sent: int | None = None
+    rx_bytes: int | None = None
+    tx_bytes: int | None = None
 
 
+@stored_as(active_slave="active")
 @dataclass(frozen=True)
 class Bond:
     """A bond from /proc/net/bonding.
 
     Attributes:
-        active: The currently active member interface, if the mode has one.
+        active_slave: The currently active member interface, if the mode has one.
         slaves: The link state of each member interface, "up" or "down".
     """
 
     name: str
     mode: str
-    active: str = ""
+    active_slave: str = ""
     slaves: Mapping[str, str] = field(default_factory=dict)
 
 
-@stored_as(outdated_programs="replaced")
+@stored_as(reboot_required_by="reboot_for", reboot_required="reboot", os_name="system", outdated_programs="replaced")
 @dataclass(frozen=True)
 class Software:
     """The installed and running software.
 
     Attributes:
-        system: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
+        os_name: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
         kernel: Release of the running kernel.
         kernel_version: Package version of the running kernel.
         kernels: Installed kernel releases.
@@ -175,11 +180,11 @@ class Software:
         packages: Installed versions of the packages relevant to a NAS.
         outdated_programs: Running programs whose executable has been replaced, so that they need a restart.
         failed_units: Failed systemd units; None if unknown.
-        reboot: Whether the system requests a reboot.
-        reboot_for: The packages that request it.
+        reboot_required: Whether the system requests a reboot.
+        reboot_required_by: The packages that request it.
     """
 
-    system: str = ""
+    os_name: str = ""
     hostname: str = ""
     kernel: str = ""
     kernel_version: str = ""
@@ -188,8 +193,8 @@ class Software:
     packages: Mapping[str, str] = field(default_factory=dict)
     outdated_programs: tuple[str, ...] = ()
     failed_units: tuple[str, ...] | None = None
-    reboot: bool = False
-    reboot_for: tuple[str, ...] = ()
+    reboot_required: bool = False
+    reboot_required_by: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -203,72 +208,78 @@ class TimeSync:
     offset: float | None = None
 
 
+@stored_as(unreadable_sections="missing", time_sync="time", raid_arrays="arrays", filesystems="mounted")
 @dataclass(frozen=True)
 class MachineFacts:
     """All details of a machine except SMART data and updates.
 
     Attributes:
-        mounted: The mounted local file systems; None if unknown.
-        arrays: MD RAID arrays and ZFS pools.
-        time: The state of time synchronisation.
-        missing: The names of the sections that could not be read.
+        filesystems: The mounted local file systems; None if unknown.
+        raid_arrays: MD RAID arrays and ZFS pools.
+        time_sync: The state of time synchronisation.
+        unreadable_sections: The names of the sections that could not be read.
     """
 
     hardware: Hardware = Hardware()
     devices: tuple[BlockDevice, ...] | None = None
-    mounted: tuple[MountedFileSystem, ...] | None = None
-    arrays: tuple[RaidArray, ...] = ()
+    filesystems: tuple[MountedFileSystem, ...] | None = None
+    raid_arrays: tuple[RaidArray, ...] = ()
     interfaces: tuple[NetworkInterface, ...] | None = None
     bonds: tuple[Bond, ...] = ()
     gateways: tuple[str, ...] = ()
     software: Software = Software()
-    time: TimeSync = TimeSync()
-    missing: tuple[str, ...] = ()
+    time_sync: TimeSync = TimeSync()
+    unreadable_sections: tuple[str, ...] = ()
 
 
+@stored_as(available_version="offered", installed_version="installed")
 @dataclass(frozen=True)
 class PackageUpdate:
     """A package that would be upgraded.
 
     Attributes:
-        installed: The installed version; "" for a new dependency.
-        offered: The available version.
+        installed_version: The installed version; "" for a new dependency.
+        available_version: The available version.
         security: Whether it is a security update.
     """
 
     package: str
-    installed: str
-    offered: str
+    installed_version: str
+    available_version: str
     security: bool
 
 
-@stored_as(held_back="held", queried_at="now", services_to_restart="restart")
+@stored_as(held_back_count="held", package_lists_fetched_at="lists_at", queried_at="now", services_to_restart="restart")
 @dataclass(frozen=True)
 class AvailableUpdates:
     """What `apt-get -s upgrade` would do, based on the machine's current package lists.
 
     Attributes:
         updates: None if apt failed, in which case `error` gives the reason.
-        held_back: Number of packages that are held back.
-        lists_at: When the package lists were fetched (Unix time on the node); None if there are none.
+        held_back_count: Number of packages that are held back.
+        package_lists_fetched_at: When the package lists were fetched (Unix time on the node); None if there are none.
         queried_at: When the query ran (Unix time on the node).
         services_to_restart: Services that needrestart lists; None if needrestart is not installed.
     """
 
     updates: tuple[PackageUpdate, ...] | None = None
-    held_back: int = 0
-    lists_at: float | None = None
+    held_back_count: int = 0
+    package_lists_fetched_at: float | None = None
     queried_at: float | None = None
     error: str = ""
     services_to_restart: tuple[str, ...] | None = None
 
     @property
-    def lists_age(self) -> float | None:
+    def package_lists_age(self) -> float | None:
         """Age of the package lists in seconds, by the node's own clock."""
-        return None if self.lists_at is None or self.queried_at is None else max(0.0, self.queried_at - self.lists_at)
+        return (
+            None
+            if self.package_lists_fetched_at is None or self.queried_at is None
+            else max(0.0, self.queried_at - self.package_lists_fetched_at)
+        )
 
     @property
-    def security(self) -> int | None:
+    def security_count(self) -> int | None:
         """The number of security updates."""
         return None if self.updates is None else sum(update.security for update in self.updates)
 
@@ -280,12 +291,14 @@ class MachineDetails:
     Each part comes with the workstation's Unix time of its reading, and is None if it was not read in this session.
 
     Attributes:
-        error: Why the latest reading failed, as one sentence. Older values are kept.
+        error: Why the latest reading of the facts or the clock failed, as one sentence. Older values are kept.
+        smart_error: The same for the SMART data.
+        updates_error: The same for the available updates.
     """
 
     facts: MachineFacts | None = None
     facts_at: float | None = None
-    smart: tuple[Smart, ...] | None = None
+    smart: tuple[SmartData, ...] | None = None
     smart_at: float | None = None
     updates: AvailableUpdates | None = None
     updates_at: float | None = None
@@ -293,3 +306,5 @@ class MachineDetails:
     clock_at: float | None = None
     error: str = ""
     hint: str = ""
+    smart_error: str = ""
+    updates_error: str = ""

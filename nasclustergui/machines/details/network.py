@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from ipaddress import ip_interface
 
 from nasclustergui.machines.details.model import Bond, NetworkInterface
-from nasclustergui.machines.details.sections import Row, as_count, json_rows, text_of
+from nasclustergui.machines.details.sections import JsonRow, as_count, json_rows, text_of
 
 
 def parse_interfaces(address: str, links: str) -> tuple[NetworkInterface, ...]:
@@ -19,7 +19,7 @@ def parse_interfaces(address: str, links: str) -> tuple[NetworkInterface, ...]:
     return tuple(_parse_interface(row, link_details.get(text_of(row, "ifname"), ["", "", "", ""])) for row in rows)
 
 
-def _parse_interface(row: Row, link: list[str]) -> NetworkInterface:
+def _parse_interface(row: JsonRow, link: list[str]) -> NetworkInterface:
     speed, duplex, driver, carrier = link
     info = row.get("linkinfo")
     duplex = "" if duplex == "unknown" else duplex
@@ -31,31 +31,31 @@ def _parse_interface(row: Row, link: list[str]) -> NetworkInterface:
         mtu=as_count(row.get("mtu")),
         mac=text_of(row, "address"),
         addresses=tuple(_addresses(row)),
-        speed=as_count(speed) or None,  # an unknown speed is reported as -1, or as 0 by some drivers
+        speed_mbps=as_count(speed) or None,  # an unknown speed is reported as -1, or as 0 by some drivers
         duplex=duplex,
         driver=driver,
         master=text_of(row, "master"),
         errors=_rx_tx_total(row, "errors"),
         dropped=_rx_tx_total(row, "dropped"),
-        received=_counter(row, "rx", "bytes"),
-        sent=_counter(row, "tx", "bytes"),
+        rx_bytes=_counter(row, "rx", "bytes"),
+        tx_bytes=_counter(row, "tx", "bytes"),
     )
 
 
-def _addresses(row: Row) -> Iterator[str]:
+def _addresses(row: JsonRow) -> Iterator[str]:
     entries = row.get("addr_info")
     for entry in entries if isinstance(entries, list) else ():
         if isinstance(entry, dict) and text_of(entry, "local") and entry.get("scope") != "link":
             yield f"{text_of(entry, 'local')}/{as_count(entry.get('prefixlen'))}"
 
 
-def _counter(row: Row, direction: str, name: str) -> int | None:
+def _counter(row: JsonRow, direction: str, name: str) -> int | None:
     stats = row.get("stats64") or row.get("stats")
     side = stats.get(direction) if isinstance(stats, dict) else None
     return as_count(side.get(name)) if isinstance(side, dict) else None
 
 
-def _rx_tx_total(row: Row, name: str) -> int | None:
+def _rx_tx_total(row: JsonRow, name: str) -> int | None:
     counts = [_counter(row, direction, name) for direction in ("rx", "tx")]
     return None if None in counts else sum(count for count in counts if count is not None)
 

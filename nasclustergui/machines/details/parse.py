@@ -22,8 +22,15 @@ from nasclustergui.machines.details.model import (
     Software,
     TimeSync,
 )
-from nasclustergui.machines.details.sections import Row, as_count, json_rows, parse_key_values, split_sections, text_of
-from nasclustergui.machines.details.smart import Smart, SmartUnavailable, parse_smart
+from nasclustergui.machines.details.sections import (
+    JsonRow,
+    as_count,
+    json_rows,
+    parse_key_values,
+    split_sections,
+    text_of,
+)
+from nasclustergui.machines.details.smart import SmartData, SmartUnavailable, parse_smart
 from nasclustergui.machines.fstab import unescape_mount_path
 
 T = TypeVar("T")
@@ -57,16 +64,16 @@ def parse_facts(node: str, result: Result) -> MachineFacts:
     return MachineFacts(
         hardware=_parse_hardware(sections),
         devices=parse_section("lsblk", lambda: parse_devices(sections["lsblk"]), default=None),
-        mounted=parse_section("df", lambda: parse_mounted(sections["df"], sections["mounts"]), default=None),
-        arrays=(*parse_mdstat(sections["mdstat"]), *parse_pools(sections["zpool"])),
+        filesystems=parse_section("df", lambda: parse_mounted(sections["df"], sections["mounts"]), default=None),
+        raid_arrays=(*parse_mdstat(sections["mdstat"]), *parse_pools(sections["zpool"])),
         interfaces=parse_section(
             "address", lambda: network.parse_interfaces(sections["address"], sections["links"]), default=None
         ),
         bonds=network.parse_bonds(sections["bonds"]),
         gateways=parse_section("route", lambda: network.parse_gateways(sections["route"]), default=()),
         software=_parse_software(sections),
-        time=_parse_time_sync(sections),
-        missing=tuple(missing),
+        time_sync=_parse_time_sync(sections),
+        unreadable_sections=tuple(missing),
     )
 
 
@@ -84,7 +91,7 @@ def _parse_hardware(sections: Mapping[str, str]) -> Hardware:
     counted = [(as_count(row[0]), as_count(row[1])) for row in ecc if len(row) == 2]
     return Hardware(
         **{field: dmi.get(name, "") for field, name in (_DMI_FILES | _BIOS_FILES).items()},
-        virtual=sections.get("virt", "").strip(),
+        virtualization=sections.get("virt", "").strip(),
         cpu=cpu.get("Model name", ""),
         sockets=sockets,
         cores=sockets * per_socket if sockets and per_socket else None,
@@ -142,7 +149,7 @@ def _parse_software(sections: Mapping[str, str]) -> Software:
     reboot = sections.get("reboot", "").split()
     package_version = _KERNEL_PACKAGE_VERSION.search(kernel_build)
     return Software(
-        system=os_name,
+        os_name=os_name,
         hostname=hostname,
         kernel=kernel_release,
         kernel_version=package_version.group(1) if package_version else "",
@@ -151,8 +158,8 @@ def _parse_software(sections: Mapping[str, str]) -> Software:
         packages={name: version for name, version in installed.items() if not name.startswith("linux-image-")},
         outdated_programs=tuple(dict.fromkeys(sections.get("replaced", "").split())),
         failed_units=_parse_failed_units(sections.get("units", "")),
-        reboot="required" in reboot,
-        reboot_for=tuple(dict.fromkeys(word for word in reboot if word != "required")),
+        reboot_required="required" in reboot,
+        reboot_required_by=tuple(dict.fromkeys(word for word in reboot if word != "required")),
     )
 
 
@@ -189,11 +196,11 @@ def _parse_time_sync(sections: Mapping[str, str]) -> TimeSync:
     )
 
 
-def parse_smart_report(node: str, result: Result) -> tuple[Smart, ...]:
+def parse_smart_report(node: str, result: Result) -> tuple[SmartData, ...]:
     """Parse the output of SMART_SCRIPT. Raises UnexpectedOutput if it is truncated."""
     sections = split_sections(node, result)
     if any(name == "not-installed" for name, _text in sections):
-        return (Smart("", SmartUnavailable.NOT_INSTALLED),)
+        return (SmartData("", SmartUnavailable.NOT_INSTALLED),)
     outputs = ((name.removeprefix("smart "), text) for name, text in sections if name.startswith("smart "))
     return tuple(parse_smart(device, text) for device, text in outputs)
 
@@ -212,7 +219,7 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
     text = sections.get("upgrade", "")
     summary = _APT_SUMMARY.search(text)
     restart = _parse_needrestart(sections.get("needrestart", ""))
-    unknown = AvailableUpdates(lists_at=lists_at, queried_at=now, services_to_restart=restart)
+    unknown = AvailableUpdates(package_lists_fetched_at=lists_at, queried_at=now, services_to_restart=restart)
     if summary is None:  # truncated output, interrupted dpkg or no apt
         error = next((line for line in text.splitlines() if line.startswith("E: ")), "")
         return replace(unknown, error=error.removeprefix("E: "))
@@ -224,7 +231,7 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
     )
     if len(updates) != upgraded + newly_installed:
         return unknown
-    return replace(unknown, updates=updates, held_back=held_back)
+    return replace(unknown, updates=updates, held_back_count=held_back)
 
 
 def _parse_needrestart(text: str) -> tuple[str, ...] | None:
@@ -242,7 +249,7 @@ def parse_devices(text: str) -> tuple[BlockDevice, ...]:
     return tuple(_parse_device(row) for row in disks)
 
 
-def _parse_device(row: Row) -> BlockDevice:
+def _parse_device(row: JsonRow) -> BlockDevice:
     descendants = list(_descendants(row, depth=0))
     mounts = [mount for device in (row, *descendants) for mount in _mount_points(device)]
     path, model, serial, bus, state = (text_of(row, key) for key in ("path", "model", "serial", "tran", "state"))
@@ -261,11 +268,11 @@ def _parse_device(row: Row) -> BlockDevice:
         read_only=read_only,
         state=state,
         mounts=tuple(mounted),
-        layers=tuple(kinds),
+        stacked_device_types=tuple(kinds),
     )
 
 
-def _descendants(row: Row, depth: int) -> Iterator[Row]:
+def _descendants(row: JsonRow, depth: int) -> Iterator[JsonRow]:
     children = row.get("children")
     for child in children if isinstance(children, list) and depth < 20 else ():
         if isinstance(child, dict):
@@ -273,7 +280,7 @@ def _descendants(row: Row, depth: int) -> Iterator[Row]:
             yield from _descendants(child, depth + 1)
 
 
-def _mount_points(row: Row) -> list[str]:
+def _mount_points(row: JsonRow) -> list[str]:
     several = row.get("mountpoints")
     mount_points = several if isinstance(several, list) else [row.get("mountpoint")]
     return [mount for mount in mount_points if isinstance(mount, str) and mount]

@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.core.clock import collect_response_times, wall_time
+from nasclustergui.core.clock import collect_response_timestamps, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.details import parse, scripts
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.joining.read import measure_clock
@@ -27,7 +27,7 @@ class MachineInspector:
         self._lock = threading.Lock()
         self._details: dict[str, MachineDetails] = {}
 
-    def latest(self, name: str) -> MachineDetails | None:
+    def cached_details(self, name: str) -> MachineDetails | None:
         """Return the node's cached details, however old, or None. Does no I/O."""
         with self._lock:
             return self._details.get(name)
@@ -42,7 +42,7 @@ class MachineInspector:
         self.read_clock(name, job)
 
     def read_clock(self, name: str, job: Job) -> None:
-        self._read_and_store(name, "clock", lambda node: measure_clock(node, job), error="", hint="")
+        self._read_and_store(name, "clock", lambda node: measure_clock(node, job))
 
     def read_smart(self, name: str, job: Job) -> None:
         """Read the SMART data of all disks, without waking disks in standby."""
@@ -50,7 +50,7 @@ class MachineInspector:
 
     def read_updates(self, name: str, job: Job, force: bool = False) -> None:
         """Read the available updates, unless a recent result is cached and `force` is not set."""
-        cached = self.latest(name)
+        cached = self.cached_details(name)
         if force or not cached or not cached.updates_at or wall_time() - cached.updates_at >= UPDATES_MAX_AGE:
             self._read_and_store(
                 name, "updates", lambda node: parse.parse_updates(name, node.run(scripts.UPDATES, job))
@@ -63,19 +63,29 @@ class MachineInspector:
             self.read_facts(name, inner)
             self.read_smart(name, inner)
 
-        gather({name: partial(read_node, name) for name in names}, job)
+        gather_outcomes({name: partial(read_node, name) for name in names}, job)
 
-    def _read_and_store(self, name: str, part: str, read: Callable[[Node], object], **extra_fields: object) -> None:
+    def _read_and_store(self, name: str, part: str, read: Callable[[Node], object]) -> None:
         """Run a read and store its result and time, or its error. `part` names a field of `MachineDetails`."""
         try:
-            with collect_response_times() as read_times:  # Filled only while a recording is played back.
+            with collect_response_timestamps() as read_times:  # Filled only while a recording is played back.
                 value = read(self._nodes[name])
         except NasError as error:
-            self._store(name, error=str(error), hint=error.hint)
+            self._store(name, **_error_fields(part, message=str(error), hint=error.hint))
             raise
-        self._store(name, **{part: value, f"{part}_at": min(read_times, default=wall_time())}, **extra_fields)
+        result = {part: value, f"{part}_at": min(read_times, default=wall_time())}
+        self._store(name, **result, **_error_fields(part, message="", hint=""))
 
     def _store(self, name: str, **parts: object) -> None:
         with self._lock:
             cached = self._details.get(name, MachineDetails())
             self._details[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names
+
+
+def _error_fields(part: str, message: str, hint: str) -> dict[str, str]:
+    """Return the fields of `MachineDetails` that hold the error of this part."""
+    if part == "smart":
+        return {"smart_error": message}
+    if part == "updates":
+        return {"updates_error": message}
+    return {"error": message, "hint": hint}

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.machines.scripts import unexpected_output_error
 
 SECTION_MARKER = "@@"
-Row = Mapping[str, Any]
+JsonRow = Mapping[str, Any]
 
 
 def split_sections(node: str, result: Result) -> list[tuple[str, str]]:
@@ -30,7 +30,7 @@ def split_sections(node: str, result: Result) -> list[tuple[str, str]]:
     return [(name, "\n".join(lines).strip("\n")) for name, lines in parsed[:-1]]
 
 
-def json_rows(text: str, key: str = "") -> list[Row]:
+def json_rows(text: str, key: str = "") -> list[JsonRow]:
     """Return the objects of a JSON list, or of the list stored under `key`. Raises ValueError."""
     try:
         data = json.loads(text)
@@ -60,7 +60,7 @@ def as_count(value: object) -> int | None:
     return parsed if parsed >= 0 else None
 
 
-def text_of(row: Row, key: str) -> str:
+def text_of(row: JsonRow, key: str) -> str:
     """Return the string stored under `key`, or "" for any other type."""
     return as_text(row.get(key))
 
@@ -74,7 +74,7 @@ def get_nested(data: object, *names: str) -> Any:
     return data
 
 
-def as_rows(value: object) -> list[Row]:
+def as_rows(value: object) -> list[JsonRow]:
     """Return the objects in a list, or an empty list for any other type."""
     return [row for row in value if isinstance(row, dict)] if isinstance(value, list) else []
 

@@ -10,7 +10,7 @@ from enum import StrEnum
 from typing import Any
 
 from nasclustergui.core.stored import stored_as
-from nasclustergui.machines.details.sections import Row, as_bounded_int, as_rows, as_text, get_nested
+from nasclustergui.machines.details.sections import JsonRow, as_bounded_int, as_rows, as_text, get_nested
 
 WORN_PERCENT = 90
 NVME_TEMPERATURE_BIT = 2  # the temperature bit of NVMe's critical warning
@@ -53,14 +53,14 @@ class SmartUnavailable(StrEnum):
 
 class DiskHealth(StrEnum):
     GOOD = "good"
-    WATCH = "watch"
+    WARNING = "watch"
     FAILING = "failing"
     UNKNOWN = "unknown"
 
 
 @stored_as(unavailable_reason="silence", uncertain_counters="doubted", logged_errors="logged", smartctl_message="said")
 @dataclass(frozen=True)
-class Smart:
+class SmartData:
     """The SMART data of one disk. A count is None if the disk has no such counter.
 
     Attributes:
@@ -108,7 +108,7 @@ class Smart:
         if (self.passed is False and not only_hot) or (self.critical or 0) & ~NVME_TEMPERATURE_BIT:
             return DiskHealth.FAILING
         if self.has_io_errors or self.reallocated or self.uncertain_counters or self.at_limit or self._is_worn:
-            return DiskHealth.WATCH
+            return DiskHealth.WARNING
         return DiskHealth.GOOD if self.passed and not self.unavailable_reason else DiskHealth.UNKNOWN
 
     @property
@@ -127,22 +127,22 @@ class Smart:
         return (self.wear is not None and self.wear >= WORN_PERCENT) or spare_low or bool(self.critical)
 
 
-def parse_smart(device: str, output: str) -> Smart:
+def parse_smart(device: str, output: str) -> SmartData:
     """Parse `smartctl --json -i -H -A -l error` for one disk (smartmontools 7.0 or later). Never raises.
 
     The format follows https://www.smartmontools.org and the `smartctl --json=c` output of real disks.
     """
     if not output.strip():
-        return Smart(device, SmartUnavailable.NO_ANSWER)
+        return SmartData(device, SmartUnavailable.NO_ANSWER)
     try:
         data = json.loads(output)
     except (ValueError, RecursionError):
         return _from_plain_output(device, output)
     if not isinstance(data, dict) or not isinstance(data.get("smartctl"), dict):
-        return Smart(device, SmartUnavailable.UNREADABLE, smartctl_message=output[:300])
+        return SmartData(device, SmartUnavailable.UNREADABLE, smartctl_message=output[:300])
     messages = " ".join(as_text(row.get("string")) for row in as_rows(get_nested(data, "smartctl", "messages")))
     passed = get_nested(data, "smart_status", "passed")
-    smart = Smart(
+    smart = SmartData(
         device,
         model=as_text(data.get("model_name") or data.get("scsi_model_name") or data.get("product")),
         serial=as_text(data.get("serial_number")),
@@ -161,17 +161,17 @@ def parse_smart(device: str, output: str) -> Smart:
     return replace(full, unavailable_reason=_unavailable_reason(full, data, messages))
 
 
-def _from_plain_output(device: str, output: str) -> Smart:
+def _from_plain_output(device: str, output: str) -> SmartData:
     lowercase = output.lower()
     reason = SmartUnavailable.UNREADABLE
     if re.search("invalid argument|(unrecognized|unknown|invalid) option", lowercase):
         reason = SmartUnavailable.TOO_OLD
     elif "permission denied" in lowercase:
         reason = SmartUnavailable.NO_PERMISSION
-    return Smart(device, reason, smartctl_message=output[:300])
+    return SmartData(device, reason, smartctl_message=output[:300])
 
 
-def _unavailable_reason(smart: Smart, data: Mapping[str, Any], messages: str) -> SmartUnavailable:
+def _unavailable_reason(smart: SmartData, data: Mapping[str, Any], messages: str) -> SmartUnavailable:
     """Return why the disk has no self-assessment, or NONE if it has one."""
     if smart.passed is not None:
         return SmartUnavailable.NONE
@@ -223,7 +223,7 @@ def _scsi_fields(data: Mapping[str, Any]) -> dict[str, int | None]:
 
 
 def _ata_fields(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the `Smart` fields of a SATA disk.
+    """Return the `SmartData` fields of a SATA disk.
 
     The meaning of attributes 5, 197 and 198 depends on the model, so smartctl's name for them is checked.
     """
@@ -252,7 +252,7 @@ def _ata_fields(data: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def _sector_count(row: Row | None, names: set[str]) -> int | None:
+def _sector_count(row: JsonRow | None, names: set[str]) -> int | None:
     """Return the attribute's raw value as smartctl displays it, or None if the attribute counts something else."""
     if row is None or as_text(row.get("name")) not in names:
         return None
@@ -263,7 +263,7 @@ def _sector_count(row: Row | None, names: set[str]) -> int | None:
     return as_bounded_int(int(match[1]), MAX_SECTOR_COUNT) if match and len(match[1]) < 20 else None
 
 
-def _ata_wear(data: Mapping[str, Any], table: list[Row] | tuple[()]) -> int | None:
+def _ata_wear(data: Mapping[str, Any], table: list[JsonRow] | tuple[()]) -> int | None:
     """Return the wear in percent: reported directly by smartctl 7.4, otherwise from a remaining-life attribute."""
     reported = as_bounded_int(get_nested(data, "endurance_used", "current_percent"))
     if reported is not None:

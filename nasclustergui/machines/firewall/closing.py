@@ -39,7 +39,7 @@ def close_port_steps(node: str, facts: FirewallFacts, port: int, sources: Collec
     without_rules = replace(facts, rule_lists=tuple(replace(item, rules=frozenset()) for item in facts.rule_lists))
     rules = sorted(
         rule
-        for opening in PortRule(port, sources=tuple(sources)).openings()
+        for opening in PortRule(port, sources=tuple(sources)).traffic_per_source()
         for rule in set(missing_rules(without_rules, opening)).difference(missing_rules(facts, opening))
     )
     if rules:
@@ -51,4 +51,4 @@ def close_port_steps(node: str, facts: FirewallFacts, port: int, sources: Collec
             driver="nodes",
             risk=Risk.CAUTION,
             undo_text=_("Undo: run the setup again"),
-        ).verified_by(command_succeeds(_("The firewall rules are deleted"), verify, timeout=120))
+        ).with_postconditions(command_succeeds(_("The firewall rules are deleted"), verify, timeout=120))

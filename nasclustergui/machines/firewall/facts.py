@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.firewall import firewalld, nftables, ufw
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, RuleList
 from nasclustergui.machines.scripts import require_tagged_lines, shell
@@ -17,7 +17,7 @@ Tags = Mapping[str, Sequence[str]]
 
 def read_firewall(node: Node, job: Job | None = None) -> FirewallFacts:
     """Read the node's firewall without changing it. Raises NasError."""
-    result = node.run(shell(compact_script("firewall", "read.sh"), nftables.RULES_FILE, timeout=120), job)
+    result = node.run(shell(load_compact_script("firewall", "read.sh"), nftables.RULES_FILE, timeout=120), job)
     tags = require_tagged_lines(node.name, result)
     return parse_firewall(tags)
 
@@ -27,22 +27,24 @@ def parse_firewall(tags: Tags) -> FirewallFacts:
     front_ends = [kind for kind in (FirewallKind.FIREWALLD, FirewallKind.UFW) if kind in tags]
     kind = front_ends[0] if front_ends else FirewallKind.NFTABLES
     if len(front_ends) > 1:
-        return FirewallFacts(kind, problem=_("Both firewalld and ufw are active."))
+        return FirewallFacts(kind, unsupported_reason=_("Both firewalld and ufw are active."))
     try:
         chains = list(nftables.blocking_chains(tags["ruleset"][0])) if "ruleset" in tags else []
         return _front_end_facts(kind, chains, tags) if front_ends else _nftables_facts(chains, tags)
     except (ValueError, LookupError, TypeError):
-        return FirewallFacts(kind, problem=_("The rules of {firewall} cannot be read.").format(firewall=kind))
+        return FirewallFacts(
+            kind, unsupported_reason=_("The rules of {firewall} cannot be read.").format(firewall=kind)
+        )
 
 
 def _front_end_facts(kind: FirewallKind, chains: Sequence[nftables.BlockingChain], tags: Tags) -> FirewallFacts:
     for chain in chains:
         if chain.hook != "input":
-            return FirewallFacts(kind, problem=_other_hook_problem(chain))
+            return FirewallFacts(kind, unsupported_reason=_other_hook_problem(chain))
         is_managed = chain.name.startswith("inet firewalld ") or any(name.startswith("ufw") for name in chain.targets)
         if not is_managed:
             problem = _("The chain “{chain}” filters traffic in addition to {firewall}.")
-            return FirewallFacts(kind, problem=problem.format(chain=chain.name, firewall=kind))
+            return FirewallFacts(kind, unsupported_reason=problem.format(chain=chain.name, firewall=kind))
     if kind is FirewallKind.UFW:
         return FirewallFacts(kind, rule_lists=(RuleList("user", ufw.parse_rules(tags.get("added", ()))),))
     zones = firewalld.parse_zones(tags["runtime"], tags["permanent"], default_zone=tags["firewalld"][0])
@@ -52,17 +54,19 @@ def _front_end_facts(kind: FirewallKind, chains: Sequence[nftables.BlockingChain
 def _nftables_facts(chains: Sequence[nftables.BlockingChain], tags: Tags) -> FirewallFacts:
     kind = FirewallKind.NFTABLES
     if "iptables" in tags:
-        return FirewallFacts(FirewallKind.IPTABLES, problem=_("Incoming traffic is filtered by plain iptables rules."))
+        return FirewallFacts(
+            FirewallKind.IPTABLES, unsupported_reason=_("Incoming traffic is filtered by plain iptables rules.")
+        )
     if not chains and "filters_at_boot" in tags:
-        return FirewallFacts(kind, problem=_("nftables filters nothing now, but will after the next boot."))
+        return FirewallFacts(kind, unsupported_reason=_("nftables filters nothing now, but will after the next boot."))
     if not chains:
         return FirewallFacts()
     for chain in chains:
         if chain.hook != "input":
-            return FirewallFacts(kind, problem=_other_hook_problem(chain))
+            return FirewallFacts(kind, unsupported_reason=_other_hook_problem(chain))
         if chain.name not in tags.get("boot_chain", ()):
             problem = _("The chain “{chain}” filters traffic, but nftables.service would not load it at boot.")
-            return FirewallFacts(kind, problem=problem.format(chain=chain.name))
+            return FirewallFacts(kind, unsupported_reason=problem.format(chain=chain.name))
     rule_lists = tuple(RuleList(chain.name, nftables.loaded_rules(chain, tags.get("saved", ()))) for chain in chains)
     return FirewallFacts(kind, rule_lists=rule_lists, config_file=tags["config"][0])
 

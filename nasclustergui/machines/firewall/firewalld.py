@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from ipaddress import ip_network
 
 from nasclustergui.core.command import Command
-from nasclustergui.machines.firewall.model import FirewallFacts, Network, Opening, RuleList
+from nasclustergui.machines.firewall.model import AllowedTraffic, FirewallFacts, Network, RuleList
 from nasclustergui.machines.scripts import shell
 
 # Each argument is a zone and a rule. firewall-cmd starts slowly, so it gets all rules of a zone at once.
@@ -50,7 +50,7 @@ def _lines_by_zone(lines: Sequence[str]) -> dict[str, list[str]]:
     return zones
 
 
-def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
+def missing_rules(facts: FirewallFacts, opening: AllowedTraffic) -> Iterator[str]:
     match = f'port port="{opening.ports}" protocol="{opening.protocol}"' if opening.ports else 'protocol value="vrrp"'
     if opening.source is not None:
         match = f'family="ipv{opening.source.version}" source address="{opening.source_text}" {match}'
@@ -74,6 +74,6 @@ def _may_overlap(bound: str, source: Network | None) -> bool:
         return True
 
 
-def commands(_facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
+def add_and_verify_commands(_facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
     add = shell(_FOR_EACH_ZONE.format(action=_ADD), *rules, timeout=600)
     return add, shell(_FOR_EACH_ZONE.format(action=_VERIFY), *rules, timeout=120)

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 Network = IPv4Network | IPv6Network
 
 
-class Protocol(StrEnum):
+class IpProtocol(StrEnum):
     TCP = "tcp"
     UDP = "udp"
     VRRP = "vrrp"  # has no ports
@@ -32,24 +32,24 @@ class PortRule:
 
     first: int = 0
     last: int = 0
-    protocol: Protocol = Protocol.TCP
+    protocol: IpProtocol = IpProtocol.TCP
     sources: tuple[str, ...] = ()
 
-    def openings(self) -> tuple[Opening, ...]:
+    def traffic_per_source(self) -> tuple[AllowedTraffic, ...]:
         """Return one opening for each source. Raises InvalidInput if a source is not an address or network."""
         ports = f"{self.first}-{self.last}" if self.last > self.first else str(self.first)
-        if self.protocol is Protocol.VRRP:
+        if self.protocol is IpProtocol.VRRP:
             ports = ""
         if not self.sources:
-            return (Opening(self.protocol, ports, source=None),)
-        return tuple(Opening(self.protocol, ports, _parse_source(source)) for source in self.sources)
+            return (AllowedTraffic(self.protocol, ports, source=None),)
+        return tuple(AllowedTraffic(self.protocol, ports, _parse_source(source)) for source in self.sources)
 
 
 @dataclass(frozen=True)
-class Opening:
+class AllowedTraffic:
     """Traffic to accept from one source, or from anywhere. `ports` is like "22" or "80-89", and empty for VRRP."""
 
-    protocol: Protocol
+    protocol: IpProtocol
     ports: str
     source: Network | None
 
@@ -89,12 +89,12 @@ class FirewallFacts:
     """The firewall of a node.
 
     Attributes:
-        problem: Why its rules cannot be interpreted, so that ports must be opened by hand. Empty if they can.
+        unsupported_reason: Why its rules cannot be interpreted, if so. Ports must then be opened by hand.
         config_file: The file from which nftables is loaded at boot.
     """
 
     kind: FirewallKind = FirewallKind.NONE
-    problem: str = ""
+    unsupported_reason: str = ""
     rule_lists: tuple[RuleList, ...] = ()
     config_file: str = ""
 

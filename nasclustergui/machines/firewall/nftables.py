@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.firewall.model import FirewallFacts, Opening
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.firewall.model import AllowedTraffic, FirewallFacts
 from nasclustergui.machines.scripts import shell
 
 RULES_FILE = "/etc/nascluster-firewall.nft"
@@ -71,7 +71,7 @@ def loaded_rules(chain: BlockingChain, saved_rules: Sequence[str]) -> frozenset[
     return frozenset(rule for rule in saved_rules if rule.rpartition(" comment ")[2].strip('"') in chain.comments)
 
 
-def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
+def missing_rules(facts: FirewallFacts, opening: AllowedTraffic) -> Iterator[str]:
     match = f"{opening.protocol} dport {opening.ports}" if opening.ports else f"meta l4proto {_VRRP_PROTOCOL}"
     families: tuple[str, ...] = _IP_FAMILIES
     if opening.source is not None:
@@ -84,8 +84,8 @@ def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
             yield rule
 
 
-def commands(facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
-    is_loaded = compact_script("firewall", "nft_is_loaded.sh")
+def add_and_verify_commands(facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
+    is_loaded = load_compact_script("firewall", "nft_is_loaded.sh")
     args = (facts.config_file, RULES_FILE, *rules)
-    add = shell(is_loaded + compact_script("firewall", "nft_add.sh"), *args, timeout=300)
+    add = shell(is_loaded + load_compact_script("firewall", "nft_add.sh"), *args, timeout=300)
     return add, shell(is_loaded + _VERIFY, *args)

@@ -13,13 +13,13 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.firewall import firewalld, nftables, ufw
-from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, Opening, PortRule
+from nasclustergui.machines.firewall.model import AllowedTraffic, FirewallFacts, FirewallKind, PortRule
 
 # For each firewall: the rules that an opening still needs, and the two commands that add and verify rules.
 _BACKENDS = {
-    FirewallKind.NFTABLES: (nftables.missing_rules, nftables.commands),
-    FirewallKind.UFW: (ufw.missing_rules, ufw.commands),
-    FirewallKind.FIREWALLD: (firewalld.missing_rules, firewalld.commands),
+    FirewallKind.NFTABLES: (nftables.missing_rules, nftables.add_and_verify_commands),
+    FirewallKind.UFW: (ufw.missing_rules, ufw.add_and_verify_commands),
+    FirewallKind.FIREWALLD: (firewalld.missing_rules, firewalld.add_and_verify_commands),
 }
 
 
@@ -28,7 +28,7 @@ def firewall_steps(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -
 
     There are none if the rules exist, no firewall is active, or it cannot be interpreted (see `firewall_warnings`).
     """
-    if facts.problem or facts.kind not in _BACKENDS:
+    if facts.unsupported_reason or facts.kind not in _BACKENDS:
         return ()
     missing_rules, commands = _BACKENDS[facts.kind]
     missing = {rule: opening for opening in _openings(rules) for rule in missing_rules(facts, opening)}
@@ -44,22 +44,22 @@ def firewall_steps(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -
         undo_text=_("Undo: delete the firewall rules"),
     )
     description = _("{firewall} has permanent rules for {ports}").format(**names)
-    return (step.verified_by(command_succeeds(description, verify, timeout=120)),)
+    return (step.with_postconditions(command_succeeds(description, verify, timeout=120)),)
 
 
 def firewall_warnings(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -> tuple[Consequence, ...]:
     """Return a warning if the ports have to be opened by hand."""
-    ports = _port_list(_openings(rules)) if facts.problem else ""
+    ports = _port_list(_openings(rules)) if facts.unsupported_reason else ""
     if not ports:
         return ()
     title = _("The firewall of {node} is left unchanged").format(node=node)
-    advice = _("Make sure that it allows {ports}.").format(ports=ports)
-    return (Consequence(Severity.WARN, title, join_sentences(facts.problem, advice)),)
+    advice = _("Make sure that the firewall allows {ports}.").format(ports=ports)
+    return (Consequence(Severity.WARN, title, join_sentences(facts.unsupported_reason, advice)),)
 
 
-def _openings(rules: Iterable[PortRule]) -> list[Opening]:
-    return [opening for rule in rules for opening in rule.openings()]
+def _openings(rules: Iterable[PortRule]) -> list[AllowedTraffic]:
+    return [opening for rule in rules for opening in rule.traffic_per_source()]
 
 
-def _port_list(openings: Iterable[Opening]) -> str:
+def _port_list(openings: Iterable[AllowedTraffic]) -> str:
     return ", ".join(dict.fromkeys(opening.label for opening in openings))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.command import Command
-from nasclustergui.machines.firewall.model import FirewallFacts, Opening
+from nasclustergui.machines.firewall.model import AllowedTraffic, FirewallFacts
 from nasclustergui.machines.scripts import shell
 
 # Rules for known sources go first. Rules for everybody go last, so that banned addresses stay banned.
@@ -21,7 +21,7 @@ def parse_rules(lines: Sequence[str]) -> frozenset[str]:
     return frozenset(line.removeprefix("ufw ").partition(" comment '")[0] for line in lines)
 
 
-def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
+def missing_rules(facts: FirewallFacts, opening: AllowedTraffic) -> Iterator[str]:
     ports = opening.ports.replace("-", ":")
     is_anywhere = opening.source is None or opening.source.prefixlen == 0
     if not ports:
@@ -34,5 +34,5 @@ def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
         yield rule
 
 
-def commands(_facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
+def add_and_verify_commands(_facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:
     return shell(_ADD, *rules, timeout=600), shell(_VERIFY, *rules)

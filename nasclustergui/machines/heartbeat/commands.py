@@ -17,14 +17,14 @@ from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import SHOW_STDIN, Risk, Step
 from nasclustergui.core.postcondition import (
     Postcondition,
     command_succeeds,
-    observed_by_follow,
     unit_is_active,
     unit_is_enabled,
+    verified_by_task_waiter,
 )
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat import files
@@ -106,7 +106,7 @@ ENABLE = Command(("systemctl", "enable", "--now", UNIT))  # enable and start wit
 REMOVE = Command(("sh", "-c", REMOVE_SCRIPT))  # delete the script, unit and settings
 
 
-def write_settings(settings: HeartbeatSettings) -> Command:
+def write_settings_command(settings: HeartbeatSettings) -> Command:
     """Return the command that writes the settings file, readable by root only.
 
     The password is passed on standard input and is never displayed.
@@ -145,16 +145,16 @@ def settings_values(settings: HeartbeatSettings) -> dict[str, str]:
     return {name: value for name, value in values.items() if value}
 
 
-def write_file(path: str, mode: str, text: str) -> Command:
+def write_file_command(path: str, mode: str, text: str) -> Command:
     return shell(WRITE_SCRIPT, path, mode, "", stdin=text.encode())
 
 
-def restore_file(path: str) -> Command:
+def restore_file_command(path: str) -> Command:
     """Return the command that restores the previous file, or deletes the file if there was none."""
     return shell(RESTORE_SCRIPT, path)
 
 
-def check_login(node: Node, endpoints: Sequence[str], login: HeartbeatLogin, name: str, job: Job) -> str:
+def probe_login_error(node: Node, endpoints: Sequence[str], login: HeartbeatLogin, name: str, job: Job) -> str:
     """Test the login by reading the node's own etcd keys from the node.
 
     Return etcdctl's error message, or "" on success. Raises NodeError.
@@ -198,7 +198,7 @@ def read_heartbeat(node: Node, job: Job) -> HeartbeatStatus:
 
 
 def read_heartbeats(nodes: Nodes, names: Iterable[str], job: Job) -> dict[str, HeartbeatStatus | NasError]:
-    return gather({name: partial(read_heartbeat, nodes[name]) for name in names}, job)
+    return gather_outcomes({name: partial(read_heartbeat, nodes[name]) for name in names}, job)
 
 
 def parse_status(node: str, result: Result) -> HeartbeatStatus:
@@ -213,7 +213,7 @@ def parse_status(node: str, result: Result) -> HeartbeatStatus:
         files_up_to_date=files.are_up_to_date(tuple(first.get("digests", "").split())),
         active_state=first.get("active") or "inactive",
         enabled=first.get("enabled") == "enabled",
-        since=float(first["since"]) if first.get("since", "").isdigit() else None,
+        started_at=float(first["since"]) if first.get("since", "").isdigit() else None,
         restarts=_parse_count(first.get("restarts", "")),
         settings=dict(_parse_setting(line) for line in tags.get("setting", ())),
         has_password="password" in tags,
@@ -239,14 +239,16 @@ def install_steps(node: str, settings: HeartbeatSettings, status: HeartbeatStatu
     `ca` is etcd's CA certificate in PEM format, if the node doesn't have it yet.
     """
     steps: list[Step] = []
-    if status.store is not settings.store or not (status.files_up_to_date or status.is_newer):
+    if status.store is not settings.store or not (status.files_up_to_date or status.is_newer_than_bundled):
         steps += _program_steps(node, settings.store)
     if ca:
         steps.append(verified_write_step(node, _("Install etcd's CA certificate"), files.CA_PATH, ca))
     step = write_step(
-        node, _("Write the heartbeat settings (readable by root only)"), SETTINGS_PATH, write_settings(settings)
+        node, _("Write the heartbeat settings (readable by root only)"), SETTINGS_PATH, write_settings_command(settings)
     )
-    steps.append(step.verified_by(_file_has_content(SETTINGS_PATH, settings_text(settings), password_follows=True)))
+    steps.append(
+        step.with_postconditions(_file_has_content(SETTINGS_PATH, settings_text(settings), password_follows=True))
+    )
     return (*steps, start_step(node, status.running, settings.store))
 
 
@@ -266,22 +268,24 @@ def write_consul_login_step(node: str, values: Mapping[str, str], token: Secret 
     script = WRITE_SCRIPT.replace(PASSWORD_VARIABLE, TOKEN_VARIABLE)
     secret = token.quoted(f"{TOKEN_VARIABLE}=") if token else None
     command = shell(script, path, "600", "keep" if keep_token else "", stdin=text.encode(), secret=secret)
-    step = write_step(node, _("Write the Consul login (readable by root only)"), path, command)
-    return step.verified_by(_file_has_content(path, text, password_follows=True))
+    step = write_step(node, _("Write the Consul credentials (readable by root only)"), path, command)
+    return step.with_postconditions(_file_has_content(path, text, password_follows=True))
 
 
 def delete_consul_login_step(node: str) -> Step:
     path = files.CONSUL_LOGIN_PATH
     command = Command(("rm", "-f", "--", path, f"{path}.old"))
     step = Step(
-        title=_("Delete the Consul login"),
+        title=_("Delete the Consul credentials"),
         node=node,
         command=command,
         driver="nodes",
         risk=Risk.CAUTION,
         undo_text=_("Undo: reinstall the heartbeat"),
     )
-    return step.verified_by(command_succeeds(_("The Consul login is deleted"), Command(("test", "!", "-e", path))))
+    return step.with_postconditions(
+        command_succeeds(_("The Consul credentials are deleted"), Command(("test", "!", "-e", path)))
+    )
 
 
 def start_step(node: str, was_running: bool = False, store: StoreKind = StoreKind.ETCD) -> Step:
@@ -290,12 +294,18 @@ def start_step(node: str, was_running: bool = False, store: StoreKind = StoreKin
     undo = None if was_running else STOP
     undo_text = _("The heartbeat keeps running") if was_running else _("Undo: stop it")
     step = Step(
-        title=title, node=node, command=START, driver=store.value, risk=Risk.SAFE, undo_text=undo_text, undo=undo
+        title=title,
+        node=node,
+        command=START,
+        driver=store.value,
+        risk=Risk.SAFE,
+        undo_text=undo_text,
+        undo_command=undo,
     )
-    step = replace(step, follow="node_registered", args={"name": node})
-    registered = observed_by_follow(_("{node} is registered in {store}").format(node=node, store=store.label))
-    return step.verified_by(
-        registered, unit_is_active(UNIT), unit_is_enabled(UNIT), undo=[_is_stopped()] if undo else []
+    step = replace(step, background_task="node_registered", driver_args={"name": node})
+    registered = verified_by_task_waiter(_("{node} is registered in {store}").format(node=node, store=store.label))
+    return step.with_postconditions(
+        registered, unit_is_active(UNIT), unit_is_enabled(UNIT), after_undo=[_is_stopped()] if undo else []
     )
 
 
@@ -311,17 +321,17 @@ def removal_steps(node: str, store: StoreKind = StoreKind.ETCD) -> tuple[Step, .
         driver=store.value,
         risk=Risk.CAUTION,
         undo_text=undo_text,
-        undo=ENABLE,
+        undo_command=ENABLE,
     )
-    stop_step = replace(stop_step, follow="node_unregistered", args={"name": node})
-    unregistered = observed_by_follow(_("{node} is no longer registered").format(node=node))
-    stop_step = stop_step.verified_by(unregistered, _is_stopped(), undo=[unit_is_active(UNIT)])
+    stop_step = replace(stop_step, background_task="node_unregistered", driver_args={"name": node})
+    unregistered = verified_by_task_waiter(_("{node} is no longer registered").format(node=node))
+    stop_step = stop_step.with_postconditions(unregistered, _is_stopped(), after_undo=[unit_is_active(UNIT)])
     nothing_left = shell('! ls -d -- "$@" 2>/dev/null | grep .', SCRIPT_PATH, UNIT_PATH, SETTINGS_PATH)
     deleted = command_succeeds(_("The heartbeat's files are deleted"), nothing_left)
     delete_step = Step(
         title=delete_title, node=node, command=REMOVE, driver="nodes", risk=Risk.CAUTION, undo_text=reinstall_text
     )
-    return stop_step, delete_step.verified_by(deleted)
+    return stop_step, delete_step.with_postconditions(deleted)
 
 
 def _is_stopped() -> Postcondition:
@@ -339,17 +349,17 @@ def _file_has_content(path: str, text: str, *, password_follows: bool = False) -
     else:
         command = shell('sha256sum < "$1"', path)
     description = _("{path} has the new content").format(path=path)
-    return command_succeeds(description, command, output=f"{sha256(content).hexdigest()}  -", timeout=2.0)
+    return command_succeeds(description, command, expected_output=f"{sha256(content).hexdigest()}  -", timeout=2.0)
 
 
 def verified_write_step(node: str, title: str, path: str, text: str, mode: str = "644") -> Step:
     """Return a `write_step` whose postcondition checks the file's content."""
-    return write_step(node, title, path, content=text, mode=mode).verified_by(_file_has_content(path, text))
+    return write_step(node, title, path, content=text, mode=mode).with_postconditions(_file_has_content(path, text))
 
 
 def write_step(node: str, title: str, path: str, content: str | Command, mode: str = "644") -> Step:
     """Return a step that writes a file. `content` is either the text or the command that writes it."""
-    command = write_file(path, mode, content) if isinstance(content, str) else content
+    command = write_file_command(path, mode, content) if isinstance(content, str) else content
     undo_text = _("Undo: restore the previous state")
     return Step(
         title=title,
@@ -358,6 +368,6 @@ def write_step(node: str, title: str, path: str, content: str | Command, mode: s
         driver="nodes",
         risk=Risk.SAFE,
         undo_text=undo_text,
-        undo=restore_file(path),
-        args=SHOW_STDIN,
+        undo_command=restore_file_command(path),
+        driver_args=SHOW_STDIN,
     )

@@ -9,10 +9,10 @@ import hashlib
 import re
 from functools import cache
 
-from nasclustergui.core.resources import resource, resource_text
+from nasclustergui.core.resources import bundled_path, resource_text
 from nasclustergui.core.store_kind import StoreKind
 
-RESOURCES = resource("heartbeat")
+RESOURCES = bundled_path("heartbeat")
 UNIT = "nascluster-heartbeat"
 SCRIPT_PATH = "/usr/local/lib/nascluster/heartbeat.sh"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
@@ -52,7 +52,7 @@ def consul_files() -> dict[str, str]:
 
 
 @cache
-def version(store: StoreKind = StoreKind.ETCD) -> int:
+def bundled_version(store: StoreKind = StoreKind.ETCD) -> int:
     """Return the version of the bundled script, which is given in its second line."""
     match = _VERSION_PATTERN.search(script_text() if store is StoreKind.ETCD else consul_files()[CONSUL_SCRIPT_PATH])
     assert match is not None
@@ -70,4 +70,4 @@ def are_up_to_date(installed: tuple[str, ...]) -> bool:
     """Return whether the digests of a node's files are those of the bundled version."""
     script, unit = digests()
     for_consul = tuple(hashlib.sha256(text.encode()).hexdigest() for text in consul_files().values())
-    return installed in (for_consul, (script, unit), (_EQUIVALENT_SCRIPTS.get(version(), script), unit))
+    return installed in (for_consul, (script, unit), (_EQUIVALENT_SCRIPTS.get(bundled_version(), script), unit))

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from nasclustergui.core.command import Secret
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
-from nasclustergui.machines.heartbeat.files import version
+from nasclustergui.machines.heartbeat.files import bundled_version
 
 HEARTBEAT_ROLE = "heartbeat"  # the etcd role of the heartbeats' users, whose logins other node services share
 TTL = 30  # seconds until the store drops a silent node; the heartbeat renews the lease every TTL / 3
@@ -49,7 +49,7 @@ class HeartbeatSettings:
     store: StoreKind = StoreKind.ETCD
 
 
-@stored_as(files_up_to_date="current", settings="values")
+@stored_as(started_at="since", files_up_to_date="current", settings="values")
 @dataclass(frozen=True)
 class HeartbeatStatus:
     """The status of the heartbeat service on a node.
@@ -59,7 +59,7 @@ class HeartbeatStatus:
         files_up_to_date: Whether the script and unit match those shipped with the application.
         active_state: The systemd state: "active", "activating", "failed" or "inactive".
         enabled: Whether it starts at boot.
-        since: Unix time of its last start, or None if it is not running.
+        started_at: Unix time of its last start, or None if it is not running.
         restarts: How often systemd has restarted it.
         settings: Its settings by name, without the password.
         has_password: Whether the settings include a password or token.
@@ -70,7 +70,7 @@ class HeartbeatStatus:
     files_up_to_date: bool = False
     active_state: str = "inactive"
     enabled: bool = False
-    since: float | None = None
+    started_at: float | None = None
     restarts: int = 0
     settings: Mapping[str, str] = field(default_factory=dict)
     has_password: bool = False
@@ -96,9 +96,9 @@ class HeartbeatStatus:
         return self.version is not None and not self.files_up_to_date
 
     @property
-    def is_newer(self) -> bool:
+    def is_newer_than_bundled(self) -> bool:
         """Whether it was installed by a newer version of the application."""
-        return self.version is not None and self.version > version(self.store)
+        return self.version is not None and self.version > bundled_version(self.store)
 
     @property
     def endpoints(self) -> tuple[str, ...]:

@@ -10,7 +10,7 @@ from enum import StrEnum
 class PortStatus(StrEnum):
     OPEN = "open"
     REFUSED = "refused"  # the host responds but nothing is listening, so no firewall is blocking
-    SILENT = "silent"  # timed out: a firewall drops the packets, or the host doesn't exist
+    TIMED_OUT = "silent"  # timed out: a firewall drops the packets, or the host doesn't exist
     UNREACHABLE = "unreachable"  # no route, or rejected by a firewall
     UNTESTED = "untested"  # neither bash nor nc is installed
 
@@ -35,11 +35,11 @@ class MachineInspection:
         ntp_synchronised: Whether the clock is synchronised by NTP; None if unknown.
         versions: Version of each installed program ("gluster", "etcd", "etcdctl").
         unit_states: systemd state of "glusterd", "etcd", "nascluster-heartbeat" and "nas-agent"; "" if not installed.
-        etcd: The relevant etcd settings by name, e.g. "ETCD_CERT_FILE".
+        etcd_settings: The relevant etcd settings by name, e.g. "ETCD_CERT_FILE".
         etcd_data_dir: The etcd data directory if it contains member data, otherwise "".
         existing_files: Those of the requested paths that exist.
         leftover_bricks: Former brick directories, mapped to their volume ID.
-        bricks_known: Whether `leftover_bricks` could be determined, which needs getfattr.
+        leftover_bricks_checked: Whether `leftover_bricks` could be determined, which needs getfattr.
         added_host_names: Host names in the /etc/hosts lines that the application added.
     """
 
@@ -52,11 +52,11 @@ class MachineInspection:
     ntp_synchronised: bool | None = None
     versions: Mapping[str, str] = field(default_factory=dict)
     unit_states: Mapping[str, str] = field(default_factory=dict)
-    etcd: Mapping[str, str] = field(default_factory=dict)
+    etcd_settings: Mapping[str, str] = field(default_factory=dict)
     etcd_data_dir: str = ""
     existing_files: frozenset[str] = frozenset()
     leftover_bricks: Mapping[str, str] = field(default_factory=dict)
-    bricks_known: bool = True
+    leftover_bricks_checked: bool = True
     added_host_names: tuple[str, ...] = ()
 
     def is_unit_active(self, unit: str) -> bool:

@@ -42,17 +42,17 @@ mv "$2" "$1" || exit 1
 """
 
 
-def add_hosts(addresses: Mapping[str, str]) -> Command:
+def add_hosts_command(addresses: Mapping[str, str]) -> Command:
     """Return the command that appends marked entries to /etc/hosts. `addresses` maps names to addresses."""
     return shell(ADD_HOSTS_SCRIPT, *(word for name, address in addresses.items() for word in (address, name)))
 
 
-def remove_hosts(names: Iterable[str]) -> Command:
+def remove_hosts_command(names: Iterable[str]) -> Command:
     """Return the command that removes the marked entries for these names from /etc/hosts."""
     return shell(REMOVE_HOSTS_SCRIPT, *names)
 
 
-def set_gluster_aside(backup_dir: str) -> Command:
+def move_gluster_state_command(backup_dir: str) -> Command:
     """Return the command that stops glusterd, moves its state to `backup_dir` and starts it again.
 
     Afterwards the machine has a new UUID and knows no pool or volumes.
@@ -60,17 +60,17 @@ def set_gluster_aside(backup_dir: str) -> Command:
     return shell(ASIDE_GLUSTER_SCRIPT, backup_dir, timeout=90.0)
 
 
-def restore_gluster(backup_dir: str) -> Command:
+def restore_gluster_command(backup_dir: str) -> Command:
     """Return the command that restores glusterd's state. State created in the meantime moves to
     `backup_dir`.undone.
     """
     return shell(RESTORE_GLUSTER_SCRIPT, backup_dir, timeout=90.0)
 
 
-def set_etcd_aside(data_dir: str, backup_dir: str) -> Command:
+def move_etcd_data_command(data_dir: str, backup_dir: str) -> Command:
     """Return the command that stops and disables etcd, and renames its data directory to `backup_dir`."""
     return shell(ASIDE_ETCD_SCRIPT, data_dir, backup_dir, timeout=60.0)
 
 
-def restore_etcd(data_dir: str, backup_dir: str, was_running: bool) -> Command:
+def restore_etcd_command(data_dir: str, backup_dir: str, was_running: bool) -> Command:
     return shell(RESTORE_ETCD_SCRIPT, data_dir, backup_dir, "ran" if was_running else "", timeout=60.0)

@@ -10,12 +10,12 @@ from collections.abc import Iterable, Sequence
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 
-_ADDRESSES_SCRIPT = f'echo "@addresses $({OWN_ADDRESSES})"\n'
+_ADDRESSES_SCRIPT = f'echo "@addresses $({NODE_ADDRESSES_SCRIPT})"\n'
 MACHINE_SCRIPT = r"""echo "@hostname $(uname -n)"
 echo "@kernel $(uname -r)"
 echo "@machine-id $(cat /etc/machine-id 2>/dev/null)"
@@ -84,7 +84,7 @@ echo "@end"
 
 
 # not as root: sudo's delay would distort the result
-CLOCK = Command(("date", "-u", "+%s.%N"), timeout=10.0, root=False, only_reads=True)
+CLOCK = Command(("date", "-u", "+%s.%N"), timeout=10.0, needs_root=False, read_only=True)
 
 
 CLOCK_TRIES = 3  # the fastest round trip is the most accurate
@@ -131,11 +131,11 @@ def parse_join_facts(node: str, result: Result) -> MachineInspection:
         ntp_synchronised={"yes": True, "no": False}.get(first.get("ntp", "")),
         versions={name: first[name] for name in ("gluster", "etcd", "etcdctl") if first.get(name)},
         unit_states=dict(_split_first_word(line) for line in tags.get("unit", ())),
-        etcd={name: value for name, _equals, value in settings},
+        etcd_settings={name: value for name, _equals, value in settings},
         etcd_data_dir=first.get("etcd-data", ""),
         existing_files=frozenset(tags.get("file", ())),
         leftover_bricks={path: id for id, path in (_split_first_word(line) for line in tags.get("brick", ()))},
-        bricks_known="bricks" not in tags,
+        leftover_bricks_checked="bricks" not in tags,
         added_host_names=tuple(line.split()[1] for line in tags.get("host", ()) if len(line.split()) > 1),
     )
 
@@ -154,7 +154,7 @@ def parse_names(node: str, result: Result) -> dict[str, tuple[str, ...]]:
 
 
 def parse_clock(node: str, result: Result, sent_at: float, received_at: float) -> ClockOffset:
-    """Parse the output of `date`. `sent_at` and `received_at` are Unix times on this workstation."""
+    """Parse the output of `date`. `sent_at` and `last_output_at` are Unix times on this workstation."""
     try:
         node_time = float(result.stdout)
     except ValueError as error:

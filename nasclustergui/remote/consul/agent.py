@@ -20,7 +20,7 @@ from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.secret import Secret
 from nasclustergui.core.threads import DeadlineExceeded
 from nasclustergui.remote.consul.errors import AgentUnavailable, unknown_outcome_text
-from nasclustergui.remote.http import HOST
+from nasclustergui.remote.http import LOOPBACK_HOST
 from nasclustergui.remote.ssh.tunnel import CHUNK_BYTES, Tunnel, current_deadline, request_deadline
 
 CONNECT_TIMEOUT = 8.0
@@ -30,26 +30,26 @@ _CONNECTION_ERRORS = (DeadlineExceeded, NodeError, ServiceDown, HTTPException, O
 
 @dataclass(frozen=True)
 class ConsulRequest:
-    """A request. `seconds` limits the wait for each part of the response, and `sink` takes a successful one."""
+    """A request. `timeout_seconds` limits the wait for each part of the response, and `sink` takes a successful one."""
 
     method: str
     target: str
-    seconds: float
+    timeout_seconds: float
     is_write: bool = False
     token: Secret | None = None
     body: bytes | IO[bytes] | None = None
     sink: Callable[[bytes], object] | None = None
 
     @property
-    def line(self) -> str:
+    def request_line(self) -> str:
         return f"{self.method} {self.target}"
 
 
 @dataclass(frozen=True)
 class ConsulResponse:
-    """The response of the agent on the node `agent`. Header names are in lower case."""
+    """The response of the agent on the node `agent_node`. Header names are in lower case."""
 
-    agent: str
+    agent_node: str
     status: int
     headers: Mapping[str, str]
     body: bytes = field(repr=False)
@@ -58,7 +58,7 @@ class ConsulResponse:
         try:
             return json.loads(self.body)
         except (ValueError, RecursionError) as error:
-            raise unexpected_response(error) from None
+            raise unexpected_response_error(error) from None
 
     @property
     def index(self) -> int:
@@ -77,7 +77,7 @@ class ConsulResponse:
         return self.headers.get("x-consul-results-filtered-by-acls") == "true"
 
 
-def unexpected_response(error: Exception) -> UnexpectedOutput:
+def unexpected_response_error(error: Exception) -> UnexpectedOutput:
     return UnexpectedOutput(_("Consul returned an unexpected response."), details=f"{type(error).__name__}: {error}")
 
 
@@ -88,14 +88,14 @@ class Agent:
     name: str
     connect: Callable[[], Tunnel]
 
-    def exchange(self, request: ConsulRequest, job: Job | None) -> ConsulResponse:
+    def send_request(self, request: ConsulRequest, job: Job | None) -> ConsulResponse:
         """Return the response, whatever its status. Raises AgentUnavailable or Cancelled."""
         is_sent = False
         try:
-            with request_deadline(CONNECT_TIMEOUT, job), closing(HTTPConnection(HOST)) as connection:
+            with request_deadline(CONNECT_TIMEOUT, job), closing(HTTPConnection(LOOPBACK_HOST)) as connection:
                 connection.sock = self.connect()
-                current_deadline.get().renew(request.seconds)
-                current_deadline.get().check()
+                current_deadline.get().renew(request.timeout_seconds)
+                current_deadline.get().raise_if_expired_or_cancelled()
                 is_sent = True
                 encoding = "identity" if request.sink else "gzip"
                 headers = {"Connection": "close", "Accept-Encoding": encoding}
@@ -106,9 +106,9 @@ class Agent:
                     headers = {name.lower(): value for name, value in response.getheaders()}
                     return ConsulResponse(self.name, response.status, headers, _read_body(response, request))
         except _CONNECTION_ERRORS as error:
-            raise self._unavailable(request, error, ambiguous=is_sent and request.is_write) from error
+            raise self._unavailable(request, error, outcome_unknown=is_sent and request.is_write) from error
 
-    def _unavailable(self, request: ConsulRequest, error: Exception, *, ambiguous: bool) -> AgentUnavailable:
+    def _unavailable(self, request: ConsulRequest, error: Exception, *, outcome_unknown: bool) -> AgentUnavailable:
         hint = _("Check “systemctl status consul” on the node, and the port in the cluster settings.")
         if isinstance(error, NasError):
             message = str(error)
@@ -121,9 +121,11 @@ class Agent:
             hint = _("Check Consul's CA certificate, client certificate and server name in the cluster settings.")
         else:
             message = _("The connection to the Consul agent on {node} failed.").format(node=self.name)
-        if ambiguous:
+        if outcome_unknown:
             message = join_sentences(message, unknown_outcome_text())
-        return AgentUnavailable(message, hint=hint, details=f"{request.line}\n{error!r}", ambiguous=ambiguous)
+        return AgentUnavailable(
+            message, hint=hint, details=f"{request.request_line}\n{error!r}", outcome_unknown=outcome_unknown
+        )
 
 
 def _read_body(response: HTTPResponse, request: ConsulRequest) -> bytes:
@@ -137,9 +139,9 @@ def _read_body(response: HTTPResponse, request: ConsulRequest) -> bytes:
         except OSError as error:  # A full disk on this workstation is not the agent's fault.
             raise NasError(_("The download cannot be saved: {reason}.").format(reason=os_error_text(error))) from error
         if len(body) > MAX_RESPONSE_BYTES:
-            raise unexpected_response(ValueError(f"more than {MAX_RESPONSE_BYTES} bytes"))
-        deadline.renew(request.seconds)
-        deadline.check()
+            raise unexpected_response_error(ValueError(f"more than {MAX_RESPONSE_BYTES} bytes"))
+        deadline.renew(request.timeout_seconds)
+        deadline.raise_if_expired_or_cancelled()
     if response.length:
         raise IncompleteRead(b"", response.length)
     return bytes(body)

@@ -28,24 +28,24 @@ class ConsulClient:
     """Stays with one agent while it works, and otherwise fails over to the next. Thread-safe.
 
     Requests raise ConsulError, UnexpectedOutput or Cancelled. A write is only repeated if it certainly had no effect;
-    otherwise its error is `ambiguous`. `remote.consul.connect` creates clients.
+    otherwise its error has `outcome_unknown` set. `remote.consul.connect` creates clients.
 
     Attributes:
         current_agent: The node whose agent responded last, or "".
     """
 
     def __init__(
-        self, candidates: Callable[[], Sequence[str]], find_agent: Callable[[str], Agent], tokens: TokenSource
+        self, candidates: Callable[[], Sequence[str]], find_agent: Callable[[str], Agent], token_source: TokenSource
     ) -> None:
         """`candidates` returns the names of the nodes to try, best first."""
         self._candidates = candidates
         self._find_agent = find_agent
-        self.tokens = tokens
+        self.token_source = token_source
         self.current_agent = ""
 
-    def on(self, node: str) -> ConsulClient:
+    def for_node(self, node: str) -> ConsulClient:
         """Return a client for the agent on one node, which need not be a candidate. It never fails over."""
-        return ConsulClient(lambda: (node,), self._find_agent, self.tokens)
+        return ConsulClient(lambda: (node,), self._find_agent, self.token_source)
 
     def with_token(self, token: Secret) -> ConsulClient:
         return ConsulClient(self._candidates, self._find_agent, TokenSource(token))
@@ -56,7 +56,7 @@ class ConsulClient:
 
     def token(self, job: Job | None) -> Secret:
         """Return the ACL token, which is empty if none is needed or given. May prompt."""
-        return self.tokens.get(partial(self._has_acls, job))
+        return self.token_source.get(partial(self._has_acls, job))
 
     def get(self, path: str, job: Job | None, query: QueryParameters | None = None) -> Any:
         """Return the parsed response to a GET request."""
@@ -70,14 +70,16 @@ class ConsulClient:
         index: int,
         query: QueryParameters | None = None,
         wait: float = DEFAULT_WAIT,
-        accept: Collection[int] = (),
+        allowed_statuses: Collection[int] = (),
     ) -> ConsulResponse:
         """Return the result once its index exceeds `index`, or after `wait` seconds. Index 0 returns at once."""
         if not index:
-            return self.request("GET", path, job, query=query, accept=accept)
+            return self.request("GET", path, job, query=query, allowed_statuses=allowed_statuses)
         query = {**(query or {}), "index": index, "wait": f"{max(1, round(wait * 1000))}ms"}
-        seconds = wait * (1 + WAIT_JITTER) + DEFAULT_TIMEOUT
-        return self.request("GET", path, job, query=query, accept=accept, seconds=seconds)
+        timeout_seconds = wait * (1 + WAIT_JITTER) + DEFAULT_TIMEOUT
+        return self.request(
+            "GET", path, job, query=query, allowed_statuses=allowed_statuses, timeout_seconds=timeout_seconds
+        )
 
     def request(
         self,
@@ -87,8 +89,8 @@ class ConsulClient:
         *,
         query: QueryParameters | None = None,
         body: object = None,
-        accept: Collection[int] = (),
-        seconds: float = DEFAULT_TIMEOUT,
+        allowed_statuses: Collection[int] = (),
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         idempotent: bool = False,
     ) -> ConsulResponse:
         """Send a request.
@@ -99,37 +101,43 @@ class ConsulClient:
             job: Cancelling it ends the request at once.
             query: True is sent as "true". None, False and "" are omitted.
             body: Bytes, or an object to encode as JSON.
-            accept: Error statuses to return instead of raising.
-            seconds: The time limit for each agent.
+            allowed_statuses: Error statuses to return instead of raising.
+            timeout_seconds: The time limit for each agent.
             idempotent: Whether it may be repeated like a read, as a session's renewal may.
         """
         request = ConsulRequest(
             method=method,
             target=request_target(path, query),
-            seconds=seconds,
+            timeout_seconds=timeout_seconds,
             is_write=method != "GET" and not idempotent,
             token=self.token(job),
             body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
         )
-        return self._send(request, job, accept=accept, datacenter=_datacenter(query))
+        return self._send(request, job, allowed_statuses=allowed_statuses, datacenter=_datacenter(query))
 
     def download(
         self, path: str, job: Job | None, sink: Callable[[bytes], object], *, query: QueryParameters | None = None
     ) -> ConsulResponse:
         """GET a response of any size, and pass its chunks to `sink`."""
         target = request_target(path, query)
-        request = ConsulRequest("GET", target, seconds=DEFAULT_WAIT, token=self.token(job), sink=sink)
+        request = ConsulRequest("GET", target, timeout_seconds=DEFAULT_WAIT, token=self.token(job), sink=sink)
         return self._send_once(request, job, _datacenter(query))
 
     def upload(
-        self, path: str, job: Job | None, source: IO[bytes], *, seconds: float, query: QueryParameters | None = None
+        self,
+        path: str,
+        job: Job | None,
+        source: IO[bytes],
+        *,
+        timeout_seconds: float,
+        query: QueryParameters | None = None,
     ) -> ConsulResponse:
         """PUT a file of any size."""
         target = request_target(path, query)
-        request = ConsulRequest("PUT", target, seconds, is_write=True, token=self.token(job), body=source)
+        request = ConsulRequest("PUT", target, timeout_seconds, is_write=True, token=self.token(job), body=source)
         return self._send_once(request, job, _datacenter(query))
 
-    def leader(self, job: Job | None) -> str:
+    def read_leader_address(self, job: Job | None) -> str:
         """Return the leader's Raft address, or "" if the agent knows none. Needs no token."""
         try:
             return str(self._send(ConsulRequest("GET", "/v1/status/leader", PROBE_TIMEOUT), job).json())
@@ -139,36 +147,38 @@ class ConsulClient:
     def _has_acls(self, job: Job | None) -> bool:
         request = ConsulRequest("GET", "/v1/acl/token/self?stale", DEFAULT_TIMEOUT)
         statuses = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.INTERNAL_SERVER_ERROR)
-        return self._send(request, job, accept=statuses).status != HTTPStatus.UNAUTHORIZED
+        return self._send(request, job, allowed_statuses=statuses).status != HTTPStatus.UNAUTHORIZED
 
     def _send_once(self, request: ConsulRequest, job: Job | None, datacenter: str) -> ConsulResponse:
         """Find a responding agent first, because a stream cannot be repeated."""
-        self.leader(job)
-        return self.on(self.agent_names()[0])._send(request, job, datacenter=datacenter)
+        self.read_leader_address(job)
+        return self.for_node(self.agent_names()[0])._send(request, job, datacenter=datacenter)
 
     def _send(
-        self, request: ConsulRequest, job: Job | None, *, accept: Collection[int] = (), datacenter: str = ""
+        self, request: ConsulRequest, job: Job | None, *, allowed_statuses: Collection[int] = (), datacenter: str = ""
     ) -> ConsulResponse:
         errors: list[ConsulError] = []
         names = self.agent_names()
         for position, name in enumerate(names):
             try:
                 # Another agent may be on the majority's side of a partition. The rest would each wait in vain.
-                if any(isinstance(error, NoLeader) for error in errors) and not self.on(name).leader(job):
+                if any(isinstance(error, NoLeader) for error in errors) and not self.for_node(name).read_leader_address(
+                    job
+                ):
                     continue
-                response = self._find_agent(name).exchange(request, job)
+                response = self._find_agent(name).send_request(request, job)
                 self.current_agent = name
-                if response.status // 100 == 2 or response.status in accept:
+                if response.status // 100 == 2 or response.status in allowed_statuses:
                     return response
                 raise response_error(
                     response.status,
                     response.body,
-                    request_line=f"{name}: {request.line}",
+                    request_line=f"{name}: {request.request_line}",
                     is_write=request.is_write,
                     datacenter=datacenter,
                 )
             except (AgentUnavailable, NoLeader) as error:
-                if error.ambiguous:
+                if error.outcome_unknown:
                     self.current_agent = names[(position + 1) % len(names)]
                     raise
                 errors.append(error)

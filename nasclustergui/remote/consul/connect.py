@@ -19,7 +19,7 @@ from nasclustergui.core.secret import Secret
 from nasclustergui.remote.consul.agent import Agent
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.token import TokenSource, environment_token
-from nasclustergui.remote.http import HOST, HttpNode
+from nasclustergui.remote.http import LOOPBACK_HOST, NodeHttpClient
 from nasclustergui.remote.http_transport import DirectConnection, TlsConnection
 from nasclustergui.remote.ssh.tunnel import Tunnel, current_deadline
 
@@ -35,7 +35,11 @@ def cluster_client(current_profile: Callable[[], Profile], nodes: SshNodes) -> C
 
     def ask_for_token() -> Secret | None:
         profile = current_profile()
-        return None if profile.consul.anonymous else nodes.server_credentials.ask(PromptKind.CONSUL_TOKEN, profile.name)
+        return (
+            None
+            if profile.consul.anonymous
+            else nodes.server_credentials.get_or_prompt(PromptKind.CONSUL_TOKEN, profile.name)
+        )
 
     def candidates() -> list[str]:
         online = nodes.online_names()
@@ -52,7 +56,7 @@ def anonymous_client(node: Node, settings: ConsulProfile) -> ConsulClient:
 
 def loopback_client(ports: Mapping[str, int], token: str = "") -> ConsulClient:
     """Return a client for agents on this machine, given the HTTP port of each by name."""
-    agents = {name: Agent(name, partial(DirectConnection, HOST, port)) for name, port in ports.items()}
+    agents = {name: Agent(name, partial(DirectConnection, LOOPBACK_HOST, port)) for name, port in ports.items()}
     return ConsulClient(lambda: tuple(agents), agents.__getitem__, TokenSource(Secret(token)))
 
 
@@ -103,10 +107,10 @@ class _SshAgents:
 def open_agent_tunnel(node: Node, port: int) -> Tunnel:
     """Connect to the node's loopback address, or else to its own, to which `client_addr` is often set."""
     try:
-        return HttpNode(node, port).open_tunnel()
+        return NodeHttpClient(node, port).open_tunnel()
     except ServiceDown:
         with suppress(ServiceDown):
-            return HttpNode(node, port, node.host).open_tunnel()
+            return NodeHttpClient(node, port, node.host).open_tunnel()
         raise
 
 
@@ -116,7 +120,7 @@ def _read_tls_context(node: Node, settings: ConsulProfile, job: Job | None) -> s
     hint = _("Check Consul's CA certificate, client certificate and server name in the cluster settings.")
 
     def read_pem(path: str) -> bytes:
-        command = Command(("head", "-c", str(MAX_PEM_BYTES), "--", path), recorded=False, only_reads=True)
+        command = Command(("head", "-c", str(MAX_PEM_BYTES), "--", path), include_in_recording=False, read_only=True)
         result = node.run(command, job)
         if result.status:
             message = _("{path} cannot be read on {node}.").format(path=path, node=node.name)

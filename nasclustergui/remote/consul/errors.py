@@ -76,7 +76,7 @@ def _availability_error(reason: str, *, is_write: bool, datacenter: str) -> Cons
     hint = _("Check that a majority of the Consul servers is running and connected.")
     if is_write and not not_delivered:
         message = join_sentences(_("Consul lost its leader during the request."), unknown_outcome_text())
-        return NoLeader(message, hint=hint, ambiguous=True)
+        return NoLeader(message, hint=hint, outcome_unknown=True)
     if datacenter:
         message = _("The datacenter {name} is unreachable or has no leader.").format(name=datacenter)
         return DatacenterUnavailable(message, hint=hint)

@@ -15,7 +15,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.consul.client import DEFAULT_TIMEOUT, ConsulClient, combined_error
 from nasclustergui.remote.consul.errors import ConsulError
 from nasclustergui.remote.consul.kv_access import KeyVisibility, read_visibility
-from nasclustergui.remote.consul.kv_format import lease_id, parsing_response, session_id
+from nasclustergui.remote.consul.kv_format import lease_to_session_id, session_to_lease_id, translate_parse_errors
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.consul.kv_txn import run_transaction
 from nasclustergui.remote.consul.kv_watch import ConsulKeyWatch
@@ -50,19 +50,21 @@ class ConsulStore:
         self._mutex = threading.Lock()
         self._closed = False
 
-    def get(self, key: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> KeyValue | None:
-        return self._requests(seconds, job).read_key(to_bytes(key))
+    def get(
+        self, key: str | bytes, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> KeyValue | None:
+        return self._requests(timeout_seconds, job).read_key(to_bytes(key))
 
     def get_prefix(
-        self, prefix: str | bytes, *, limit: int = 0, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+        self, prefix: str | bytes, *, limit: int = 0, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> Listing:
-        listing = self._requests(seconds, job).read_prefix(to_bytes(prefix))
+        listing = self._requests(timeout_seconds, job).read_prefix(to_bytes(prefix))
         return replace(listing, items=listing.items[:limit], more=True) if 0 < limit < listing.total else listing
 
-    def count(
-        self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    def count_and_revision(
+        self, prefix: str | bytes, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> tuple[int, int]:
-        listing = self._requests(seconds, job).read_prefix(to_bytes(prefix), keys_only=True)
+        listing = self._requests(timeout_seconds, job).read_prefix(to_bytes(prefix), keys_only=True)
         return listing.total, listing.revision
 
     def visibility(self, prefix: bytes, job: Job) -> KeyVisibility:
@@ -75,10 +77,10 @@ class ConsulStore:
         value: str | bytes,
         *,
         lease: int = 0,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> int:
-        return self.txn([], [Put(key, value, lease)], seconds=seconds, job=job).revision
+        return self.txn([], [Put(key, value, lease)], timeout_seconds=timeout_seconds, job=job).revision
 
     def txn(
         self,
@@ -86,10 +88,10 @@ class ConsulStore:
         success: Sequence[Operation],
         failure: Sequence[Operation] = (),
         *,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> TxnResult:
-        return run_transaction(self._requests(seconds, job), compare, success, failure)
+        return run_transaction(self._requests(timeout_seconds, job), compare, success, failure)
 
     def watch_prefix(
         self,
@@ -98,7 +100,7 @@ class ConsulStore:
         on_state: OnState = lambda _state: None,
         start_revision: int | None = None,
         *,
-        prev: bool = False,
+        with_previous: bool = False,
     ) -> ConsulKeyWatch:
         watch = ConsulKeyWatch(
             self._requests(),
@@ -106,11 +108,13 @@ class ConsulStore:
             on_events=on_events,
             on_state=on_state,
             start_revision=start_revision,
-            with_previous=prev,
+            with_previous=with_previous,
         )
         return self._stop_on_close(watch)
 
-    def lease(self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+    def grant_lease(
+        self, ttl: int, *, avoid_node: str = "", timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> int:
         """Create a session that deletes its keys when it ends.
 
         It depends on no health check, but Consul still ends it if its agent leaves the cluster.
@@ -124,32 +128,34 @@ class ConsulStore:
         }
         errors = []
         for node in sorted(self._client.agent_names(), key=lambda name: name == avoid_node):
-            requests = replace(self._requests(seconds, job), client=self._client.on(node))
+            requests = replace(self._requests(timeout_seconds, job), client=self._client.for_node(node))
             try:
                 response = requests.put("/v1/session/create", session, idempotent=True)  # A surplus one expires.
             except ConsulError as error:  # Permissions for sessions are granted per node, so try the others too.
                 errors.append(error)
             else:
-                with parsing_response():
-                    return lease_id(response.json()["ID"])
+                with translate_parse_errors():
+                    return session_to_lease_id(response.json()["ID"])
         raise next((error for error in errors if error.request_rejected), combined_error(errors))
 
-    def keep_lease(
-        self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    def grant_renewing_lease(
+        self, ttl: int, *, avoid_node: str = "", timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> LeaseKeeper:
-        lease = self.lease(ttl, avoid_node=avoid_node, seconds=seconds, job=job)
+        lease = self.grant_lease(ttl, avoid_node=avoid_node, timeout_seconds=timeout_seconds, job=job)
         return self._stop_on_close(LeaseKeeper(self, lease, max(ttl, MIN_SESSION_TTL)))
 
-    def keep_alive(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
-        path = f"/v1/session/renew/{session_id(lease)}"
-        response = self._requests(seconds, job).put(path, accept=(HTTPStatus.NOT_FOUND,), idempotent=True)
+    def keep_alive(self, lease: int, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+        path = f"/v1/session/renew/{lease_to_session_id(lease)}"
+        response = self._requests(timeout_seconds, job).put(
+            path, allowed_statuses=(HTTPStatus.NOT_FOUND,), idempotent=True
+        )
         if response.status == HTTPStatus.NOT_FOUND:
             return 0
-        with parsing_response():
+        with translate_parse_errors():
             return int(response.json()[0]["TTL"].removesuffix("s"))
 
-    def revoke(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> None:
-        self._requests(seconds, job).put(f"/v1/session/destroy/{session_id(lease)}", idempotent=True)
+    def revoke(self, lease: int, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> None:
+        self._requests(timeout_seconds, job).put(f"/v1/session/destroy/{lease_to_session_id(lease)}", idempotent=True)
 
     def close(self) -> None:
         """Stop all watches and renewals, without waiting."""
@@ -159,10 +165,10 @@ class ConsulStore:
         for worker in workers:
             worker.stop()
 
-    def _requests(self, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> KeyRequests:
+    def _requests(self, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> KeyRequests:
         if self._closed:
             raise Cancelled
-        return KeyRequests(self._client, self.datacenter, seconds, job)
+        return KeyRequests(self._client, self.datacenter, timeout_seconds, job)
 
     def _stop_on_close(self, worker: Worker) -> Worker:
         with self._mutex:

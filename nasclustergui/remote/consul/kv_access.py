@@ -8,7 +8,12 @@ from http import HTTPStatus
 from typing import Any
 
 from nasclustergui.remote.consul.errors import ConsulError
-from nasclustergui.remote.consul.kv_format import addressable_prefix, is_addressable, parse_name, parsing_response
+from nasclustergui.remote.consul.kv_format import (
+    is_url_addressable,
+    parse_name,
+    translate_parse_errors,
+    url_addressable_prefix,
+)
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 
 # A name that no rule for a single key or a longer prefix is likely to match.
@@ -33,7 +38,7 @@ def read_visibility(requests: KeyRequests, prefix: bytes) -> KeyVisibility:
         return KeyVisibility.PARTIAL
     names = _names_to_probe(requests, prefix)
     if names is None:
-        response = requests.get(addressable_prefix(prefix), {"keys": True})
+        response = requests.get(url_addressable_prefix(prefix), {"keys": True})
         return KeyVisibility.PARTIAL if response.filtered_by_acls else KeyVisibility.UNKNOWN
     is_partial = any(_is_refused(requests, key) for name in names for key in (name, name + _PROBE_NAME))
     return KeyVisibility.PARTIAL if is_partial else KeyVisibility.COMPLETE
@@ -60,7 +65,7 @@ def _names_to_probe(requests: KeyRequests, prefix: bytes) -> set[bytes] | None:
     words = {quoted or bare for quoted, bare in _RULE_WORD.findall(rules)} - {""}
     names = {name for name in map(parse_name, words) if name.startswith(prefix)}
     has_escapes = "\\" in rules
-    return None if has_escapes or len(names) > _MAX_PROBES or not all(map(is_addressable, names)) else names
+    return None if has_escapes or len(names) > _MAX_PROBES or not all(map(is_url_addressable, names)) else names
 
 
 def _read_policies(requests: KeyRequests) -> list[str]:
@@ -69,7 +74,7 @@ def _read_policies(requests: KeyRequests) -> list[str]:
     def read(path: str) -> Any:
         return requests.client.get(f"/v1/acl/{path}", requests.job)
 
-    with parsing_response():
+    with translate_parse_errors():
         token = read("token/self")
         roles = [read(f"role/{role['ID']}") for role in token.get("Roles") or ()]
         policy_ids = {policy["ID"] for owner in (token, *roles) for policy in owner.get("Policies") or ()}

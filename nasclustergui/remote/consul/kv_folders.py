@@ -9,7 +9,7 @@ from dataclasses import replace
 from operator import attrgetter
 
 from nasclustergui.remote.consul.errors import ConsulError
-from nasclustergui.remote.consul.kv_format import addressable_prefix, is_addressable
+from nasclustergui.remote.consul.kv_format import is_url_addressable, url_addressable_prefix
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.keyvalue.types import KeyValue, Listing, prefix_end
 
@@ -23,18 +23,18 @@ class FolderReader:
     """Reads a prefix folder by folder. A folder's index is that of the last write or deletion anywhere inside it.
 
     Attributes:
-        transferred: How many keys the last call of `wait_for_change` has transferred.
+        transferred_key_count: How many keys the last call of `wait_for_change` has transferred.
     """
 
     def __init__(self, requests: KeyRequests, prefix: bytes) -> None:
         self._requests = requests
         self._prefix = prefix
         self._folders: dict[bytes, Listing] = {}
-        self.transferred = 0
+        self.transferred_key_count = 0
 
     def wait_for_change(self, previous: Listing, wait: float) -> Listing:
         """List the keys once they have changed, or after `wait` seconds."""
-        self.transferred = 0
+        self.transferred_key_count = 0
         if not self._can_split(previous):
             self._folders.clear()
             return self._counted(self._requests.wait_for_change(self._prefix, previous, wait))
@@ -66,7 +66,9 @@ class FolderReader:
     def _can_split(self, listing: Listing) -> bool:
         start = len(self._prefix)
         children = {item.key[start:].partition(b"/")[0] for item in listing.items}
-        return addressable_prefix(self._prefix) == self._prefix and 0 < len(children) <= _max_children(listing.items)
+        return url_addressable_prefix(self._prefix) == self._prefix and 0 < len(children) <= _max_children(
+            listing.items
+        )
 
     def _read_parts(self, folder: bytes, children: Listing, known: Sequence[KeyValue]) -> Listing:
         items: list[KeyValue] = []
@@ -92,7 +94,7 @@ class FolderReader:
         return self._folders[folder]
 
     def _counted(self, listing: Listing) -> Listing:
-        self.transferred += len(listing.items)
+        self.transferred_key_count += len(listing.items)
         return listing
 
 
@@ -102,7 +104,7 @@ def _max_children(items: Sequence[KeyValue]) -> int:
 
 def _is_worth_splitting(children: Listing, known: Sequence[KeyValue]) -> bool:
     return 0 < len(children.items) <= _max_children(known) and all(
-        is_addressable(child.key) for child in children.items
+        is_url_addressable(child.key) for child in children.items
     )
 
 

@@ -11,7 +11,7 @@ from uuid import UUID
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.remote.consul.agent import unexpected_response
+from nasclustergui.remote.consul.agent import unexpected_response_error
 from nasclustergui.remote.keyvalue.types import KeyValue, printable, to_bytes
 
 # An empty path segment, "." or "..". Consul redirects such a URL to another key.
@@ -29,7 +29,7 @@ def consul_name(key: str | bytes) -> str:
         raise _invalid_key(key) from None
 
 
-def addressable_prefix(prefix: bytes) -> bytes:
+def url_addressable_prefix(prefix: bytes) -> bytes:
     """Return the longest start of a key or prefix that can be requested by URL."""
     if not prefix.startswith(b"/"):
         return b"/"
@@ -37,23 +37,23 @@ def addressable_prefix(prefix: bytes) -> bytes:
     try:
         prefix.decode()
     except UnicodeDecodeError as error:
-        return addressable_prefix(prefix[: error.start])
+        return url_addressable_prefix(prefix[: error.start])
     return prefix
 
 
-def is_addressable(key: bytes) -> bool:
-    return key != b"/" and addressable_prefix(key) == key
+def is_url_addressable(key: bytes) -> bool:
+    return key != b"/" and url_addressable_prefix(key) == key
 
 
 def require_writable_key(key: str | bytes) -> None:
     """Raise InvalidInput for a key that Consul's own tools could not read back."""
-    if not is_addressable(to_bytes(key)):
+    if not is_url_addressable(to_bytes(key)):
         raise _invalid_key(key)
 
 
 def require_storable_key(key: str | bytes) -> None:
     """Like `require_writable_key`, but allow "//" within the key, as in settings that are named after a path."""
-    if not is_addressable(re.sub(rb"(?<=[^/])/+", b"/", to_bytes(key))):
+    if not is_url_addressable(re.sub(rb"(?<=[^/])/+", b"/", to_bytes(key))):
         raise _invalid_key(key)
 
 
@@ -62,7 +62,7 @@ def _invalid_key(key: str | bytes) -> InvalidInput:
     return InvalidInput(_("Consul cannot store the key {key}.").format(key=printable(key)), field="key", hint=hint)
 
 
-def key_path(key: str | bytes) -> str:
+def key_api_path(key: str | bytes) -> str:
     return f"/v1/kv/{consul_name(key)}"
 
 
@@ -79,16 +79,16 @@ def parse_entry(entry: Mapping[str, Any]) -> KeyValue:
         create_revision=created,
         mod_revision=modified,
         version=1 if created == modified else 2,
-        lease=lease_id(entry["Session"]) if entry.get("Session") else 0,
+        lease=session_to_lease_id(entry["Session"]) if entry.get("Session") else 0,
         flags=int(entry.get("Flags") or 0),
     )
 
 
-def lease_id(session: str) -> int:
+def session_to_lease_id(session: str) -> int:
     return UUID(session).int
 
 
-def session_id(lease: int) -> str:
+def lease_to_session_id(lease: int) -> str:
     try:
         return str(UUID(int=lease))
     except ValueError:
@@ -96,9 +96,9 @@ def session_id(lease: int) -> str:
 
 
 @contextmanager
-def parsing_response() -> Iterator[None]:
+def translate_parse_errors() -> Iterator[None]:
     """Raise UnexpectedOutput if the JSON that the block reads has another structure."""
     try:
         yield
     except (AttributeError, LookupError, TypeError, ValueError) as error:
-        raise unexpected_response(error) from None
+        raise unexpected_response_error(error) from None

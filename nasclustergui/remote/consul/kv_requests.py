@@ -11,12 +11,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.consul.agent import ConsulResponse
 from nasclustergui.remote.consul.client import ConsulClient, QueryParameters
 from nasclustergui.remote.consul.kv_format import (
-    addressable_prefix,
-    is_addressable,
-    key_path,
+    is_url_addressable,
+    key_api_path,
     parse_entry,
     parse_name,
-    parsing_response,
+    translate_parse_errors,
+    url_addressable_prefix,
 )
 from nasclustergui.remote.keyvalue.types import KeyValue, Listing
 
@@ -26,24 +26,24 @@ _PERMISSION_PROBE_KEY = b"/cluster/"  # Stands in for the root, which is no vali
 
 @dataclass(frozen=True)
 class KeyRequests:
-    """Sends requests to one datacenter ("" for the agents' own), waiting up to `seconds` for each agent."""
+    """Sends requests to one datacenter ("" for the agents' own), waiting up to `timeout_seconds` for each agent."""
 
     client: ConsulClient
     datacenter: str
-    seconds: float
+    timeout_seconds: float
     job: Job | None
 
     def read_key(self, key: bytes) -> KeyValue | None:
-        items = _entries(self.get(key, {})) if is_addressable(key) else self.read_prefix(key).items
+        items = _entries(self.get(key, {})) if is_url_addressable(key) else self.read_prefix(key).items
         return next((item for item in items if item.key == key), None)
 
     def read_prefix(self, prefix: bytes, *, keys_only: bool = False) -> Listing:
         """List the keys with a prefix. Raises StoreError if the listing is empty for lack of permission."""
-        requested = addressable_prefix(prefix)
+        requested = url_addressable_prefix(prefix)
         response = self.get(requested, {"keys": keys_only, "recurse": not keys_only})
         items = _names(response) if keys_only else _entries(response)
         if not items:  # Consul filters listings silently, but refuses a single key.
-            self.get(requested if is_addressable(requested) else _PERMISSION_PROBE_KEY, {})
+            self.get(requested if is_url_addressable(requested) else _PERMISSION_PROBE_KEY, {})
         return _listing(items, prefix, response.index)
 
     def read_children(self, prefix: bytes) -> Listing:
@@ -63,7 +63,7 @@ class KeyRequests:
     def wait_for_change(self, prefix: bytes, previous: Listing, wait: float) -> Listing:
         """List the keys once they have changed, or after `wait` seconds."""
         deadline = time.monotonic() + wait
-        response = self._blocking_get(addressable_prefix(prefix), {"recurse": True}, previous.revision, wait)
+        response = self._blocking_get(url_addressable_prefix(prefix), {"recurse": True}, previous.revision, wait)
         listing = _listing(_entries(response), prefix, response.index)
         if listing.revision == previous.revision and time.monotonic() < deadline:
             return self.read_prefix(prefix)  # A restore ends the query with the result from before it.
@@ -77,38 +77,55 @@ class KeyRequests:
         body: object = None,
         *,
         query: QueryParameters | None = None,
-        accept: Collection[int] = (),
+        allowed_statuses: Collection[int] = (),
         idempotent: bool = False,
     ) -> ConsulResponse:
         query = {"dc": self.datacenter, **(query or {})}
         return self.client.request(
-            "PUT", path, self.job, query=query, body=body, accept=accept, seconds=self.seconds, idempotent=idempotent
+            "PUT",
+            path,
+            self.job,
+            query=query,
+            body=body,
+            allowed_statuses=allowed_statuses,
+            timeout_seconds=self.timeout_seconds,
+            idempotent=idempotent,
         )
 
     def get(self, key: bytes, query: QueryParameters) -> ConsulResponse:
         query = {"dc": self.datacenter, "consistent": True, **query}
         return self.client.request(
-            "GET", key_path(key), self.job, query=query, accept=(HTTPStatus.NOT_FOUND,), seconds=self.seconds
+            "GET",
+            key_api_path(key),
+            self.job,
+            query=query,
+            allowed_statuses=(HTTPStatus.NOT_FOUND,),
+            timeout_seconds=self.timeout_seconds,
         )
 
     def _blocking_get(self, prefix: bytes, query: QueryParameters, index: int, wait: float) -> ConsulResponse:
         query = {"dc": self.datacenter, **query}
         return self.client.blocking_query(
-            key_path(prefix), self.job, index=max(index, 1), query=query, wait=wait, accept=(HTTPStatus.NOT_FOUND,)
+            key_api_path(prefix),
+            self.job,
+            index=max(index, 1),
+            query=query,
+            wait=wait,
+            allowed_statuses=(HTTPStatus.NOT_FOUND,),
         )
 
 
 def _entries(response: ConsulResponse) -> tuple[KeyValue, ...]:
     if response.status == HTTPStatus.NOT_FOUND:
         return ()
-    with parsing_response():
+    with translate_parse_errors():
         return tuple(map(parse_entry, response.json() or ()))
 
 
 def _names(response: ConsulResponse) -> tuple[KeyValue, ...]:
     if response.status == HTTPStatus.NOT_FOUND:
         return ()
-    with parsing_response():
+    with translate_parse_errors():
         return tuple(KeyValue(parse_name(name)) for name in response.json() or ())
 
 

@@ -16,16 +16,16 @@ from typing import Any
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.remote.consul.errors import response_error
 from nasclustergui.remote.consul.kv_format import (
     consul_name,
-    key_path,
+    key_api_path,
+    lease_to_session_id,
     parse_entry,
-    parsing_response,
     require_storable_key,
     require_writable_key,
-    session_id,
+    translate_parse_errors,
 )
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.keyvalue.types import (
@@ -103,7 +103,7 @@ def _read(requests: KeyRequests, reads: Sequence[Get]) -> dict[bytes, KeyValue]:
         return {item.key: item} if item else {}
     operations = [_operation("get-tree", key) for key in keys]  # "get" would fail for a missing key.
     response = requests.put(_TXN_PATH, _encode(operations), query={"consistent": True}, idempotent=True)
-    with parsing_response():
+    with translate_parse_errors():
         items = [parse_entry(result["KV"]) for result in response.json()["Results"] or ()]
     if not items:
         requests.read_key(keys[0])  # Raises an error if the token may not read them.
@@ -114,7 +114,7 @@ def _read_after_write(requests: KeyRequests, reads: Sequence[Get]) -> dict[bytes
     try:
         return _read(requests, reads)
     except StoreError as error:
-        error.ambiguous = True  # The caller must not conclude that nothing was written.
+        error.outcome_unknown = True  # The caller must not conclude that nothing was written.
         raise
 
 
@@ -134,8 +134,8 @@ def _commit(requests: KeyRequests, current: Mapping[bytes, KeyValue], writes: Se
     body = _encode([*checks, *(operation for write in writes for operation in _write_operations(write, current))])
     if len(body) > MAX_REQUEST_BYTES:
         return _commit_large_value(requests, current, writes)
-    response = requests.put(_TXN_PATH, body, accept=(HTTPStatus.CONFLICT,))
-    with parsing_response():
+    response = requests.put(_TXN_PATH, body, allowed_statuses=(HTTPStatus.CONFLICT,))
+    with translate_parse_errors():
         reply = response.json()
         errors = [(int(error["OpIndex"]), str(error["What"])) for error in reply.get("Errors") or ()]
         indexes = [int(result["KV"]["ModifyIndex"]) for result in reply.get("Results") or ()]
@@ -159,11 +159,11 @@ def _commit_large_value(
     before = current.get(key)
     is_single_key = len(writes) == 1 and current.keys() <= {key}
     if not is_single_key or not isinstance(write, Put) or (before and write.lease not in (0, before.lease)):
-        text = _("Consul accepts at most {limit} in one transaction.").format(limit=size(MAX_REQUEST_BYTES))
+        text = _("Consul accepts at most {limit} in one transaction.").format(limit=format_size(MAX_REQUEST_BYTES))
         raise InvalidInput(text, hint=_("Nothing was written. Change fewer keys at a time."))
     require_writable_key(key)
     query = {"cas": before.mod_revision if before else None, "flags": write.flags}
-    is_written = requests.put(key_path(key), to_bytes(write.value), query=query).json()
+    is_written = requests.put(key_api_path(key), to_bytes(write.value), query=query).json()
     return 0 if is_written else None
 
 
@@ -179,16 +179,18 @@ def _write_operations(write: Put | Delete, current: Mapping[bytes, KeyValue]) ->
     require_storable_key(write.key)
     value = to_bytes(write.value)
     if len(value) > StoreKind.CONSUL.max_value_bytes:
-        text = _("Consul accepts values of at most {limit}.").format(limit=size(StoreKind.CONSUL.max_value_bytes))
+        text = _("Consul accepts values of at most {limit}.").format(
+            limit=format_size(StoreKind.CONSUL.max_value_bytes)
+        )
         raise InvalidInput(text, field="value")
     content = {"Value": b64encode(value).decode(), "Flags": write.flags}
     if not write.lease:
         return [_operation("set", write.key, **content)]
-    lock = _operation("lock", write.key, Session=session_id(write.lease), **content)
+    lock = _operation("lock", write.key, Session=lease_to_session_id(write.lease), **content)
     holder = current[to_bytes(write.key)].lease
     if holder in (0, write.lease):
         return [lock]
-    return [_operation("unlock", write.key, Session=session_id(holder)), lock]
+    return [_operation("unlock", write.key, Session=lease_to_session_id(holder)), lock]
 
 
 def _operation(verb: str, key: str | bytes, **fields: object) -> ConsulOperation:

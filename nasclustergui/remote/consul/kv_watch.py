@@ -53,7 +53,7 @@ class ConsulKeyWatch:
         start_revision: int | None,
         with_previous: bool,
     ) -> None:
-        self._job = Job("consul-key-watch", quiet=True)
+        self._job = Job("consul-key-watch", unlisted=True)
         self._requests = replace(requests, job=self._job)
         self._prefix = prefix
         self._on_events = on_events
@@ -100,7 +100,9 @@ class ConsulKeyWatch:
                 continue
             self._deliver(listing)
             self._job.sleep(
-                _MIN_PAUSE + reader.transferred / _TRANSFERRED_PER_SECOND + len(listing.items) / _COMPARED_PER_SECOND
+                _MIN_PAUSE
+                + reader.transferred_key_count / _TRANSFERRED_PER_SECOND
+                + len(listing.items) / _COMPARED_PER_SECOND
             )
             wait = _SHORT_WAIT
 
@@ -123,7 +125,7 @@ class ConsulKeyWatch:
         self._call(self._on_state, WatchState(kind, self._requests.client.current_agent, revision, error))
 
     def _call(self, callback: Callable[[T], None], argument: T) -> None:
-        self._job.check()
+        self._job.raise_if_cancelled()
         try:
             callback(argument)
         except Exception as error:  # Keep the watch running.

@@ -17,20 +17,20 @@ class TokenSource:
     """Provides a fixed token, or asks for one once Consul is known to have ACLs.
 
     Attributes:
-        fixed: The token to use without asking, if any.
+        fixed_token: The token to use without asking, if any.
         ask: Returns the token from the keyring or the user, and caches its own answer.
         acls_enabled: None until an agent has been asked.
     """
 
-    def __init__(self, fixed: Secret | None = None, ask: Callable[[], Secret | None] | None = None) -> None:
-        self.fixed = fixed
+    def __init__(self, fixed_token: Secret | None = None, ask: Callable[[], Secret | None] | None = None) -> None:
+        self.fixed_token = fixed_token
         self.ask = ask
         self.acls_enabled: bool | None = None
 
     def get(self, probe_acls: Callable[[], bool]) -> Secret:
         """Return the token, which is empty if none is needed or given."""
-        if self.fixed or self.ask is None:
-            return normalize_token(self.fixed)
+        if self.fixed_token or self.ask is None:
+            return normalize_token(self.fixed_token)
         if self.acls_enabled is None:
             self.acls_enabled = probe_acls()
         return normalize_token(self.ask() if self.acls_enabled else None)

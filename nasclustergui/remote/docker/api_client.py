@@ -67,16 +67,16 @@ class TunnelledClient(docker.APIClient):  # type: ignore[misc]
 
     def send_versioned(self, path: str, body: Any) -> Response:
         """Send a request with the negotiated API version, and retry once if the daemon rejects that version."""
-        response = self._send(self.versioned(path), body)
+        response = self._send(self.versioned_path(path), body)
         daemon_version = response.headers.get("Api-Version", "")
         if response.status_code == HTTPStatus.BAD_REQUEST and "client version" in response.text:
             self._version = daemon_version if "too old" in response.text else ""
-            return self._send(self.versioned(path), body)
+            return self._send(self.versioned_path(path), body)
         if daemon_version and daemon_version != self._daemon_version:  # Docker has been upgraded.
             self._version = ""
         return response
 
-    def versioned(self, path: str) -> str:
+    def versioned_path(self, path: str) -> str:
         """Prefix the path with the daemon's API version, or with `NEWEST_API` if the daemon is newer."""
         version = self._version
         if not version:

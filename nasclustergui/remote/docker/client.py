@@ -18,7 +18,7 @@ from nasclustergui.core.errors import CommandFailed, CommandTimeout, ServiceDown
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore, Deadline, DeadlineExceeded
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.remote.ssh.tunnel import (
     CHUNK_BYTES,
     CommandTunnel,
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 SOCKET = "/var/run/docker.sock"
 # Connects its stdin and stdout to the Docker socket.
-DIAL_STDIO = Command(("docker", "system", "dial-stdio"), recorded=False)
+DIAL_STDIO = Command(("docker", "system", "dial-stdio"), include_in_recording=False)
 DEFAULT_TIMEOUT = 5.0  # Seconds to wait for a response.
 # Used instead if the last request timed out. Requests with a longer timeout, such as a join, keep theirs.
 SHORT_TIMEOUT = 1.5
@@ -68,14 +68,14 @@ class DockerNotInstalled(ServiceDown):
     """Docker is not installed on the node."""
 
 
-class PodmanInstead(DockerNotInstalled):
+class PodmanInsteadOfDocker(DockerNotInstalled):
     """The node runs Podman in place of Docker."""
 
     def __init__(self, node: str) -> None:
         super().__init__(_("{node} runs Podman instead of Docker and cannot join a swarm.").format(node=node))
 
 
-class DockerNode:
+class NodeDockerClient:
     """The Docker API of one node. Thread-safe; requests end when their job is cancelled."""
 
     def __init__(self, node: SshNode) -> None:
@@ -87,17 +87,17 @@ class DockerNode:
         self._is_installed = False  # Whether Docker has ever been found on the node.
 
     def request(
-        self, path: str, job: Job, seconds: float = DEFAULT_TIMEOUT, body: Mapping[str, object] | None = None
+        self, path: str, job: Job, timeout_seconds: float = DEFAULT_TIMEOUT, body: Mapping[str, object] | None = None
     ) -> bytes:
         """Send a request and return the raw response body. A JSON `body` makes it a POST.
 
         Raises CommandFailed if Docker rejects it, ServiceDown if Docker does not respond in time, DockerNotInstalled,
         NodeError or Cancelled.
         """
-        with self._call(job, seconds) as client:
+        with self._call(job, timeout_seconds) as client:
             response = client.send_versioned(path, body)
             if "Libpod-API-Version" in response.headers:
-                raise PodmanInstead(self.node.name)
+                raise PodmanInsteadOfDocker(self.node.name)
             client._raise_for_status(response)
             return bytes(response.content)
 
@@ -109,7 +109,7 @@ class DockerNode:
         Docker 20.10 sometimes fails to end a finite stream, so ServiceDown is raised after a period of silence.
         """
         with self._call(job, None if "follow" in params else DEFAULT_TIMEOUT) as client:
-            path = client.versioned(path)
+            path = client.versioned_path(path)
             connection = self._open()
             try:
                 # HTTP/1.0 avoids chunked encoding, which would send one chunk per line.
@@ -124,45 +124,49 @@ class DockerNode:
                     if "follow" not in params:
                         current_deadline.get().renew(DEFAULT_TIMEOUT)
             finally:
-                connection.end()
+                connection.close_underlying()
 
     @contextmanager
-    def _call(self, job: Job, seconds: float | None) -> Iterator[TunnelledClient]:
+    def _call(self, job: Job, timeout_seconds: float | None) -> Iterator[TunnelledClient]:
         """Provide the client for this thread's requests and translate their errors. None means no timeout."""
-        if seconds is not None:
-            seconds = min(seconds, SHORT_TIMEOUT) if self._timed_out and seconds <= DEFAULT_TIMEOUT else seconds
+        if timeout_seconds is not None:
+            timeout_seconds = (
+                min(timeout_seconds, SHORT_TIMEOUT)
+                if self._timed_out and timeout_seconds <= DEFAULT_TIMEOUT
+                else timeout_seconds
+            )
             with Deadline(job=job) as deadline:
                 self._slots.acquire(deadline)
         try:
-            with request_deadline(seconds, job):
+            with request_deadline(timeout_seconds, job):
                 yield self._get_client()
             self._timed_out = False
         except DeadlineExceeded:
             self._timed_out = True
             if not self._is_installed:  # The node itself is slow; it may have no Docker at all.
-                text = _("no response within {time}").format(time=duration(seconds or 0.0))
+                text = _("no response within {time}").format(time=format_duration(timeout_seconds or 0.0))
                 raise CommandTimeout(self.node.name, text) from None
             message = _("Docker on {node} did not respond within {time}.")
-            message = message.format(node=self.node.name, time=duration(seconds or 0.0))
+            message = message.format(node=self.node.name, time=format_duration(timeout_seconds or 0.0))
             raise ServiceDown(message, hint=_(_LOG_HINT)) from None
         except (OSError, HTTPException) as error:  # The errors of requests and docker-py derive from these.
-            job.check()
+            job.raise_if_cancelled()
             if (response := getattr(error, "response", None)) is not None:
                 request_line = f"{response.request.method} {response.request.path_url}"
                 message = getattr(error, "explanation", None) or response.text
                 raise CommandFailed(self.node.name, request_line, response.status_code, message) from error
-            if self.node.link.current() is None:
+            if self.node.link.current_transport() is None:
                 raise Unreachable(self.node.name, _("the connection was lost"), details=str(error)) from error
             message = _("Docker on {node} closed the connection during the request.").format(node=self.node.name)
             raise ServiceDown(message, hint=_(_LOG_HINT), details=str(error)) from error
         finally:
-            if seconds is not None:
+            if timeout_seconds is not None:
                 self._slots.release()
 
     def _get_client(self) -> TunnelledClient:
         if self._client is None:
             if "docker" not in sys.modules:
-                self._open().end()  # Fails on a node without Docker, which saves the slow import.
+                self._open().close_underlying()  # Fails on a node without Docker, which saves the slow import.
             self._client = load_client_class()(self._open)
         return self._client
 
@@ -201,7 +205,7 @@ class DockerNode:
         if not result.status:
             self._use_dial_stdio_until = time.monotonic() + SOCKET_RETRY_DELAY
         elif "podman" in result.stderr.lower():
-            raise PodmanInstead(name)
+            raise PodmanInsteadOfDocker(name)
         elif _NOT_INSTALLED_MESSAGE.search(result.stderr):
             raise DockerNotInstalled(_("Docker is not installed on {node}.").format(node=name), details=result.stderr)
         elif _NOT_RUNNING_MESSAGE.search(result.stderr):

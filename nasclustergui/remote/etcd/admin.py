@@ -15,10 +15,10 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.local.new_files import check_new_path
 from nasclustergui.remote.etcd import messages as wire
-from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, reading_call, with_login_retry
+from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, managed_grpc_call, with_login_retry
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_error
-from nasclustergui.remote.etcd.rpc import messages, with_flag
+from nasclustergui.remote.etcd.rpc import etcd_protos, with_unknown_bool_field
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
 from nasclustergui.remote.etcd.snapshot import ProgressCallback, SnapshotInfo, write_snapshot
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo
@@ -40,15 +40,15 @@ class EtcdAdmin(EtcdSession):
         The member has no name until it starts. Without `learner`, it counts towards the quorum immediately, even before
         it starts. etcd before 3.4 ignores `learner` and adds a voting member, so check the result.
         """
-        request = messages().MemberAddRequest(peerURLs=peer_urls)
-        request = with_flag(request, _ADD_LEARNER) if learner else request
+        request = etcd_protos().MemberAddRequest(peerURLs=peer_urls)
+        request = with_unknown_bool_field(request, _ADD_LEARNER) if learner else request
         reply = self._call("Cluster.MemberAdd", request, CallKind.WRITE_NO_RETRY, job=job)
-        return wire.member(reply.member), wire.members(reply)
+        return wire.parse_member(reply.member), wire.parse_members(reply)
 
     def member_remove(self, member_id: int, *, job: Job | None = None) -> None:
         """Remove a member. It shuts down when it learns of that, and its data becomes useless."""
         self._call(
-            "Cluster.MemberRemove", messages().MemberRemoveRequest(ID=member_id), CallKind.WRITE_NO_RETRY, job=job
+            "Cluster.MemberRemove", etcd_protos().MemberRemoveRequest(ID=member_id), CallKind.WRITE_NO_RETRY, job=job
         )
 
     def member_promote(self, endpoint: str, member_id: int, *, job: Job | None = None) -> None:
@@ -59,29 +59,29 @@ class EtcdAdmin(EtcdSession):
         """
         # The stubs lack MemberPromoteRequest, which has the same wire format as MemberRemoveRequest.
         self._call_member(
-            endpoint, _unary_call("Cluster.MemberPromote", messages().MemberRemoveRequest(ID=member_id), job)
+            endpoint, _unary_call("Cluster.MemberPromote", etcd_protos().MemberRemoveRequest(ID=member_id), job)
         )
 
     def move_leader(self, endpoint: str, member_id: int, *, job: Job | None = None) -> None:
         """Transfer leadership. `endpoint` must be the leader's; other members refuse with "not leader"."""
         self._call_member(
-            endpoint, _unary_call("Maintenance.MoveLeader", messages().MoveLeaderRequest(targetID=member_id), job)
+            endpoint, _unary_call("Maintenance.MoveLeader", etcd_protos().MoveLeaderRequest(targetID=member_id), job)
         )
 
     def compact(self, revision: int, *, job: Job | None = None) -> None:
         """Discard the history before `revision` on all members, and wait until it is removed from the database."""
-        request = messages().CompactionRequest(revision=revision, physical=True)
-        self._call("KV.Compact", request, CallKind.WRITE, seconds=60.0, job=job)
+        request = etcd_protos().CompactionRequest(revision=revision, physical=True)
+        self._call("KV.Compact", request, CallKind.WRITE, timeout_seconds=60.0, job=job)
 
     def defragment(self, endpoint: str, *, job: Job | None = None) -> None:
         """Defragment a member's database. The member does not respond in the meantime."""
         self._call_member(
-            endpoint, _unary_call("Maintenance.Defragment", messages().DefragmentRequest(), job, _DEFRAGMENT_TIMEOUT)
+            endpoint, _unary_call("Maintenance.Defragment", etcd_protos().DefragmentRequest(), job, _DEFRAGMENT_TIMEOUT)
         )
 
     def disarm(self, alarm: Alarm, *, job: Job | None = None) -> tuple[Alarm, ...]:
         """Disarm an alarm and return the alarms that were cleared. It is raised again if its cause persists."""
-        return wire.alarms(self._call("Maintenance.Alarm", wire.disarm_request(alarm), CallKind.WRITE, job=job))
+        return wire.parse_alarms(self._call("Maintenance.Alarm", wire.disarm_request(alarm), CallKind.WRITE, job=job))
 
     def snapshot(
         self,
@@ -102,20 +102,20 @@ class EtcdAdmin(EtcdSession):
 
     def _call_member(self, endpoint: str, attempt: Callable[[MemberConnection], T], *, write: bool = True) -> T:
         """Run `attempt` against one specific member. Raises StoreError or Cancelled."""
-        link = self._link(parse_endpoint(endpoint, self._tls_by_default))
+        link = self._connection_to(parse_endpoint(endpoint, self._tls_by_default))
         try:
             return with_login_retry(link, lambda: attempt(link))
         except RpcFailed as failure:
             if fault := diagnose_tls(link) if failure.may_be_tls_error else "":
                 raise StoreError(fault, details=str(failure)) from failure
-            context = CallContext(self.profile.user, subject="", write=write)
+            context = CallContext(self.profile.user, key_for_errors="", is_write=write)
             raise to_store_error([failure], context, maybe_applied=write and failure.maybe_applied) from failure
 
 
 def _unary_call(
-    method: str, request: Any, job: Job | None, seconds: float = DEFAULT_TIMEOUT
+    method: str, request: Any, job: Job | None, timeout_seconds: float = DEFAULT_TIMEOUT
 ) -> Callable[[MemberConnection], Any]:
-    return lambda link: link.unary(method, request, seconds, require_leader=False, job=job)
+    return lambda link: link.unary(method, request, timeout_seconds, require_leader=False, job=job)
 
 
 def _snapshot_chunks(link: MemberConnection, job: Job | None) -> Iterator[tuple[bytes, int]]:
@@ -123,10 +123,10 @@ def _snapshot_chunks(link: MemberConnection, job: Job | None) -> Iterator[tuple[
 
     Cancelling the job ends the stream.
     """
-    call = link.send("Maintenance.Snapshot", messages().SnapshotRequest())
+    call = link.unary_stream("Maintenance.Snapshot", etcd_protos().SnapshotRequest())
     watchdog = Watchdog(call.cancel, _SNAPSHOT_IDLE_TIMEOUT)
     try:
-        with reading_call(link, call, job):
+        with managed_grpc_call(link, call, job):
             for reply in call:
                 watchdog.feed()
                 yield bytes(reply.blob), int(reply.remaining_bytes)

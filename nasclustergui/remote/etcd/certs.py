@@ -15,12 +15,12 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.stored import stored_as
-from nasclustergui.local.certificates import Certificate, read_certificate
+from nasclustergui.local.certificates import Certificate, parse_certificate
 from nasclustergui.local.files import read_limited
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.remote.etcd.recorded import record_and_replay
-from nasclustergui.remote.etcd.tls import MAX_PEM_BYTES, TlsFiles, load_tls, tls_fault
+from nasclustergui.remote.etcd.tls import MAX_PEM_BYTES, TlsFiles, load_tls, probe_tls_error
 from nasclustergui.remote.tls_probe import server_certificate, unverified_context
 
 _PROBE_TIMEOUT = 2.0  # Seconds for each stage of probing one endpoint.
@@ -28,7 +28,7 @@ _PROBE_TIMEOUT = 2.0  # Seconds for each stage of probing one endpoint.
 _PROBE_REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 
 
-@stored_as(requires_client_cert="demands")
+@stored_as(read_error="fault", requires_client_cert="demands")
 @dataclass(frozen=True)
 class EndpointTls:
     """The TLS properties of an endpoint."""
@@ -37,17 +37,18 @@ class EndpointTls:
     encrypted: bool | None = None  # Whether it uses TLS; None if it is unreachable.
     requires_client_cert: bool | None = None  # Whether it requires a client certificate; None if unknown.
     certificate: Certificate | None = None
-    fault: str = ""  # A sentence on why the TLS handshake fails, or "".
+    read_error: str = ""  # A sentence on why the TLS handshake fails, or "".
 
 
+@stored_as(read_error="fault")
 @dataclass(frozen=True)
 class ProfileCertificate:
-    """A certificate file named in the profile. `kind` is "ca" or "cert"; `fault` says why it is unreadable."""
+    """A certificate file named in the profile. `kind` is "ca" or "cert"; `read_error` says why it is unreadable."""
 
     kind: str
     path: str
     certificate: Certificate | None = None
-    fault: str = ""
+    read_error: str = ""
 
 
 @record_and_replay
@@ -81,26 +82,26 @@ def endpoint_states(client: EtcdClient) -> tuple[EndpointTls, ...]:
 
 def endpoint_state(endpoint: Endpoint, tls: TlsFiles, timeout: float = _PROBE_TIMEOUT) -> EndpointTls:
     """Probe one endpoint. Blocks."""
-    fault = tls_fault(endpoint, tls, timeout)
+    fault = probe_tls_error(endpoint, tls, timeout)
     try:
         if not endpoint.tls:
             with socket.create_connection((endpoint.host, endpoint.port), timeout):
-                return EndpointTls(endpoint.url, encrypted=bool(fault), fault=fault)
+                return EndpointTls(endpoint.url, encrypted=bool(fault), read_error=fault)
         certificate = _fetch_certificate(endpoint, timeout)
     except ssl.SSLError:
-        return EndpointTls(endpoint.url, fault=fault)
+        return EndpointTls(endpoint.url, read_error=fault)
     except OSError as error:
-        return EndpointTls(endpoint.url, fault=fault or os_error_text(error))
+        return EndpointTls(endpoint.url, read_error=fault or os_error_text(error))
     return EndpointTls(
         url=endpoint.url,
         encrypted=True,
         requires_client_cert=_requires_client_certificate(endpoint, timeout),
         certificate=certificate,
-        fault=fault,
+        read_error=fault,
     )
 
 
-def served_certificate(url: str) -> Certificate | None:
+def fetch_served_certificate(url: str) -> Certificate | None:
     """Return the certificate that an endpoint presents, valid or not, or None if there is no TLS handshake."""
     try:
         return _fetch_certificate(parse_endpoint(url), _PROBE_TIMEOUT)
@@ -111,7 +112,7 @@ def served_certificate(url: str) -> Certificate | None:
 def _fetch_certificate(endpoint: Endpoint, timeout: float) -> Certificate | None:
     with _connect(endpoint, timeout) as plain:
         der = server_certificate(plain, endpoint.host)
-    return read_certificate(ssl.DER_cert_to_PEM_cert(der).encode("ascii")) if der else None
+    return parse_certificate(ssl.DER_cert_to_PEM_cert(der).encode("ascii")) if der else None
 
 
 def _requires_client_certificate(endpoint: Endpoint, timeout: float) -> bool | None:
@@ -131,8 +132,8 @@ def _connect(endpoint: Endpoint, timeout: float) -> socket.socket:
 
 def _read_profile_certificate(kind: str, path: str) -> ProfileCertificate:
     try:
-        return ProfileCertificate(kind, path, read_certificate(read_limited(Path(path).expanduser(), MAX_PEM_BYTES)))
+        return ProfileCertificate(kind, path, parse_certificate(read_limited(Path(path).expanduser(), MAX_PEM_BYTES)))
     except InvalidInput as error:
-        return ProfileCertificate(kind, path, fault=str(error))
+        return ProfileCertificate(kind, path, read_error=str(error))
     except OSError as error:
-        return ProfileCertificate(kind, path, fault=os_error_text(error))
+        return ProfileCertificate(kind, path, read_error=os_error_text(error))

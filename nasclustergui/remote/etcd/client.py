@@ -1,9 +1,9 @@
 """The etcd client: gRPC with failover between the members.
 
-Every call blocks for up to `seconds` (8 by default), so never make one on the GUI thread. Calls raise StoreError (with
-`ambiguous` set if a write may or may not have happened), InvalidInput for an invalid key or an unusable file in the
-profile, and Cancelled as soon as the job is cancelled or the client closed. Keys and values are bytes; strings are
-encoded as UTF-8. gRPC and the messages from `etcd3` are imported on the first call.
+Every call blocks for up to `timeout_seconds` (8 by default), so never make one on the GUI thread. Calls raise
+StoreError (with `outcome_unknown` set if a write may or may not have happened), InvalidInput for an invalid key or an
+unusable file in the profile, and Cancelled as soon as the job is cancelled or the client closed. Keys and values are
+bytes; strings are encoded as UTF-8. gRPC and the messages from `etcd3` are imported on the first call.
 
 The results of methods marked `@record_and_replay` are stored in recordings and replayed from them.
 """
@@ -22,10 +22,10 @@ from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.errors import RpcFailed, short_reason
 from nasclustergui.remote.etcd.leases import EtcdLeases
 from nasclustergui.remote.etcd.recorded import record_and_replay
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
-from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, replay
+from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, read_key_history
 from nasclustergui.remote.keyvalue.types import (
     Compare,
     KeyValue,
@@ -49,12 +49,12 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
     kind = StoreKind.ETCD
 
     def get(
-        self, key: str | bytes, *, revision: int = 0, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+        self, key: str | bytes, *, revision: int = 0, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> KeyValue | None:
         """Read a key linearizably, or return None if it does not exist. `revision` 0 means the current one."""
         request = wire.range_request(*wire.key_range(key, prefix=False), revision=revision)
-        reply = self._range(request, subject=printable(key), seconds=seconds, job=job)
-        return wire.key_value(reply.kvs[0]) if reply.kvs else None
+        reply = self._range(request, key_for_errors=printable(key), timeout_seconds=timeout_seconds, job=job)
+        return wire.parse_key_value(reply.kvs[0]) if reply.kvs else None
 
     def get_prefix(
         self,
@@ -62,22 +62,24 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         *,
         limit: int = 0,
         revision: int = 0,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> Listing:
         """Read the keys with a prefix, in pages from a single revision.
 
-        `limit` 0 means all keys, and `revision` 0 the current one. `seconds` applies to each page.
+        `limit` 0 means all keys, and `revision` 0 the current one. `timeout_seconds` applies to each page.
         """
         for _restart in range(_MAX_RESTARTS):
             try:
-                return self._read_pages(prefix, limit, revision, seconds, job=job)
+                return self._read_pages(prefix, limit, revision, timeout_seconds, job=job)
             except StoreError as error:
                 if revision or "compacted" not in error.details:
                     raise
-        return self._read_pages(prefix, limit, revision, seconds, job=job)
+        return self._read_pages(prefix, limit, revision, timeout_seconds, job=job)
 
-    def _read_pages(self, prefix: str | bytes, limit: int, revision: int, seconds: float, job: Job | None) -> Listing:
+    def _read_pages(
+        self, prefix: str | bytes, limit: int, revision: int, timeout_seconds: float, job: Job | None
+    ) -> Listing:
         start, end = wire.key_range(prefix, prefix=True)
         items: list[KeyValue] = []
         page = _PAGE_SIZE
@@ -85,40 +87,58 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             size = min(page, limit - len(items)) if limit else page
             request = wire.range_request(start, end, limit=size, revision=revision)
             try:
-                reply = self._range(request, subject=printable(prefix), seconds=seconds, job=job)
+                reply = self._range(request, key_for_errors=printable(prefix), timeout_seconds=timeout_seconds, job=job)
             except StoreError as error:
                 if page == 1 or "larger than max" not in error.details:
                     raise
                 page = max(1, page // 4)  # Large values made the reply exceed gRPC's size limit.
                 continue
-            items += [wire.key_value(kv) for kv in reply.kvs]
+            items += [wire.parse_key_value(kv) for kv in reply.kvs]
             revision = revision or int(reply.header.revision)
             if not reply.more or (limit and len(items) >= limit):
                 return Listing(tuple(items), revision, more=bool(reply.more))
             start = items[-1].key + b"\0"
 
-    def count(
-        self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    def count_and_revision(
+        self, prefix: str | bytes, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> tuple[int, int]:
         """Return the number of keys with the prefix, and the store's revision."""
         request = wire.range_request(*wire.key_range(prefix, prefix=True), count_only=True)
-        reply = self._range(request, subject=printable(prefix), seconds=seconds, job=job)
+        reply = self._range(request, key_for_errors=printable(prefix), timeout_seconds=timeout_seconds, job=job)
         return int(reply.count), int(reply.header.revision)
 
-    def replay(
-        self, key: str | bytes, start_revision: int = 1, until: int = 0, *, newest: int = 1000, job: Job | None = None
+    def key_history(
+        self,
+        key: str | bytes,
+        start_revision: int = 1,
+        until_revision: int = 0,
+        *,
+        max_events: int = 1000,
+        job: Job | None = None,
     ) -> KeyHistory:
-        """Return the history of one key from `start_revision` on, limited to the `newest` events.
+        """Return the history of one key from `start_revision` on, limited to the `max_events` events.
 
-        `until` is the revision of its last change, or 0 if that is unknown. See `watch.replay`.
+        `until_revision` is the revision of its last change, or 0 if that is unknown. See `watch.read_key_history`.
         """
         span = wire.key_range(key, prefix=False)
 
         def attempt(link: MemberConnection, _seconds_left: float) -> KeyHistory:
-            return replay(link, span, start_revision, until, newest=newest, seconds=_REPLAY_SECONDS, job=job)
+            return read_key_history(
+                link,
+                span,
+                start_revision,
+                until_revision,
+                max_events=max_events,
+                timeout_seconds=_REPLAY_SECONDS,
+                job=job,
+            )
 
-        return self._call_any(
-            attempt, access=CallKind.READ, subject=printable(key), seconds=_REPLAY_SECONDS + DEFAULT_TIMEOUT, job=job
+        return self._call_with_failover(
+            attempt,
+            call_kind=CallKind.READ,
+            key_for_errors=printable(key),
+            timeout_seconds=_REPLAY_SECONDS + DEFAULT_TIMEOUT,
+            job=job,
         )
 
     def put(
@@ -127,7 +147,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         value: str | bytes,
         *,
         lease: int = 0,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> int:
         """Write a key unconditionally and return the store's revision.
@@ -135,7 +155,9 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         An unanswered attempt is retried on another member, so the value may be written twice.
         """
         request = wire.put_request(Put(key, value, lease))
-        reply = self._call("KV.Put", request, CallKind.WRITE, subject=printable(key), seconds=seconds, job=job)
+        reply = self._call(
+            "KV.Put", request, CallKind.WRITE, key_for_errors=printable(key), timeout_seconds=timeout_seconds, job=job
+        )
         return int(reply.header.revision)
 
     def txn(
@@ -144,7 +166,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         success: Sequence[Operation],
         failure: Sequence[Operation] = (),
         *,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> TxnResult:
         """Atomically run `success` if all comparisons hold, otherwise `failure`.
@@ -153,8 +175,15 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         """
         request = wire.txn_request(tuple(compare), tuple(success), tuple(failure))
         first_key = next((printable(operation.key) for operation in (*success, *failure)), "")
-        reply = self._call("KV.Txn", request, CallKind.WRITE_NO_RETRY, subject=first_key, seconds=seconds, job=job)
-        return wire.txn_result(reply)
+        reply = self._call(
+            "KV.Txn",
+            request,
+            CallKind.WRITE_NO_RETRY,
+            key_for_errors=first_key,
+            timeout_seconds=timeout_seconds,
+            job=job,
+        )
+        return wire.parse_txn_result(reply)
 
     def watch_prefix(
         self,
@@ -163,22 +192,27 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         on_state: OnState = lambda _state: None,
         start_revision: int | None = None,
         *,
-        prev: bool = False,
+        with_previous: bool = False,
     ) -> KeyWatch:
         """Watch the keys with a prefix, from `start_revision` or from now on. Does not block.
 
-        With `prev`, each event includes the previous value. To miss nothing, list the keys first and watch from
+        With `with_previous`, events include the previous value. To miss nothing, list the keys first and watch from
         `listing.revision + 1`; list them again on a COMPACTED state.
         """
-        return self.watch(wire.key_range(prefix, prefix=True), on_events, on_state, start_revision, prev)
+        return self.watch(wire.key_range(prefix, prefix=True), on_events, on_state, start_revision, with_previous)
 
     def watch(
-        self, span: tuple[bytes, bytes], on_events: OnEvents, on_state: OnState, start: int | None, prev: bool = False
+        self,
+        span: tuple[bytes, bytes],
+        on_events: OnEvents,
+        on_state: OnState,
+        start: int | None,
+        with_previous: bool = False,
     ) -> KeyWatch:
         """Watch a key range as returned by `messages.key_range`."""
 
         def revision() -> int:
-            return int(self._range(wire.range_request(*span, count_only=True), subject="").header.revision)
+            return int(self._range(wire.range_request(*span, count_only=True), key_for_errors="").header.revision)
 
         watch = KeyWatch(
             failover=self._failover(),
@@ -187,59 +221,63 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             on_events=on_events,
             on_state=on_state,
             start_revision=start,
-            prev=prev,
+            with_previous=with_previous,
         )
         self.stop_on_close(watch)
         return watch
 
     @record_and_replay
-    def members(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[MemberInfo, ...]:
+    def members(self, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[MemberInfo, ...]:
         """Return the member list from any member. Works without a leader."""
 
         def attempt(link: MemberConnection, timeout: float) -> tuple[MemberInfo, ...]:
-            return wire.members(
-                PendingQuery(link, "Cluster.MemberList", messages().MemberListRequest(), timeout).result(job)
+            return wire.parse_members(
+                PendingQuery(link, "Cluster.MemberList", etcd_protos().MemberListRequest(), timeout).result(job)
             )
 
-        return self._call_any(attempt, access=CallKind.READ, subject="", seconds=seconds, job=job)
+        return self._call_with_failover(
+            attempt, call_kind=CallKind.READ, key_for_errors="", timeout_seconds=timeout_seconds, job=job
+        )
 
-    def status(self, endpoint: str, *, seconds: float = 2.0, job: Job | None = None) -> MemberStatus:
+    def status(self, endpoint: str, *, timeout_seconds: float = 2.0, job: Job | None = None) -> MemberStatus:
         """Return the status of the member at an endpoint. If it does not respond, `error` says why."""
-        return self.statuses((endpoint,), seconds=seconds, job=job)[0]
+        return self.statuses((endpoint,), timeout_seconds=timeout_seconds, job=job)[0]
 
     @record_and_replay
     def statuses(
-        self, endpoints: Sequence[str] = (), *, seconds: float = 2.0, job: Job | None = None
+        self, endpoints: Sequence[str] = (), *, timeout_seconds: float = 2.0, job: Job | None = None
     ) -> tuple[MemberStatus, ...]:
         """Return the status of several members, by default the profile's. Works without a leader.
 
-        The members are queried in parallel within `seconds`, plus the time for a login if a member requires one.
+        The members are queried in parallel within `timeout_seconds`, plus the time for a login if one is required.
         """
         targets = [parse_endpoint(text, self._tls_by_default) for text in endpoints] or list(self.endpoints)
-        links = [self._link(endpoint) for endpoint in targets]
-        request = messages().StatusRequest()
-        queries = [(link, PendingQuery(link, "Maintenance.Status", request, seconds)) for link in links]
+        links = [self._connection_to(endpoint) for endpoint in targets]
+        request = etcd_protos().StatusRequest()
+        queries = [(link, PendingQuery(link, "Maintenance.Status", request, timeout_seconds)) for link in links]
         return tuple(self._status(link, query, job) for link, query in queries)
 
     def _status(self, link: MemberConnection, query: PendingQuery, job: Job | None) -> MemberStatus:
         endpoint = link.endpoint
         try:
-            return wire.member_status(endpoint.url, query.result(job), query.elapsed())
+            return wire.parse_member_status(endpoint.url, query.result(job), query.elapsed())
         except RpcFailed as failure:
             if failure.member_responded:
-                return MemberStatus(endpoint.url, denied_reason=short_reason(failure), seconds=query.elapsed())
+                return MemberStatus(endpoint.url, denied_reason=short_reason(failure), response_seconds=query.elapsed())
             if endpoint in self.endpoints:
                 self._failover().mark_failed(self.endpoints.index(endpoint))  # Try other members first next time.
             fault = diagnose_tls(link) if failure.may_be_tls_error else ""
             return MemberStatus(endpoint.url, error=fault or short_reason(failure))
 
     @record_and_replay
-    def alarms(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[Alarm, ...]:
+    def alarms(self, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[Alarm, ...]:
         """Return the alarms of all members.
 
         This needs a leader and a Raft write, so poll `MemberStatus.errors` instead.
         """
-        return wire.alarms(self._call("Maintenance.Alarm", messages().AlarmRequest(), seconds=seconds, job=job))
+        return wire.parse_alarms(
+            self._call("Maintenance.Alarm", etcd_protos().AlarmRequest(), timeout_seconds=timeout_seconds, job=job)
+        )
 
 
 _OPEN_END = b"\0"  # As range_end, means all keys from the start on (rpc.proto, RangeRequest).
@@ -254,8 +292,8 @@ def read_page(
     the limit, so reading a large range in small pages is slow.
     """
     request = wire.range_request(start or _OPEN_END, _OPEN_END if end is None else end, **options)
-    reply = client._range(request, subject=printable(start), job=job)
-    items = tuple(wire.key_value(kv) for kv in reply.kvs)
+    reply = client._range(request, key_for_errors=printable(start), job=job)
+    items = tuple(wire.parse_key_value(kv) for kv in reply.kvs)
     return Listing(items, int(reply.header.revision), more=bool(reply.more), total=int(reply.count))
 
 

@@ -14,7 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.threads import wake_on_cancel
 from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed
-from nasclustergui.remote.etcd.rpc import grpc, messages, unary_method, unary_methods
+from nasclustergui.remote.etcd.rpc import create_unary_stub, etcd_protos, extra_unary_methods, grpc_module
 from nasclustergui.remote.etcd.tls import TlsFiles
 
 T = TypeVar("T")
@@ -64,16 +64,16 @@ class MemberConnection:
         self,
         method: str,
         request: Any,
-        seconds: float,
+        timeout_seconds: float,
         *,
         require_leader: bool = True,
         login: bool = True,
         job: Job | None = None,
     ) -> Any:
         """Call a method such as "KV.Range" and wait for the reply. Raises RpcFailed or Cancelled."""
-        token = self._metadata(seconds, job) if login else ()
+        token = self._metadata(timeout_seconds, job) if login else ()
         return self.wait_for_reply(
-            self.start_call(method, request, seconds, token + (_NEEDS_LEADER if require_leader else ())), job
+            self.start_call(method, request, timeout_seconds, token + (_NEEDS_LEADER if require_leader else ())), job
         )
 
     @property
@@ -87,39 +87,41 @@ class MemberConnection:
         """Whether a user and password are set. A client certificate needs no login."""
         return bool(self._user) and self._password is not None
 
-    def start_call(self, method: str, request: Any, seconds: float, metadata: tuple[tuple[str, str], ...] = ()) -> Any:
+    def start_call(
+        self, method: str, request: Any, timeout_seconds: float, metadata: tuple[tuple[str, str], ...] = ()
+    ) -> Any:
         """Start a call and return a future for `wait_for_reply`, so that several members can be queried in parallel."""
-        return _start_call(self._method(method).future, request, timeout=seconds, metadata=metadata)
+        return _start_call(self._method(method).future, request, timeout=timeout_seconds, metadata=metadata)
 
     def wait_for_reply(self, call: Any, job: Job | None = None) -> Any:
         """Wait for a call's reply. Cancelling the job cancels the call."""
-        with reading_call(self, call, job):
+        with managed_grpc_call(self, call, job):
             return call.result()
 
-    def stream(self, method: str, requests: Iterable[Any], seconds: float | None = None) -> Any:
+    def stream(self, method: str, requests: Iterable[Any], timeout_seconds: float | None = None) -> Any:
         """Open an authenticated bidirectional stream. Iterate over the returned call, or `cancel()` it."""
         metadata = self._metadata(LOGIN_TIMEOUT, job=None) + _NEEDS_LEADER
-        return _start_call(self._method(method), iter(requests), timeout=seconds, metadata=metadata)
+        return _start_call(self._method(method), iter(requests), timeout=timeout_seconds, metadata=metadata)
 
-    def send(self, method: str, request: Any) -> Any:
+    def unary_stream(self, method: str, request: Any) -> Any:
         """Send one authenticated request with a streaming reply. Iterate over the returned call, or `cancel()` it."""
         return _start_call(self._method(method), request, metadata=self._metadata(LOGIN_TIMEOUT, job=None))
 
-    def first_reply(self, method: str, request: Any, seconds: float, job: Job | None = None) -> Any:
+    def first_reply(self, method: str, request: Any, timeout_seconds: float, job: Job | None = None) -> Any:
         """Send one request on a stream and return the first reply. Raises RpcFailed or Cancelled."""
-        call = self.stream(method, (request,), seconds)
-        with reading_call(self, call, job):
+        call = self.stream(method, (request,), timeout_seconds)
+        with managed_grpc_call(self, call, job):
             for reply in call:
                 return reply
             raise RpcFailed(self.url, "UNAVAILABLE", "the member ended the stream")
 
     def translate_error(self, error: Exception) -> RpcFailed:
         """Convert a gRPC exception into RpcFailed. Other exceptions are re-raised."""
-        if not isinstance(error, grpc().RpcError | grpc().FutureCancelledError):
+        if not isinstance(error, grpc_module().RpcError | grpc_module().FutureCancelledError):
             raise error
         if self._closed:
             raise Cancelled from error
-        if isinstance(error, grpc().FutureCancelledError):
+        if isinstance(error, grpc_module().FutureCancelledError):
             return RpcFailed(self.url, "CANCELLED", text="")
         rpc_error: Any = error
         return RpcFailed(self.url, str(rpc_error.code().name), str(rpc_error.details() or ""))
@@ -147,32 +149,34 @@ class MemberConnection:
                 raise Cancelled
             if self._channel is None:
                 self._channel = self._open()
-            if method in unary_methods():
-                return unary_method(self._channel, method)
+            if method in extra_unary_methods():
+                return create_unary_stub(self._channel, method)
             if service not in self._stubs:
-                self._stubs[service] = getattr(messages(), f"{service}Stub")(self._channel)
+                self._stubs[service] = getattr(etcd_protos(), f"{service}Stub")(self._channel)
             return getattr(self._stubs[service], name)
 
     def _open(self) -> Any:
         if not self.endpoint.tls:
-            return grpc().insecure_channel(self.endpoint.target, _CHANNEL_OPTIONS)
-        credentials = grpc().ssl_channel_credentials(self.tls.ca, self.tls.key, self.tls.cert)
-        return grpc().secure_channel(self.endpoint.target, credentials, _CHANNEL_OPTIONS)
+            return grpc_module().insecure_channel(self.endpoint.host_port, _CHANNEL_OPTIONS)
+        credentials = grpc_module().ssl_channel_credentials(self.tls.ca, self.tls.key, self.tls.cert)
+        return grpc_module().secure_channel(self.endpoint.host_port, credentials, _CHANNEL_OPTIONS)
 
-    def _metadata(self, seconds: float, job: Job | None) -> tuple[tuple[str, str], ...]:
+    def _metadata(self, timeout_seconds: float, job: Job | None) -> tuple[tuple[str, str], ...]:
         """Return the auth token, logging in if needed. Each member issues and expires its own tokens."""
         if not self._user or self._password is None:
             return ()
         with self._login_lock:
             if self._token is None:
-                self._token = self._login(self._password, seconds, job)
+                self._token = self._login(self._password, timeout_seconds, job)
             return self.token
 
-    def _login(self, password: Secret, seconds: float, job: Job | None) -> str:
-        request = messages().AuthenticateRequest(name=self._user, password=password.reveal())
+    def _login(self, password: Secret, timeout_seconds: float, job: Job | None) -> str:
+        request = etcd_protos().AuthenticateRequest(name=self._user, password=password.reveal())
         try:
             return str(
-                self.wait_for_reply(self.start_call("Auth.Authenticate", request, seconds, _NEEDS_LEADER), job).token
+                self.wait_for_reply(
+                    self.start_call("Auth.Authenticate", request, timeout_seconds, _NEEDS_LEADER), job
+                ).token
             )
         except RpcFailed as failure:
             if "authentication is not enabled" in failure.text:
@@ -181,7 +185,7 @@ class MemberConnection:
 
 
 @contextmanager
-def reading_call(link: MemberConnection, call: Any, job: Job | None = None) -> Iterator[None]:
+def managed_grpc_call(link: MemberConnection, call: Any, job: Job | None = None) -> Iterator[None]:
     """Translate gRPC errors in the block, and cancel `call` when the block ends or the job is cancelled.
 
     Raises RpcFailed or Cancelled.
@@ -191,7 +195,7 @@ def reading_call(link: MemberConnection, call: Any, job: Job | None = None) -> I
             yield
     except Exception as error:
         if job:
-            job.check()
+            job.raise_if_cancelled()
         if isinstance(error, RpcFailed | Cancelled):
             raise
         raise link.translate_error(error) from error
@@ -200,12 +204,12 @@ def reading_call(link: MemberConnection, call: Any, job: Job | None = None) -> I
 
 
 class Watchdog(threading.Thread):
-    """Calls `on_timeout` if it has not been fed for `seconds`."""
+    """Calls `on_timeout` if it has not been fed for `timeout_seconds`."""
 
-    def __init__(self, on_timeout: Callable[[], object], seconds: float) -> None:
+    def __init__(self, on_timeout: Callable[[], object], timeout_seconds: float) -> None:
         super().__init__(name="etcd-watchdog", daemon=True)
         self._on_timeout = on_timeout
-        self._seconds = seconds
+        self._seconds = timeout_seconds
         self._ended = threading.Event()
         self._last_fed_at = time.monotonic()
         self.timed_out = False
@@ -252,15 +256,15 @@ class PendingQuery:
     several members in parallel, create all queries first and then collect the results.
     """
 
-    def __init__(self, link: MemberConnection, method: str, request: Any, seconds: float) -> None:
+    def __init__(self, link: MemberConnection, method: str, request: Any, timeout_seconds: float) -> None:
         self._link = link
         self._method = method
         self._request = request
-        self._seconds = seconds
+        self._seconds = timeout_seconds
         self._token = link.token
         self._started_at = time.monotonic()
         self._ended_at = 0.0
-        self._call = link.start_call(method, request, seconds, self._token)
+        self._call = link.start_call(method, request, timeout_seconds, self._token)
         self._call.add_done_callback(self._done)
 
     def _done(self, _call: object) -> None:

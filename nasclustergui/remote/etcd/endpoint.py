@@ -25,20 +25,20 @@ class Endpoint:
     tls: bool
 
     @property
-    def target(self) -> str:
+    def host_port(self) -> str:
         """The address as "10.0.0.1:2379" or "[fd00::1]:2379"."""
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
     @property
     def url(self) -> str:
         """The URL in etcd's own format, such as "https://10.0.0.1:2379"."""
-        return f"{'https' if self.tls else 'http'}://{self.target}"
+        return f"{'https' if self.tls else 'http'}://{self.host_port}"
 
 
-def parse_endpoint(text: str, tls: bool = False) -> Endpoint:
-    """Parse "https://10.0.0.1:2379", "node1:2379" or "[fd00::1]:2379". `tls` applies if there is no scheme."""
+def parse_endpoint(text: str, default_tls: bool = False) -> Endpoint:
+    """Parse "https://10.0.0.1:2379", "node1:2379" or "[fd00::1]:2379". `default_tls` applies if there is no scheme."""
     try:
-        return _parse(text.strip(), tls)
+        return _parse(text.strip(), default_tls)
     except ValueError as error:
         message = _("“{endpoint}” is not a valid etcd endpoint: {reason}.").format(
             endpoint=printable(text), reason=error

@@ -87,11 +87,11 @@ class RpcFailed(Exception):
 
 @dataclass(frozen=True)
 class CallContext:
-    """The details of a call that an error message needs: the user, the key (`subject`), and whether it writes."""
+    """The details of a call that an error message needs: the user, the key, and whether it writes."""
 
     user: str = ""
-    subject: str = ""
-    write: bool = False
+    key_for_errors: str = ""
+    is_write: bool = False
 
 
 def short_reason(failure: RpcFailed) -> str:
@@ -136,13 +136,13 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
     else:
         message = _("etcd did not respond in time.")
         hint = _("Check the disk load on the etcd members and the network between them and this workstation.")
-    if maybe_applied and context.write:
+    if maybe_applied and context.is_write:
         message += " " + _("The change may or may not have been written.")
         hint = _("Check the key's current value before you repeat the change.") + " " + hint
     login = final is not None and (final.retry_action is RetryAction.LOGIN or final.mentions(_WRONG_PASSWORD))
-    denied = final is not None and not context.subject and "permission denied" in final.text
+    denied = final is not None and not context.key_for_errors and "permission denied" in final.text
     flags = {"login_failed": login, "permission_denied": denied, "request_rejected": final is not None and not login}
-    return StoreError(message, hint=hint, details=details, ambiguous=maybe_applied and context.write, **flags)
+    return StoreError(message, hint=hint, details=details, outcome_unknown=maybe_applied and context.is_write, **flags)
 
 
 def _refusal_texts(failure: RpcFailed, context: CallContext) -> tuple[str, str]:
@@ -177,10 +177,10 @@ def _password_prompt_hint() -> str:
 
 def _permission_denied_texts(context: CallContext) -> tuple[str, str]:
     hint = _("Ask the etcd administrator to grant the user's role permission for this key.")
-    if context.subject and context.write:
-        return _("This etcd user does not have permission to change {key}.").format(key=context.subject), hint
-    if context.subject:
-        return _("This etcd user does not have permission to read {key}.").format(key=context.subject), hint
+    if context.key_for_errors and context.is_write:
+        return _("This etcd user does not have permission to change {key}.").format(key=context.key_for_errors), hint
+    if context.key_for_errors:
+        return _("This etcd user does not have permission to read {key}.").format(key=context.key_for_errors), hint
     hint = _(
         "This requires the etcd user root. Log in as root under etcd, Access, or use --as root on the command line."
     )

@@ -9,7 +9,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.recorded import record_and_replay
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 
@@ -28,56 +28,62 @@ class LeaseInfo:
 class EtcdLeases(EtcdSession):
     """The part of the client for leases. Every method may raise StoreError or Cancelled."""
 
-    def lease(self, ttl: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+    def grant_lease(self, ttl: int, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
         """Grant a lease that expires after `ttl` seconds unless it is renewed, and return its ID."""
-        request = messages().LeaseGrantRequest(TTL=ttl)
-        return int(self._call("Lease.LeaseGrant", request, CallKind.WRITE, seconds=seconds, job=job).ID)
+        request = etcd_protos().LeaseGrantRequest(TTL=ttl)
+        return int(self._call("Lease.LeaseGrant", request, CallKind.WRITE, timeout_seconds=timeout_seconds, job=job).ID)
 
     @record_and_replay
-    def leases(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[int, ...]:
+    def leases(self, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[int, ...]:
         """Return the IDs of all leases. Requires etcd 3.3 or later."""
-        # The stubs lack this method, so messages with the same wire format stand in; see `rpc.unary_methods`.
-        reply = self._call("Lease.LeaseLeases", messages().StatusRequest(), seconds=seconds, job=job)
+        # The stubs lack this method, so messages with the same wire format stand in; see `rpc.extra_unary_methods`.
+        reply = self._call("Lease.LeaseLeases", etcd_protos().StatusRequest(), timeout_seconds=timeout_seconds, job=job)
         return tuple(int(entry.memberID) for entry in reply.alarms)
 
     @record_and_replay
     def time_to_live(
-        self, lease: int, *, keys: bool = True, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+        self, lease: int, *, keys: bool = True, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> LeaseInfo:
         """Return the lease's remaining time and, with `keys`, its attached keys.
 
         Newer etcd versions refuse to list keys that the user may not read.
         """
-        request = messages().LeaseTimeToLiveRequest(ID=lease, keys=keys)
-        reply: Any = self._call("Lease.LeaseTimeToLive", request, seconds=seconds, job=job)
+        request = etcd_protos().LeaseTimeToLiveRequest(ID=lease, keys=keys)
+        reply: Any = self._call("Lease.LeaseTimeToLive", request, timeout_seconds=timeout_seconds, job=job)
         return LeaseInfo(int(reply.ID), int(reply.grantedTTL), int(reply.TTL), tuple(sorted(reply.keys)))
 
-    def keep_alive(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+    def keep_alive(self, lease: int, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
         """Renew a lease. Return its new TTL in seconds, or 0 if it no longer exists."""
-        request = messages().LeaseKeepAliveRequest(ID=lease)
+        request = etcd_protos().LeaseKeepAliveRequest(ID=lease)
 
         def attempt(link: MemberConnection, timeout: float) -> int:
             return int(link.first_reply("Lease.LeaseKeepAlive", request, timeout, job).TTL)
 
-        return self._call_any(attempt, access=CallKind.READ, subject="", seconds=seconds, job=job)
-
-    def revoke(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> None:
-        """Revoke a lease, which deletes all attached keys."""
-        self._call(
-            "Lease.LeaseRevoke", messages().LeaseRevokeRequest(ID=lease), CallKind.WRITE, seconds=seconds, job=job
+        return self._call_with_failover(
+            attempt, call_kind=CallKind.READ, key_for_errors="", timeout_seconds=timeout_seconds, job=job
         )
 
-    def keep_lease(
-        self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    def revoke(self, lease: int, *, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> None:
+        """Revoke a lease, which deletes all attached keys."""
+        self._call(
+            "Lease.LeaseRevoke",
+            etcd_protos().LeaseRevokeRequest(ID=lease),
+            CallKind.WRITE,
+            timeout_seconds=timeout_seconds,
+            job=job,
+        )
+
+    def grant_renewing_lease(
+        self, ttl: int, *, avoid_node: str = "", timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> LeaseKeeper:
-        """Grant a lease and keep renewing it until the keeper or the client is closed. `seconds` limits the grant.
+        """Grant a lease and renew it until the keeper or the client is closed. `timeout_seconds` limits the grant.
 
         `avoid_node` has no effect, since etcd's leases belong to no node.
         """
-        return self.start_renewing(self.lease(ttl, seconds=seconds, job=job), ttl)
+        return self.start_renewing(self.grant_lease(ttl, timeout_seconds=timeout_seconds, job=job), ttl)
 
     def start_renewing(self, lease: int, ttl: int) -> LeaseKeeper:
-        """Keep renewing an existing lease, like `keep_lease`."""
+        """Keep renewing an existing lease, like `grant_renewing_lease`."""
         keeper = LeaseKeeper(self, lease, ttl)
         self.stop_on_close(keeper)
         return keeper

@@ -6,7 +6,7 @@ from typing import Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.remote.etcd.rpc import messages, unknown_fields, with_flag
+from nasclustergui.remote.etcd.rpc import etcd_protos, unknown_fields, with_unknown_bool_field
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
 from nasclustergui.remote.keyvalue.types import (
     Compare,
@@ -50,16 +50,16 @@ def key_range(key: str | bytes, prefix: bool) -> tuple[bytes, bytes]:
 
 def range_request(key: bytes, end: bytes, **options: Any) -> Any:
     """Build a RangeRequest for [key, end), or for a single key if `end` is empty."""
-    return messages().RangeRequest(key=key, range_end=end, **options)
+    return etcd_protos().RangeRequest(key=key, range_end=end, **options)
 
 
 def put_request(put: Put) -> Any:
     key, _end = key_range(put.key, prefix=False)
-    return messages().PutRequest(key=key, value=to_bytes(put.value), lease=put.lease)
+    return etcd_protos().PutRequest(key=key, value=to_bytes(put.value), lease=put.lease)
 
 
 def txn_request(compare: tuple[Compare, ...], success: tuple[Operation, ...], failure: tuple[Operation, ...]) -> Any:
-    return messages().TxnRequest(
+    return etcd_protos().TxnRequest(
         compare=[_compare(item) for item in compare],
         success=[_operation(item) for item in success],
         failure=[_operation(item) for item in failure],
@@ -69,27 +69,27 @@ def txn_request(compare: tuple[Compare, ...], success: tuple[Operation, ...], fa
 def _compare(condition: Compare) -> Any:
     key, _end = key_range(condition.key, prefix=False)
     number, field = _COMPARE_TARGETS[condition.target]
-    return messages().Compare(key=key, target=number, **{field: condition.operand})
+    return etcd_protos().Compare(key=key, target=number, **{field: condition.operand})
 
 
 def _operation(operation: Operation) -> Any:
     if isinstance(operation, Put):
-        return messages().RequestOp(request_put=put_request(operation))
+        return etcd_protos().RequestOp(request_put=put_request(operation))
     key, end = key_range(operation.key, operation.prefix)
     if isinstance(operation, Delete):
-        return messages().RequestOp(request_delete_range=messages().DeleteRangeRequest(key=key, range_end=end))
-    return messages().RequestOp(request_range=range_request(key, end))
+        return etcd_protos().RequestOp(request_delete_range=etcd_protos().DeleteRangeRequest(key=key, range_end=end))
+    return etcd_protos().RequestOp(request_range=range_request(key, end))
 
 
-def watch_request(key: bytes, end: bytes, revision: int, prev: bool = False) -> Any:
-    """Build a request to watch from `revision` on, with previous values if `prev` is set.
+def watch_request(key: bytes, end: bytes, revision: int, with_previous: bool = False) -> Any:
+    """Build a request to watch from `revision` on, with previous values if `with_previous` is set.
 
     Progress notifications are not requested: before etcd 3.4.25 they could overtake events (etcd issue 15220), so
     resuming from one could skip changes. Fragments of about 2 MiB are requested, because a watch that is far behind
     would otherwise get a single reply that may exceed the message size limit.
     """
-    create = messages().WatchCreateRequest(key=key, range_end=end, start_revision=revision, prev_kv=prev)
-    return messages().WatchRequest(create_request=with_flag(create, _WATCH_FRAGMENT))
+    create = etcd_protos().WatchCreateRequest(key=key, range_end=end, start_revision=revision, prev_kv=with_previous)
+    return etcd_protos().WatchRequest(create_request=with_unknown_bool_field(create, _WATCH_FRAGMENT))
 
 
 def is_fragment(reply: Any) -> bool:
@@ -97,7 +97,7 @@ def is_fragment(reply: Any) -> bool:
     return any(number == _REPLY_FRAGMENT and value for number, value in unknown_fields(reply))
 
 
-def key_value(kv: Any) -> KeyValue:
+def parse_key_value(kv: Any) -> KeyValue:
     return KeyValue(
         key=kv.key,
         value=kv.value,
@@ -108,28 +108,30 @@ def key_value(kv: Any) -> KeyValue:
     )
 
 
-def watch_events(reply: Any) -> tuple[WatchEvent, ...]:
+def parse_watch_events(reply: Any) -> tuple[WatchEvent, ...]:
     """Return the events of a WatchResponse in chronological order."""
     return tuple(_event(event) for event in reply.events)
 
 
 def _event(event: Any) -> WatchEvent:
     kind = EventKind.DELETE if event.type == _EVENT_DELETE else EventKind.PUT
-    return WatchEvent(kind, key_value(event.kv), key_value(event.prev_kv) if event.HasField("prev_kv") else None)
+    return WatchEvent(
+        kind, parse_key_value(event.kv), parse_key_value(event.prev_kv) if event.HasField("prev_kv") else None
+    )
 
 
-def txn_result(reply: Any) -> TxnResult:
+def parse_txn_result(reply: Any) -> TxnResult:
     """Parse a TxnResponse. `results` has one entry for each `Get` that ran."""
     ranges = [item.response_range for item in reply.responses if item.WhichOneof("response") == "response_range"]
-    results = tuple(tuple(key_value(kv) for kv in item.kvs) for item in ranges)
+    results = tuple(tuple(parse_key_value(kv) for kv in item.kvs) for item in ranges)
     return TxnResult(bool(reply.succeeded), int(reply.header.revision), results)
 
 
-def members(reply: Any) -> tuple[MemberInfo, ...]:
-    return tuple(sorted(map(member, reply.members), key=lambda m: (m.name, m.id)))
+def parse_members(reply: Any) -> tuple[MemberInfo, ...]:
+    return tuple(sorted(map(parse_member, reply.members), key=lambda m: (m.name, m.id)))
 
 
-def member(message: Any) -> MemberInfo:
+def parse_member(message: Any) -> MemberInfo:
     learner = any(number == _MEMBER_LEARNER and value for number, value in unknown_fields(message))
     return MemberInfo(
         id=int(message.ID),
@@ -140,8 +142,8 @@ def member(message: Any) -> MemberInfo:
     )
 
 
-def member_status(endpoint: str, reply: Any, seconds: float | None = None) -> MemberStatus:
-    """Parse a StatusResponse. `seconds` is the response time."""
+def parse_member_status(endpoint: str, reply: Any, response_seconds: float | None = None) -> MemberStatus:
+    """Parse a StatusResponse."""
     extra = unknown_fields(reply)
     in_use = next((int(value) for number, value in extra if number == _STATUS_IN_USE), None)
     errors = tuple(
@@ -158,11 +160,11 @@ def member_status(endpoint: str, reply: Any, seconds: float | None = None) -> Me
         raft_index=int(reply.raftIndex),
         errors=errors,
         revision=int(reply.header.revision),
-        seconds=seconds,
+        response_seconds=response_seconds,
     )
 
 
-def alarms(reply: Any) -> tuple[Alarm, ...]:
+def parse_alarms(reply: Any) -> tuple[Alarm, ...]:
     return tuple(
         Alarm(int(alarm.memberID), _ALARM_NAMES.get(int(alarm.alarm), str(int(alarm.alarm)))) for alarm in reply.alarms
     )
@@ -170,4 +172,4 @@ def alarms(reply: Any) -> tuple[Alarm, ...]:
 
 def disarm_request(alarm: Alarm) -> Any:
     kind = next(number for number, name in _ALARM_NAMES.items() if name == alarm.kind)
-    return messages().AlarmRequest(action=_ALARM_DEACTIVATE, memberID=alarm.member_id, alarm=kind)
+    return etcd_protos().AlarmRequest(action=_ALARM_DEACTIVATE, memberID=alarm.member_id, alarm=kind)

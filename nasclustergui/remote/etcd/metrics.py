@@ -34,7 +34,7 @@ def parse_active_peers(metrics: str) -> frozenset[int]:
 
 
 def _read_metrics(profile: EtcdProfile, url: str) -> str:
-    endpoint = parse_endpoint(url, tls=bool(profile.ca or profile.cert))
+    endpoint = parse_endpoint(url, default_tls=bool(profile.ca or profile.cert))
     connection = HTTPConnection(endpoint.host, endpoint.port, timeout=TIMEOUT)
     if endpoint.tls:
         context = load_tls(profile).context

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
-from nasclustergui.core.codec import to_plain, type_hints
+from nasclustergui.core.codec import to_json_data, type_hints
 from nasclustergui.core.job import Job
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ C = TypeVar("C", bound="EtcdSession")
 P = ParamSpec("P")
 T = TypeVar("T")
 
-_IGNORED_ARGUMENTS = ("job", "seconds")  # Arguments that do not affect the result.
+_IGNORED_ARGUMENTS = ("job", "timeout_seconds")  # Arguments that do not affect the result.
 
 
 def record_and_replay(read: Callable[Concatenate[C, P], T]) -> Callable[Concatenate[C, P], T]:
@@ -29,9 +29,9 @@ def record_and_replay(read: Callable[Concatenate[C, P], T]) -> Callable[Concaten
     @wraps(read)
     def wrapper(client: C, /, *args: P.args, **options: P.kwargs) -> T:
         def request_key() -> str:
-            arguments: list[Any] = [to_plain(argument) for argument in args if not isinstance(argument, Job | None)]
+            arguments: list[Any] = [to_json_data(argument) for argument in args if not isinstance(argument, Job | None)]
             arguments += [
-                f"{name}={to_plain(value)}" for name, value in options.items() if name not in _IGNORED_ARGUMENTS
+                f"{name}={to_json_data(value)}" for name, value in options.items() if name not in _IGNORED_ARGUMENTS
             ]
             return " ".join([read.__name__, *(json.dumps(argument) for argument in arguments)])
 

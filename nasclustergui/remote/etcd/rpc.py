@@ -11,7 +11,7 @@ IDLE_WAKEUP_SECONDS = 2.0
 
 
 @cache
-def grpc() -> Any:
+def grpc_module() -> Any:
     """Import grpc, after keeping its C core from logging to stderr."""
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     import grpc as module
@@ -23,36 +23,36 @@ def grpc() -> Any:
 
 
 @cache
-def messages() -> Any:
+def etcd_protos() -> Any:
     """Import etcd's message classes and service stubs from `etcd3`."""
-    grpc()
+    grpc_module()
     from etcd3 import etcdrpc
 
     return etcdrpc
 
 
 @cache
-def unary_methods() -> Mapping[str, tuple[Any, Any]]:
+def extra_unary_methods() -> Mapping[str, tuple[Any, Any]]:
     """Return the request and reply classes of the methods that the generated stubs lack, by "Service.Method".
 
     MemberPromote (etcd 3.4) has the same wire format as MemberRemove. LeaseLeases (3.3) takes an empty request and
     returns a header and, in field 2, messages with a lease ID in field 1, just as AlarmResponse does with member IDs.
     """
-    classes = messages()
+    classes = etcd_protos()
     return {
         "Cluster.MemberPromote": (classes.MemberRemoveRequest, classes.MemberRemoveResponse),
         "Lease.LeaseLeases": (classes.StatusRequest, classes.AlarmResponse),
     }
 
 
-def unary_method(channel: Any, method: str) -> Any:
-    """Create the stub for one of `unary_methods`, such as "Cluster.MemberPromote"."""
-    request, reply = unary_methods()[method]
+def create_unary_stub(channel: Any, method: str) -> Any:
+    """Create the stub for one of `extra_unary_methods`, such as "Cluster.MemberPromote"."""
+    request, reply = extra_unary_methods()[method]
     path = f"/etcdserverpb.{method.replace('.', '/')}"
     return channel.unary_unary(path, request.SerializeToString, reply.FromString)
 
 
-def with_flag(message: Any, number: int) -> Any:
+def with_unknown_bool_field(message: Any, number: int) -> Any:
     """Set a boolean field that the generated class does not know, by appending its tag and the varint 1."""
     return type(message).FromString(message.SerializeToString() + bytes([number << 3, 1]))
 

@@ -20,7 +20,7 @@ from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.connection import MemberConnection, with_login_retry
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.remote.etcd.errors import CallContext, RetryAction, RpcFailed, to_store_error
-from nasclustergui.remote.etcd.tls import TlsFiles, load_tls, tls_fault
+from nasclustergui.remote.etcd.tls import TlsFiles, load_tls, probe_tls_error
 
 if TYPE_CHECKING:
     from nasclustergui.remote.recorders import EtcdCallRecorder
@@ -85,7 +85,7 @@ class Failover:
         attempt: Callable[[MemberConnection, float], T],
         *,
         access: CallKind = CallKind.READ,
-        seconds: float = 8.0,
+        timeout_seconds: float = 8.0,
         context: CallContext | None = None,
         job: Job | None = None,
     ) -> T:
@@ -95,7 +95,7 @@ class Failover:
         the client closed.
         """
         task = _FailoverCall(self, attempt, access, context or CallContext())
-        end = self._clock() + seconds
+        end = self._clock() + timeout_seconds
         pause = _MIN_BACKOFF
         attempt_timeout = _MAX_ATTEMPT_TIMEOUT if access is CallKind.WRITE_NO_RETRY else self._attempt_timeout
         while True:
@@ -114,7 +114,7 @@ class Failover:
 
     def _check(self, job: Job | None) -> None:
         if job:
-            job.check()
+            job.raise_if_cancelled()
         if self._closed.is_set():
             raise Cancelled
 
@@ -154,11 +154,11 @@ class _FailoverCall(Generic[T]):
         self.failures: dict[int, RpcFailed] = {}
         self._maybe_applied = False
 
-    def try_member(self, index: int, seconds: float) -> bool:
+    def try_member(self, index: int, timeout_seconds: float) -> bool:
         """Try one member and return whether it succeeded. Raises StoreError if further attempts are pointless."""
         member = self._failover.members[index]
         try:
-            self.result = [with_login_retry(member, lambda: self._attempt(member, seconds))]
+            self.result = [with_login_retry(member, lambda: self._attempt(member, timeout_seconds))]
         except RpcFailed as failure:
             self._record_failure(index, failure)
             return False
@@ -181,7 +181,7 @@ class _FailoverCall(Generic[T]):
 
 def diagnose_tls(link: MemberConnection) -> str:
     """Return a sentence on the endpoint's TLS problem, or "". Connects, and may block for up to 3 s."""
-    return tls_fault(link.endpoint, link.tls)
+    return probe_tls_error(link.endpoint, link.tls)
 
 
 class BackgroundTask(Protocol):
@@ -235,7 +235,7 @@ class EtcdSession:
             for link in self._links.values():
                 link.use_password(password)
 
-    def forget_logins(self) -> None:
+    def discard_auth_tokens(self) -> None:
         """Discard all auth tokens, because authentication was enabled or disabled."""
         with self._lock:
             for link in self._links.values():
@@ -256,13 +256,13 @@ class EtcdSession:
             link.close()
 
     def _failover(self) -> Failover:
-        links = [self._link(endpoint) for endpoint in self.endpoints]
+        links = [self._connection_to(endpoint) for endpoint in self.endpoints]
         with self._lock:
             if self._current_failover is None:
                 self._current_failover = Failover(links, self._attempt_timeout, diagnose_tls)
             return self._current_failover
 
-    def _link(self, endpoint: Endpoint) -> MemberConnection:
+    def _connection_to(self, endpoint: Endpoint) -> MemberConnection:
         """Return the connection to an endpoint, which need not be in the profile."""
         with self._lock:
             if self._closed:
@@ -277,34 +277,38 @@ class EtcdSession:
         self,
         method: str,
         request: Any,
-        access: CallKind = CallKind.READ,
+        call_kind: CallKind = CallKind.READ,
         *,
-        subject: str = "",
-        seconds: float = DEFAULT_TIMEOUT,
+        key_for_errors: str = "",
+        timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> Any:
-        """Call a method such as "KV.Range" on any available member. `subject` is the key to name in errors."""
-        return self._call_any(
+        """Call a method such as "KV.Range" on any available member. `key_for_errors` is the key to name in errors."""
+        return self._call_with_failover(
             attempt=lambda link, remaining: link.unary(method, request, remaining, job=job),
-            access=access,
-            subject=subject,
-            seconds=seconds,
+            call_kind=call_kind,
+            key_for_errors=key_for_errors,
+            timeout_seconds=timeout_seconds,
             job=job,
         )
 
-    def _range(self, request: Any, *, subject: str, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> Any:
+    def _range(
+        self, request: Any, *, key_for_errors: str, timeout_seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> Any:
         """Read a key range.
 
         The recorder only learns whether the read succeeded, since keys are recorded separately.
         """
         try:
-            reply = self._call("KV.Range", request, subject=subject, seconds=seconds, job=job)
+            reply = self._call(
+                "KV.Range", request, key_for_errors=key_for_errors, timeout_seconds=timeout_seconds, job=job
+            )
         except StoreError as error:
             if self.recorder is not None and not error.permission_denied:
-                self.recorder.record_readable(error)
+                self.recorder.record_key_read_outcome(error)
             raise
         if self.recorder is not None:
-            self.recorder.record_readable(None)
+            self.recorder.record_key_read_outcome(None)
         return reply
 
     def recorded_call(self, request: Callable[[], str], _kind: Callable[[], Any], call: Callable[[], T]) -> T:
@@ -314,16 +318,18 @@ class EtcdSession:
         """
         return call() if self.recorder is None else self.recorder.record_call(request(), call)
 
-    def _call_any(
+    def _call_with_failover(
         self,
         attempt: Callable[[MemberConnection, float], T],
-        access: CallKind,
-        subject: str,
-        seconds: float,
+        call_kind: CallKind,
+        key_for_errors: str,
+        timeout_seconds: float,
         job: Job | None,
     ) -> T:
-        context = CallContext(self.profile.user, subject, access is not CallKind.READ)
-        return self._failover().call(attempt, access=access, seconds=seconds, context=context, job=job)
+        context = CallContext(self.profile.user, key_for_errors, call_kind is not CallKind.READ)
+        return self._failover().call(
+            attempt, access=call_kind, timeout_seconds=timeout_seconds, context=context, job=job
+        )
 
     def stop_on_close(self, background: BackgroundTask) -> None:
         """Stop `background` when the client is closed."""

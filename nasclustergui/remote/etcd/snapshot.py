@@ -19,8 +19,8 @@ from typing import BinaryIO
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.core.units import size
-from nasclustergui.local.files import open_regular
+from nasclustergui.core.units import format_size
+from nasclustergui.local.files import open_regular_file
 from nasclustergui.local.new_files import write_verified
 
 _BOLT_MAGIC_NUMBER = b"\xed\xda\x0c\xed"
@@ -78,7 +78,7 @@ def _verify_file(path: Path) -> SnapshotInfo:
     total = path.stat().st_size
     digest = hashlib.sha256()
     first = b""
-    with open_regular(path) as file:
+    with open_regular_file(path) as file:
         remaining = total - _DIGEST_SIZE
         while remaining > 0 and (chunk := file.read(min(_CHUNK_SIZE, remaining))):
             first = first or chunk[:64]
@@ -117,5 +117,5 @@ def _check_with_tool(info: SnapshotInfo) -> SnapshotInfo:
 
 
 def _damaged_error(reason: str, total: int) -> NasError:
-    text = _("The snapshot is damaged: {reason} ({size}).").format(reason=reason, size=size(total))
+    text = _("The snapshot is damaged: {reason} ({size}).").format(reason=reason, size=format_size(total))
     return NasError(text, hint=_("Save a new snapshot from a different member."))

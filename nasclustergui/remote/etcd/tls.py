@@ -104,7 +104,7 @@ def _file_error(path: str, field: str, reason: str, details: str = "") -> Invali
     return InvalidInput(text, field=field, hint=hint, details=details)
 
 
-def tls_fault(endpoint: Endpoint, tls: TlsFiles, timeout: float = 1.5) -> str:
+def probe_tls_error(endpoint: Endpoint, tls: TlsFiles, timeout: float = 1.5) -> str:
     """Connect once with OpenSSL and return a sentence on the TLS problem, or "" if TLS is not the cause.
 
     gRPC itself only reports "Unwrap failed" or "Socket closed". Blocks for up to `timeout` seconds per stage.

@@ -6,25 +6,25 @@ from collections.abc import Iterable
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.remote.keyvalue.txn import Txn, unchanged
+from nasclustergui.remote.keyvalue.txn import Txn, compare_mod_revision
 from nasclustergui.remote.keyvalue.types import Compare, Delete, Put
 
 
-def txn(compare: Iterable[Compare], success: Iterable[Put | Delete]) -> Command:
+def txn_command(compare: Iterable[Compare], success: Iterable[Put | Delete]) -> Command:
     """Build an `etcdctl txn` command with the transaction as its input. Keys and values may be arbitrary bytes."""
-    return Txn(tuple(compare), tuple(success)).command(StoreKind.ETCD)
+    return Txn(tuple(compare), tuple(success)).to_command(StoreKind.ETCD)
 
 
-def put_if_unchanged(key: str | bytes, value: str | bytes, mod_revision: int, lease: int = 0) -> Command:
+def put_if_unchanged_command(key: str | bytes, value: str | bytes, mod_revision: int, lease: int = 0) -> Command:
     """Build a transaction that writes the key if it is unchanged since `mod_revision` (0: if it does not exist)."""
-    return txn([unchanged(key, mod_revision)], [Put(key, value, lease)])
+    return txn_command([compare_mod_revision(key, mod_revision)], [Put(key, value, lease)])
 
 
 def delete_if_unchanged(key: str | bytes, mod_revision: int) -> Command:
     """Build a transaction that deletes the key if it is unchanged since `mod_revision`."""
-    return txn([unchanged(key, mod_revision)], [Delete(key)])
+    return txn_command([compare_mod_revision(key, mod_revision)], [Delete(key)])
 
 
-def apply_atomically(operations: Iterable[Put | Delete]) -> Command:
+def unconditional_txn_command(operations: Iterable[Put | Delete]) -> Command:
     """Build an unconditional transaction that applies all operations atomically."""
-    return txn([], operations)
+    return txn_command([], operations)

@@ -18,7 +18,7 @@ class MemberInfo:
     learner: bool = False
 
 
-@stored_as(denied_reason="refused")
+@stored_as(response_seconds="seconds", denied_reason="refused")
 @dataclass(frozen=True, slots=True)
 class MemberStatus:
     """The status that one endpoint reports. Most versions report it even without a leader."""
@@ -36,7 +36,7 @@ class MemberStatus:
     raft_index: int = 0
     errors: tuple[str, ...] = ()  # For example "memberID:1911… alarm:NOSPACE" or "etcdserver: no leader".
     revision: int = 0  # The store's revision on this member.
-    seconds: float | None = None  # The response time, including connecting on the first call.
+    response_seconds: float | None = None  # The response time, including connecting on the first call.
 
 
 @dataclass(frozen=True, slots=True)

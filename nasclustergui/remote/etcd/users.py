@@ -12,10 +12,11 @@ from nasclustergui.core.errors import Cancelled, InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
+from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.recorded import record_and_replay
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession
 
 _KINDS = ("read", "write", "readwrite")  # Indexed by authpb.Permission.Type (auth.proto).
@@ -26,37 +27,40 @@ _OPEN_END = b"\0"  # As range_end, means no upper bound (rpc.proto).
 _AUTH_DISABLED_TEXT = "authentication is not enabled"
 
 
+@stored_as(range_end="end")
 @dataclass(frozen=True)
 class Permission:
     """A role's permission for a range of keys."""
 
     kind: str  # "read", "write" or "readwrite"
     key: bytes  # The start of the range.
-    end: bytes = b""  # The exclusive end; b"" means only `key`, and b"\0" all keys from `key` on.
+    range_end: bytes = b""  # The exclusive end; b"" means only `key`, and b"\0" all keys from `key` on.
 
 
 @record_and_replay
 def user_names(client: EtcdClient, job: Job | None = None) -> frozenset[str]:
     """Return all user names. Raises StoreError if the current user may not list them."""
-    return frozenset(client._call("Auth.UserList", messages().AuthUserListRequest(), CallKind.READ, job=job).users)
+    return frozenset(client._call("Auth.UserList", etcd_protos().AuthUserListRequest(), CallKind.READ, job=job).users)
 
 
 @record_and_replay
 def user_roles(client: EtcdClient, user: str, job: Job | None = None) -> tuple[str, ...]:
     """Return a user's roles. Every user may query their own."""
-    return tuple(client._call("Auth.UserGet", messages().AuthUserGetRequest(name=user), CallKind.READ, job=job).roles)
+    return tuple(
+        client._call("Auth.UserGet", etcd_protos().AuthUserGetRequest(name=user), CallKind.READ, job=job).roles
+    )
 
 
 @record_and_replay
 def role_names(client: EtcdClient, job: Job | None = None) -> frozenset[str]:
     """Return all role names. Raises StoreError if the current user may not list them."""
-    return frozenset(client._call("Auth.RoleList", messages().AuthRoleListRequest(), CallKind.READ, job=job).roles)
+    return frozenset(client._call("Auth.RoleList", etcd_protos().AuthRoleListRequest(), CallKind.READ, job=job).roles)
 
 
 @record_and_replay
 def role_permissions(client: EtcdClient, role: str, job: Job | None = None) -> tuple[Permission, ...]:
     """Return a role's permissions. Every user may query the roles they have."""
-    reply = client._call("Auth.RoleGet", messages().AuthRoleGetRequest(role=role), CallKind.READ, job=job)
+    reply = client._call("Auth.RoleGet", etcd_protos().AuthRoleGetRequest(role=role), CallKind.READ, job=job)
     return tuple(Permission(_KINDS[int(p.permType)], bytes(p.key), bytes(p.range_end)) for p in reply.perm)
 
 
@@ -65,15 +69,15 @@ def call_auth_method(client: EtcdClient, operation: str, job: Job | None = None,
 
     "Enable" is refused unless the user root has the role root.
     """
-    request = getattr(messages(), f"Auth{operation}Request")(**fields)
+    request = getattr(etcd_protos(), f"Auth{operation}Request")(**fields)
     method = f"Auth.Auth{operation}" if operation in ("Enable", "Disable") else f"Auth.{operation}"
     client._call(method, request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 def role_grant(client: EtcdClient, role: str, permission: Permission, job: Job | None = None) -> None:
     """Grant a permission to a role, replacing any existing permission for exactly that range."""
-    perm = {"permType": _KINDS.index(permission.kind), "key": permission.key, "range_end": permission.end}
-    request = messages().AuthRoleGrantPermissionRequest(name=role, perm=perm)
+    perm = {"permType": _KINDS.index(permission.kind), "key": permission.key, "range_end": permission.range_end}
+    request = etcd_protos().AuthRoleGrantPermissionRequest(name=role, perm=perm)
     client._call("Auth.RoleGrantPermission", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
@@ -84,17 +88,17 @@ def role_revoke(client: EtcdClient, role: str, permission: Permission, job: Job 
     """
     try:
         start = permission.key.decode()
-        stop = permission.end.decode()
+        stop = permission.range_end.decode()
     except UnicodeDecodeError as error:
         text = _("This range contains binary keys, so the application cannot revoke its permission.")
         raise InvalidInput(text, hint=_("Use etcdctl role revoke-permission, or delete the role.")) from error
-    request = messages().AuthRoleRevokePermissionRequest(role=role, key=start, range_end=stop)
+    request = etcd_protos().AuthRoleRevokePermissionRequest(role=role, key=start, range_end=stop)
     client._call("Auth.RoleRevokePermission", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 def user_add(client: EtcdClient, user: str, password: Secret | None, job: Job | None = None) -> None:
     """Add a user without roles. Without a password, the user logs in with a client certificate (etcd 3.4 or later)."""
-    request = messages().AuthUserAddRequest(name=user, password=password.reveal() if password else "")
+    request = etcd_protos().AuthUserAddRequest(name=user, password=password.reveal() if password else "")
     if password is None:
         request = type(request).FromString(request.SerializeToString() + _NO_PASSWORD)
     client._call("Auth.UserAdd", request, CallKind.WRITE_NO_RETRY, job=job)
@@ -118,7 +122,7 @@ def auth_enabled(client: EtcdClient, job: Job | None = None) -> bool:
     return True
 
 
-def log_in(client: EtcdClient, user: str, password: Secret, job: Job | None = None) -> None:
+def verify_login(client: EtcdClient, user: str, password: Secret, job: Job | None = None) -> None:
     """Test a login. Raises StoreError, with `login_failed` set if etcd rejects it."""
     try:
         _authenticate(client, user, password, job)
@@ -135,12 +139,14 @@ def log_in(client: EtcdClient, user: str, password: Secret, job: Job | None = No
 
 
 def _authenticate(client: EtcdClient, user: str, password: Secret, job: Job | None) -> None:
-    request = messages().AuthenticateRequest(name=user, password=password.reveal())
+    request = etcd_protos().AuthenticateRequest(name=user, password=password.reveal())
 
     def attempt(link: MemberConnection, timeout: float) -> Any:
         return link.unary("Auth.Authenticate", request, timeout, login=False, job=job)
 
-    client._call_any(attempt, access=CallKind.READ, subject="", seconds=DEFAULT_TIMEOUT, job=job)
+    client._call_with_failover(
+        attempt, call_kind=CallKind.READ, key_for_errors="", timeout_seconds=DEFAULT_TIMEOUT, job=job
+    )
 
 
 @record_and_replay
@@ -171,7 +177,7 @@ def readable_ranges(client: EtcdClient, *, job: Job | None = None) -> frozenset[
     allowed = [
         permission for role in roles for permission in role_permissions(client, role, job) if permission.kind != "write"
     ]
-    return frozenset(_key_range(permission.key, permission.end) for permission in allowed)
+    return frozenset(_key_range(permission.key, permission.range_end) for permission in allowed)
 
 
 def _key_range(key: bytes, end: bytes) -> tuple[bytes, bytes | None]:
@@ -209,7 +215,7 @@ class SecondaryLogin:
         """Test the login and replace the current one with it. If StoreError is raised, the current one remains."""
         client = self._create_client(replace(profile, user=user), password)
         try:
-            log_in(client, user, password, job)
+            verify_login(client, user, password, job)
         except BaseException:
             client.close()
             raise

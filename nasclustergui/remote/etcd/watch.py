@@ -15,7 +15,7 @@ from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd import messages as wire
-from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, reading_call
+from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, managed_grpc_call
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed, short_reason
 from nasclustergui.remote.etcd.session import Failover
 from nasclustergui.remote.keyvalue.types import OnEvents, OnState, WatchEvent, WatchKind, WatchState
@@ -30,7 +30,7 @@ _MAX_BACKOFF_WHEN_REFUSED = 30.0
 
 @contextmanager
 def watch_stream(
-    link: MemberConnection, request: Any, seconds: float | None = None, job: Job | None = None
+    link: MemberConnection, request: Any, timeout_seconds: float | None = None, job: Job | None = None
 ) -> Iterator[Any]:
     """Open a watch stream.
 
@@ -38,9 +38,9 @@ def watch_stream(
     """
     requests: queue.SimpleQueue[Any] = queue.SimpleQueue()  # Keeps the request stream open.
     requests.put(request)
-    call = link.stream("Watch.Watch", iter(requests.get, None), seconds)
+    call = link.stream("Watch.Watch", iter(requests.get, None), timeout_seconds)
     try:
-        with reading_call(link, call, job):
+        with managed_grpc_call(link, call, job):
             yield call
     finally:
         requests.put(None)
@@ -72,16 +72,16 @@ class KeyWatch:
         on_events: OnEvents,
         on_state: OnState,
         start_revision: int | None,
-        prev: bool = False,
+        with_previous: bool = False,
     ) -> None:
-        """With `prev`, events include the previous value."""
+        """With `with_previous`, events include the previous value."""
         self._failover = failover
         self._span = span
         self._current_revision = current_revision
         self._on_events = on_events
         self._on_state = on_state
         self._next_revision = start_revision
-        self._prev = prev
+        self._prev = with_previous
         self._highest_revision = 0  # The highest revision that any member has reported.
         self._stop = threading.Event()
         self._call: Any = None
@@ -169,7 +169,9 @@ class KeyWatch:
             self._was_connected = True
             self._failover.mark_working(index)
             self._notify(WatchState(WatchKind.CONNECTED, link.url, self._next_revision or 0))
-        new = tuple(event for event in wire.watch_events(reply) if event.kv.mod_revision >= (self._next_revision or 0))
+        new = tuple(
+            event for event in wire.parse_watch_events(reply) if event.kv.mod_revision >= (self._next_revision or 0)
+        )
         events = (*self._partial_events, *new)
         self._partial_events = ()
         if events and wire.is_fragment(reply):
@@ -215,30 +217,30 @@ class KeyHistory:
     """The history of a key."""
 
     events: tuple[WatchEvent, ...]  # Oldest first; only the newest if there were too many.
-    since: int  # The history is complete from this revision: the requested one, or the first after compaction.
-    dropped: int = 0  # The number of older events that were omitted.
+    since_revision: int  # The history is complete from this revision: the requested one, or the first after compaction.
+    omitted_count: int = 0  # The number of older events that were omitted.
 
 
-def replay(
+def read_key_history(
     link: MemberConnection,
     span: tuple[bytes, bytes],
     start: int,
-    until: int,
-    newest: int,
-    seconds: float,
+    until_revision: int,
+    max_events: int,
+    timeout_seconds: float,
     job: Job | None = None,
 ) -> KeyHistory:
-    """Read all events since revision `start`, or since a later compaction, and keep the `newest` ones.
+    """Read all events since revision `start`, or since a later compaction, and keep the `max_events` ones.
 
-    `until` is the revision of an event known to exist, which ends the reading. With 0, as for a deleted key, reading
+    `until_revision` names an event known to exist, which ends the reading. With 0, as for a deleted key, reading
     ends after `IDLE_TIMEOUT` seconds without events; etcd sends the history within about 0.1 s. Raises RpcFailed, also
     on timeout, or Cancelled.
     """
     may_retry = True
-    while not until or start <= until:
-        reader = _HistoryReader(until, newest)
+    while not until_revision or start <= until_revision:
+        reader = _HistoryReader(until_revision, max_events)
         try:
-            reader.run(link, wire.watch_request(*span, start), seconds, job)
+            reader.run(link, wire.watch_request(*span, start), timeout_seconds, job)
         except RpcFailed as failure:
             if failure.retry_action is RetryAction.NEXT_MEMBER or not may_retry:
                 raise
@@ -262,17 +264,17 @@ class _HistoryReader:
         self.events: deque[WatchEvent] = deque(maxlen=newest)
         self.count = self.compact_revision = 0
 
-    def run(self, link: MemberConnection, request: Any, seconds: float, job: Job | None) -> None:
+    def run(self, link: MemberConnection, request: Any, timeout_seconds: float, job: Job | None) -> None:
         watchdog: Watchdog | None = None
         try:
-            with watch_stream(link, request, seconds, job) as call:
+            with watch_stream(link, request, timeout_seconds, job) as call:
                 for reply in replies(link, call):
                     if watchdog is not None:
                         watchdog.feed()
                     elif not self._until:
                         watchdog = Watchdog(call.cancel, IDLE_TIMEOUT)
                     self.compact_revision = int(reply.compact_revision)
-                    if self.compact_revision or self._collect(wire.watch_events(reply)):
+                    if self.compact_revision or self._collect(wire.parse_watch_events(reply)):
                         return
         except RpcFailed:
             if watchdog is None or not watchdog.timed_out:

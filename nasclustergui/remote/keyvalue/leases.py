@@ -17,10 +17,10 @@ _log = logging.getLogger(__name__)
 class Leases(Protocol):
     """The part of a store that renews and revokes leases."""
 
-    def keep_alive(self, lease: int, *, seconds: float = ..., job: Job | None = None) -> int:
+    def keep_alive(self, lease: int, *, timeout_seconds: float = ..., job: Job | None = None) -> int:
         """Renew a lease. Return its new TTL in seconds, or 0 if it no longer exists."""
 
-    def revoke(self, lease: int, *, seconds: float = ..., job: Job | None = None) -> None:
+    def revoke(self, lease: int, *, timeout_seconds: float = ..., job: Job | None = None) -> None:
         """Revoke a lease, which deletes all attached keys."""
 
 
@@ -45,7 +45,7 @@ class LeaseKeeper:
         """Stop renewing, without waiting. The lease then expires."""
         self._stop.set()
 
-    def close(self, *, revoke: bool = True, seconds: float = 1.0) -> None:
+    def close(self, *, revoke: bool = True, timeout_seconds: float = 1.0) -> None:
         """Stop renewing and, by default, revoke the lease.
 
         A failed revocation is ignored, since the lease will expire.
@@ -53,18 +53,18 @@ class LeaseKeeper:
         self._stop.set()
         if revoke and not self.lost:
             try:
-                self._client.revoke(self.id, seconds=seconds)
+                self._client.revoke(self.id, timeout_seconds=timeout_seconds)
             except (NasError, Cancelled) as error:
                 _log.info("lease %x not revoked, it runs out by itself: %s", self.id, error)
         if self._thread is not threading.current_thread():
-            self._thread.join(seconds)
+            self._thread.join(timeout_seconds)
 
     def _run(self) -> None:
         renewed = time.monotonic()
         while not self._stop.wait(self.ttl / 3):
             requested_at = time.monotonic()
             try:
-                if self._client.keep_alive(self.id, seconds=self.ttl / 3) <= 0:
+                if self._client.keep_alive(self.id, timeout_seconds=self.ttl / 3) <= 0:
                     break
                 renewed = requested_at
             except Cancelled:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.remote.keyvalue.txn import Txn, keys_written
+from nasclustergui.remote.keyvalue.txn import Txn, keys_written_postcondition
 
 
-def write_step(
+def store_write_step(
     store: StoreKind,
     title: str,
     change: Txn,
@@ -21,11 +21,11 @@ def write_step(
     return Step(
         title=title,
         node="",
-        command=change.command(store, datacenter),
+        command=change.to_command(store, datacenter),
         driver=store.value,
         risk=risk,
         undo_text=undo_text,
-        undo=undo.command(store, datacenter) if undo else None,
-        postconditions=(keys_written(store),),
-        undo_postconditions=(keys_written(store),) if undo else (),
+        undo_command=undo.to_command(store, datacenter) if undo else None,
+        postconditions=(keys_written_postcondition(store),),
+        undo_postconditions=(keys_written_postcondition(store),) if undo else (),
     )

@@ -28,8 +28,9 @@ class Watch(Protocol):
 class KeyValueStore(Leases, Protocol):
     """The keys of one etcd cluster or Consul datacenter. Thread-safe.
 
-    Calls block for up to `seconds`, so never make one on the GUI thread. They raise StoreError (with `ambiguous` set if
-    a write may have happened), InvalidInput for a key or size that the store does not accept, and Cancelled.
+    Calls block for up to `timeout_seconds`, so never make one on the GUI thread. They raise StoreError (with
+    `outcome_unknown` set if a write may have happened), InvalidInput for a key or size that the store does not accept,
+    and Cancelled.
 
     Consul's key "a/b" is "/a/b" here, its indexes are revisions, and its sessions are leases.
     """
@@ -38,19 +39,27 @@ class KeyValueStore(Leases, Protocol):
     def kind(self) -> StoreKind:
         """Which store this is, with its capabilities and limits."""
 
-    def get(self, key: str | bytes, *, seconds: float = ..., job: Job | None = None) -> KeyValue | None:
+    def get(self, key: str | bytes, *, timeout_seconds: float = ..., job: Job | None = None) -> KeyValue | None:
         """Read a key linearizably, or return None if it does not exist."""
 
     def get_prefix(
-        self, prefix: str | bytes, *, limit: int = 0, seconds: float = ..., job: Job | None = None
+        self, prefix: str | bytes, *, limit: int = 0, timeout_seconds: float = ..., job: Job | None = None
     ) -> Listing:
         """Read the keys with a prefix from a single revision. `limit` 0 means all."""
 
-    def count(self, prefix: str | bytes, *, seconds: float = ..., job: Job | None = None) -> tuple[int, int]:
+    def count_and_revision(
+        self, prefix: str | bytes, *, timeout_seconds: float = ..., job: Job | None = None
+    ) -> tuple[int, int]:
         """Return the number of keys with the prefix, and the revision."""
 
     def put(
-        self, key: str | bytes, value: str | bytes, *, lease: int = 0, seconds: float = ..., job: Job | None = None
+        self,
+        key: str | bytes,
+        value: str | bytes,
+        *,
+        lease: int = 0,
+        timeout_seconds: float = ...,
+        job: Job | None = None,
     ) -> int:
         """Write a key unconditionally and return the revision."""
 
@@ -60,7 +69,7 @@ class KeyValueStore(Leases, Protocol):
         success: Sequence[Operation],
         failure: Sequence[Operation] = (),
         *,
-        seconds: float = ...,
+        timeout_seconds: float = ...,
         job: Job | None = None,
     ) -> TxnResult:
         """Atomically run `success` if all comparisons hold, otherwise `failure`, which may only read.
@@ -75,19 +84,19 @@ class KeyValueStore(Leases, Protocol):
         on_state: OnState = ...,
         start_revision: int | None = None,
         *,
-        prev: bool = False,
+        with_previous: bool = False,
     ) -> Watch:
         """Watch the keys with a prefix, from `start_revision` or from now on. Does not block.
 
-        With `prev`, each event includes the previous value. To miss nothing, list the keys first and watch from
+        With `with_previous`, events include the previous value. To miss nothing, list the keys first and watch from
         `listing.revision + 1`; list them again on a COMPACTED state.
         """
 
-    def lease(self, ttl: int, *, seconds: float = ..., job: Job | None = None) -> int:
+    def grant_lease(self, ttl: int, *, timeout_seconds: float = ..., job: Job | None = None) -> int:
         """Grant a lease and return its ID. Unless it is renewed, it ends after `ttl` seconds or later."""
 
-    def keep_lease(
-        self, ttl: int, *, avoid_node: str = "", seconds: float = ..., job: Job | None = None
+    def grant_renewing_lease(
+        self, ttl: int, *, avoid_node: str = "", timeout_seconds: float = ..., job: Job | None = None
     ) -> LeaseKeeper:
         """Grant a lease and keep renewing it until the keeper or the store is closed.
 
@@ -95,11 +104,11 @@ class KeyValueStore(Leases, Protocol):
         """
 
 
-def retry_if_ambiguous(request: Callable[[], T]) -> T:
+def retry_if_outcome_unknown(request: Callable[[], T]) -> T:
     """Call the function, and retry once if the outcome is unknown."""
     try:
         return request()
     except StoreError as error:
-        if not error.ambiguous:
+        if not error.outcome_unknown:
             raise
         return request()

@@ -18,7 +18,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, to_bytes
 
-KEYS_WRITTEN = "keys.written"  # The name of the verifier that reads back the keys of a transaction.
+KEYS_WRITTEN_VERIFIER = "keys.written"  # The name of the verifier that reads back the keys of a transaction.
 TXN_ARGV = {
     StoreKind.ETCD: ("etcdctl", "txn"),
     StoreKind.CONSUL: ("nasclustergui", "consul", "txn", "--yes"),
@@ -45,29 +45,29 @@ class Txn(NamedTuple):
     @classmethod
     def if_unchanged(cls, operation: Put | Delete, mod_revision: int) -> Txn:
         """Apply the operation if its key is unchanged since `mod_revision` (0: if it does not exist)."""
-        return cls((unchanged(operation.key, mod_revision),), (operation,))
+        return cls((compare_mod_revision(operation.key, mod_revision),), (operation,))
 
-    def command(self, store: StoreKind, datacenter: str = "") -> Command:
+    def to_command(self, store: StoreKind, datacenter: str = "") -> Command:
         """Build the command that has this transaction as its input. Only Consul has datacenters."""
         argv = (*TXN_ARGV[store], "--datacenter", datacenter) if datacenter else TXN_ARGV[store]
         parts = (map(_format_compare, self.compare), map(_format_operation, self.success), ())
         text = "".join("".join(f"{line}\n" for line in part) + "\n" for part in parts)
-        return Command(argv, timeout=DEFAULT_TIMEOUT, root=False, stdin=text.encode("ascii"))
+        return Command(argv, timeout=DEFAULT_TIMEOUT, needs_root=False, stdin=text.encode("ascii"))
 
 
 def datacenter_of(command: Command) -> str:
-    """Return the datacenter that was passed to `Txn.command`."""
+    """Return the datacenter that was passed to `Txn.to_command`."""
     return command.argv[-1] if command.argv[-2] == "--datacenter" else ""
 
 
-def keys_written(store: StoreKind = StoreKind.ETCD) -> Postcondition:
+def keys_written_postcondition(store: StoreKind = StoreKind.ETCD) -> Postcondition:
     """Return a transaction's postcondition. Reads are linearizable, so only a failed read is worth retrying."""
     description = _("The keys in {store} have the expected values").format(store=store.label)
-    return Postcondition(description, KEYS_WRITTEN, timeout=5.0)
+    return Postcondition(description, KEYS_WRITTEN_VERIFIER, timeout=5.0)
 
 
 def parse_txn(text: str) -> Txn:
-    """Parse the input that `Txn.command` builds. Raises InvalidInput."""
+    """Parse the input that `Txn.to_command` builds. Raises InvalidInput."""
     if (parts := _TRANSACTION_SECTIONS.fullmatch(text)) is None:
         raise _invalid_txn(text)
     compare, success = (part.splitlines() for part in parts.groups())
@@ -122,6 +122,6 @@ def unquoted(text: str) -> bytes:
     return text[1:-1].encode("ascii").decode("unicode_escape").encode("latin-1")
 
 
-def unchanged(key: str | bytes, mod_revision: int) -> Compare:
+def compare_mod_revision(key: str | bytes, mod_revision: int) -> Compare:
     """Return the condition that the key was last modified at `mod_revision`, or does not exist if that is 0."""
     return Compare(key, CompareTarget.MOD_REVISION, mod_revision)

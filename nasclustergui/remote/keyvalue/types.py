@@ -36,7 +36,7 @@ class KeyValue(Keyed):
     @property
     def text(self) -> str:
         r"""The value as text, with non-UTF-8 bytes as \\xNN."""
-        return decoded(self.value)
+        return decode_escaping_invalid(self.value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,17 +145,17 @@ def to_bytes(text: str | bytes) -> bytes:
     return text if isinstance(text, bytes) else text.encode("utf-8", "surrogateescape")
 
 
-def decoded(text: str | bytes) -> str:
+def decode_escaping_invalid(text: str | bytes) -> str:
     r"""Decode text for scripts and editors, escaping only non-UTF-8 bytes as \\xNN."""
     return to_bytes(text).decode("utf-8", "backslashreplace")
 
 
-visible = core_text.printable  # Escapes line breaks, control characters and bidirectional controls.
+escape_unprintable = core_text.printable  # Escapes line breaks, control characters and bidirectional controls.
 
 
 def printable(text: str | bytes) -> str:
     """Decode text as a single line for display, escaping non-UTF-8 bytes and unprintable characters."""
-    return visible(decoded(text))
+    return escape_unprintable(decode_escaping_invalid(text))
 
 
 def prefix_end(prefix: bytes) -> bytes:

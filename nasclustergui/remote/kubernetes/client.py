@@ -19,7 +19,7 @@ from nasclustergui.core.errors import CommandFailed, ServiceDown, UnexpectedOutp
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import DeadlineExceeded
-from nasclustergui.remote.http import HttpNode, error_message
+from nasclustergui.remote.http import NodeHttpClient, error_message
 from nasclustergui.remote.http_transport import TlsConnection
 from nasclustergui.remote.kubernetes.kubeconfig import ApiAccess, read_access
 from nasclustergui.remote.node import Node
@@ -29,7 +29,7 @@ DEFAULT_TIMEOUT = 15.0
 MAX_IDLE_SECONDS = 30.0  # The API server closes an idle connection after 90 s.
 MAX_RESPONSE_BYTES = 2**27
 MAX_LINE_BYTES = 2**23  # Kubernetes limits an object to 3 MiB.
-JSON = "application/json"
+JSON_MEDIA_TYPE = "application/json"
 
 QueryParameters = Mapping[str, object]
 
@@ -53,10 +53,10 @@ def parse_json(document: bytes) -> Any:
     try:
         return json.loads(document)
     except (ValueError, RecursionError) as error:
-        raise unexpected_response(error) from None
+        raise unexpected_response_error(error) from None
 
 
-def unexpected_response(error: Exception) -> UnexpectedOutput:
+def unexpected_response_error(error: Exception) -> UnexpectedOutput:
     details = f"{type(error).__name__}: {error}"
     return UnexpectedOutput(_("The Kubernetes API returned an unexpected response."), details=details)
 
@@ -75,7 +75,9 @@ class KubernetesClient:
         self._idle_connection: HTTPConnection | None = None
         self._idle_since = 0.0
 
-    def get(self, path: str, job: Job | None, query: QueryParameters | None = None, *, accept: str = JSON) -> Any:
+    def get(
+        self, path: str, job: Job | None, query: QueryParameters | None = None, *, accept: str = JSON_MEDIA_TYPE
+    ) -> Any:
         """Return the parsed response to a GET request."""
         return self.request("GET", path, job, query=query, accept=accept).json()
 
@@ -87,15 +89,17 @@ class KubernetesClient:
         *,
         query: QueryParameters | None = None,
         body: object = None,
-        content_type: str = JSON,
-        accept: str = JSON,
-        seconds: float = DEFAULT_TIMEOUT,
+        content_type: str = JSON_MEDIA_TYPE,
+        accept: str = JSON_MEDIA_TYPE,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
     ) -> ApiResponse:
         """Send a request. A `body` other than bytes is encoded as JSON."""
         headers = {"Accept": accept, "Content-Type": content_type, "Accept-Encoding": "gzip"}
         # Server-side apply parses JSON as YAML, which rejects escaped surrogate pairs.
         data = body if body is None or isinstance(body, bytes) else json.dumps(body, ensure_ascii=False).encode()
-        with self._open(method, _with_query(path, query), job, headers=headers, body=data, seconds=seconds) as response:
+        with self._open(
+            method, _with_query(path, query), job, headers=headers, body=data, timeout_seconds=timeout_seconds
+        ) as response:
             return ApiResponse(response.status, _read_body(response), tuple(response.headers.get_all("Warning", ())))
 
     def stream_lines(
@@ -106,7 +110,7 @@ class KubernetesClient:
         *,
         query: QueryParameters,
         idle_seconds: float,
-        accept: str = JSON,
+        accept: str = JSON_MEDIA_TYPE,
     ) -> None:
         """Deliver the lines of a watch or log until it ends. Silence for `idle_seconds` is a CommandTimeout."""
         with self._open("GET", _with_query(path, query), job, headers={"Accept": accept}) as response:
@@ -114,7 +118,7 @@ class KubernetesClient:
             deadline.renew(idle_seconds)
             partial_line = b""
             while chunk := response.read1(CHUNK_BYTES):
-                job.check()
+                job.raise_if_cancelled()
                 *lines, partial_line = (partial_line + chunk).split(b"\n")
                 partial_line = partial_line[:MAX_LINE_BYTES]
                 on_lines(lines)
@@ -131,18 +135,18 @@ class KubernetesClient:
         *,
         headers: Mapping[str, str],
         body: bytes | None = None,
-        seconds: float = DEFAULT_TIMEOUT,
+        timeout_seconds: float = DEFAULT_TIMEOUT,
     ) -> Iterator[HTTPResponse]:
         request_line = f"{method} {target}"
         try:
-            with request_deadline(seconds, job), self._connection(job, may_reuse=method == "GET") as connection:
+            with request_deadline(timeout_seconds, job), self._connection(job, may_reuse=method == "GET") as connection:
                 connection.request(method, target, body, {"User-Agent": "nasclustergui", **headers})
                 with connection.getresponse() as response:
                     if response.status // 100 != 2:
                         raise self._api_error(request_line, response.status, _read_body(response))
                     yield response
         except DeadlineExceeded:
-            raise self.node.timeout_error(seconds, request_line) from None
+            raise self.node.timeout_error(timeout_seconds, request_line) from None
         except ServiceDown:
             self._access = None  # K3s may come back with another port or other certificates.
             raise
@@ -184,7 +188,7 @@ class KubernetesClient:
         access = self._access or read_access(self.node, job)
         self._access = access
         current_deadline.get().extend(time.monotonic() - started_at)  # sudo may have asked for a password.
-        tunnel = HttpNode(self.node, access.port, access.host).open_tunnel()
+        tunnel = NodeHttpClient(self.node, access.port, access.host).open_tunnel()
         connection = HTTPConnection(access.host, access.port)
         try:
             connection.sock = TlsConnection(tunnel, access.context, access.host)
@@ -225,5 +229,5 @@ def _read_body(response: HTTPResponse) -> bytes:
     while chunk := source.read(CHUNK_BYTES):
         body += chunk
         if len(body) > MAX_RESPONSE_BYTES:
-            raise unexpected_response(ValueError(f"more than {MAX_RESPONSE_BYTES} bytes"))
+            raise unexpected_response_error(ValueError(f"more than {MAX_RESPONSE_BYTES} bytes"))
     return bytes(body)

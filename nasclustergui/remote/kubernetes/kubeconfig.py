@@ -36,7 +36,7 @@ def read_access(node: Node, job: Job | None) -> ApiAccess:
 
     def read_file(path: str) -> bytes:
         argv = ("head", "-c", str(MAX_FILE_BYTES), "--", path)
-        command = Command(argv, timeout=READ_TIMEOUT, recorded=False, only_reads=True)
+        command = Command(argv, timeout=READ_TIMEOUT, include_in_recording=False, read_only=True)
         result = node.run(command, job)
         if result.status:
             message = _("{path} cannot be read on {node}.").format(path=path, node=node.name)

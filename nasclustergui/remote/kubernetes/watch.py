@@ -13,7 +13,13 @@ from nasclustergui.core.errors import Cancelled, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import wake_on_cancel
-from nasclustergui.remote.kubernetes.client import JSON, ApiError, KubernetesClient, parse_json, unexpected_response
+from nasclustergui.remote.kubernetes.client import (
+    JSON_MEDIA_TYPE,
+    ApiError,
+    KubernetesClient,
+    parse_json,
+    unexpected_response_error,
+)
 
 T = TypeVar("T")
 ApiObject = Mapping[str, Any]
@@ -32,7 +38,7 @@ def parsing_response() -> Iterator[None]:
     try:
         yield
     except (LookupError, TypeError, ValueError, AttributeError, OverflowError) as error:
-        raise unexpected_response(error) from error
+        raise unexpected_response_error(error) from error
 
 
 @dataclass(frozen=True)
@@ -49,7 +55,7 @@ class ApiCollection(Generic[T]):
 
     @property
     def accept(self) -> str:
-        return TABLE if self.as_table else JSON
+        return TABLE if self.as_table else JSON_MEDIA_TYPE
 
     def read(self, client: KubernetesClient, job: Job) -> tuple[T, ...]:
         """Return the objects, sorted by namespace and name."""
@@ -79,7 +85,7 @@ class CollectionWatch(Generic[T]):
     def __init__(self, collection: ApiCollection[T], client: KubernetesClient) -> None:
         self.client = client
         self._collection = collection
-        self._job = Job("watch", quiet=True)
+        self._job = Job("watch", unlisted=True)
         self._changed = threading.Condition()
         self._objects: dict[NamespacedName, T] = {}
         self._snapshot: tuple[T, ...] | None = None
@@ -101,7 +107,7 @@ class CollectionWatch(Generic[T]):
         """
         with wake_on_cancel(job, self._wake), self._changed:
             self._changed.wait_for(lambda: self._version or self.has_ended or job.cancelled)
-            job.check()
+            job.raise_if_cancelled()
             if self._error is not None:
                 raise self._error
             if self._snapshot is None:

@@ -11,7 +11,7 @@ from typing import Any
 from paramiko.message import Message
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.remote.ssh.keys import KeyProblem
 
 REPLY_TIMEOUT = 5.0
@@ -114,7 +114,7 @@ class SshAgent:
             message = _("the SSH agent at {socket} did not respond within {time}")
         elif isinstance(error, ValueError):
             message = _("the service at {socket} is not an SSH agent")
-        return KeyProblem(message, hint, socket=self.path, time=duration(waited))
+        return KeyProblem(message, hint, socket=self.path, time=format_duration(waited))
 
     def close(self) -> None:
         if self._connection is not None:

@@ -88,7 +88,7 @@ class _LoginAttempt:
 
     def _agent(self) -> SshAgent | None:
         try:
-            return SshAgent(self.hop.agent_socket) if self.hop.agent else None
+            return SshAgent(self.hop.agent_socket) if self.hop.use_agent else None
         except KeyProblem as problem:
             self.problems.append(problem)
             return None
@@ -120,7 +120,7 @@ class _LoginAttempt:
         host = self.hop.host
         if "password" not in allowed and "keyboard-interactive" not in allowed:
             raise paramiko.AuthenticationException("no method is left")
-        password = self.authenticator.credentials.ask("password", self.hop.user, host)
+        password = self.authenticator.credentials.get_or_prompt("password", self.hop.user, host)
         if not password:
             raise paramiko.AuthenticationException("no password")
         self.rejection_message = _("the password for {user} was rejected").format(user=self.hop.user)
@@ -144,7 +144,9 @@ class _LoginAttempt:
                     sent = True
                     texts.append(password.reveal())
                 else:
-                    response = self.authenticator.credentials.ask_uncached(self.hop.user, self.hop.host, prompt.strip())
+                    response = self.authenticator.credentials.prompt_uncached(
+                        self.hop.user, self.hop.host, prompt.strip()
+                    )
                     texts.append(response.reveal() if response else "")
             return texts
 

@@ -13,7 +13,7 @@ import paramiko
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.threads import Deadline, DeadlineExceeded, WakeupEvent
-from nasclustergui.remote.ssh.login_output import PRINT_MARKER, LoginOutputFilter
+from nasclustergui.remote.ssh.login_output import ECHO_BEGIN_MARKER, LoginOutputFilter
 from nasclustergui.remote.ssh.sudo import PromptRepeated, StderrPrompt
 from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 
@@ -23,7 +23,7 @@ PID_TIMEOUT = 0.3  # Seconds to wait for the PID of a command that is being abor
 # Runs "$@" with the C locale and with the sbin directories, which many login PATHs lack. It first prints its PID, which
 # `exec` preserves, so that a cancelled command can be killed. It contains no single quote, backslash or newline, so any
 # login shell passes it on unchanged.
-_WRAPPER = PRINT_MARKER + (
+_WRAPPER = ECHO_BEGIN_MARKER + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin LC_ALL=C; export PATH LC_ALL; "
     'echo "@nasclustergui-pid $$" >&2; exec "$@"'
 )
@@ -47,13 +47,13 @@ def open_channel(
     """
     channel = transport.begin_channel(kind, details, deadline.wakeup, window)
     try:
-        deadline.wait_until(lambda: channel.answered)
+        deadline.wait_until(lambda: channel.open_request_finished)
     except BaseException:
-        channel.abandon()
+        channel.terminate_and_close()
         raise
-    if channel.refusal is not None:
-        raise ChannelRefused(channel.refusal, channel.forbidden)
-    if not channel.ready():
+    if channel.refusal_reason is not None:
+        raise ChannelRefused(channel.refusal_reason, channel.forbidden)
+    if not channel.is_open():
         raise paramiko.SSHException("the connection ended")
     return channel
 
@@ -88,7 +88,7 @@ class ChannelCommand:
 
     def run(self, line: str, deadline: Deadline) -> Result:
         """Run a command line. Raises SSHException, Cancelled, DeadlineExceeded or PromptRepeated."""
-        deadline.check()
+        deadline.raise_if_expired_or_cancelled()
         self._channel.request("exec", want_reply=True, text=wrap_command(line, self._has_input))
         self.started = True
         try:
@@ -96,25 +96,25 @@ class ChannelCommand:
         except (Cancelled, DeadlineExceeded):
             self._wait_for_pid(deadline.wakeup)
             raise
-        return Result(self._status(), as_text(self._login_filter.preamble + self._out), as_text(self._err))
+        return Result(self._exit_status(), as_text(self._login_filter.preamble + self._out), as_text(self._err))
 
     def _wait_for_pid(self, wakeup: WakeupEvent) -> None:
         """Wait briefly for the PID of a command that was aborted right after its start, or it could not be killed."""
         end = time.monotonic() + (0.0 if self._channel.exits_on_close else PID_TIMEOUT)
         while self.pid is None and not self._channel.ended() and (remaining := end - time.monotonic()) > 0:
             wakeup.wait(remaining)
-            self._drain()
+            self._drain_output()
 
     def _pump(self) -> bool:
         """Transfer all available data. Return True once the command has ended."""
         ended = self._channel.ended()  # Check first: data that arrives later is read below or on the next call.
-        self._drain()
+        self._drain_output()
         self._answer_prompt()  # The repeated prompt after a wrong password may arrive with the exit.
         if not ended:
-            self._feed()
+            self._feed_stdin()
         return ended
 
-    def _drain(self) -> None:
+    def _drain_output(self) -> None:
         while self._channel.recv_ready():
             if data := self._login_filter.strip(self._channel.recv(CHUNK_BYTES)):
                 self._received(data)
@@ -128,16 +128,16 @@ class ChannelCommand:
         self._out += data
 
     def _answer_prompt(self) -> None:
-        if self._prompt is None or (at := self._err.find(self._prompt.mark)) < 0:
+        if self._prompt is None or (at := self._err.find(self._prompt.prompt_text)) < 0:
             return
         if self._prompt_answered:
             self.pid = None  # No command was started; EOF ends sudo.
             raise PromptRepeated
-        del self._err[: at + len(self._prompt.mark)]
+        del self._err[: at + len(self._prompt.prompt_text)]
         self._prompt_answered = True
-        self._stdin = memoryview(self._prompt.answer() + bytes(self._stdin))
+        self._stdin = memoryview(self._prompt.get_answer() + bytes(self._stdin))
 
-    def _feed(self) -> None:
+    def _feed_stdin(self) -> None:
         if self._prompt_answered and not self._eof_sent and self._send():
             self._eof_sent = True
             self._channel.shutdown_write()
@@ -153,7 +153,7 @@ class ChannelCommand:
             self._stdin = self._stdin[sent:]
         return True
 
-    def _status(self) -> int:
+    def _exit_status(self) -> int:
         """Return the exit status: 128 + N after signal N, as in a shell, or 255 if the server sent none."""
         if self._channel.exit_signal:
             self._err += f"\nkilled by signal {self._channel.exit_signal}\n".encode()
@@ -188,12 +188,12 @@ class StreamingCommand(ChannelCommand):
     def _received(self, data: bytes) -> None:
         self._handler.received(data)
 
-    def _drain(self) -> None:
-        super()._drain()
+    def _drain_output(self) -> None:
+        super()._drain_output()
         self.pid = None  # It exits on EOF, so it need not be killed.
         del self._err[:-STDERR_KEPT]
 
-    def _feed(self) -> None:
+    def _feed_stdin(self) -> None:
         if not self._prompt_answered:
             return
         waiting = bytes(self._stdin) + self._handler.to_send()

@@ -13,15 +13,15 @@ from pathlib import Path
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.text import decode_text
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.local.files import FileRefused, read_limited
 
-SYSTEM_FOLDER = Path(os.environ.get("PROGRAMDATA", r"C:\ProgramData"), "ssh") if os.name == "nt" else Path("/etc/ssh")
-MAX_DEPTH = 16  # Of nested includes, as in OpenSSH.
+SYSTEM_SSH_DIR = Path(os.environ.get("PROGRAMDATA", r"C:\ProgramData"), "ssh") if os.name == "nt" else Path("/etc/ssh")
+MAX_INCLUDE_DEPTH = 16  # Of nested includes, as in OpenSSH.
 MAX_SIZE = 4 * 2**20  # In bytes, per file.
 MAX_LINES = 200_000  # Counted once for each time a file is included.
 _FILE_COST = 20  # Extra lines charged for each included file.
-Stamp = tuple[tuple[str, int, int], ...]  # The path, modification time and size of each file.
+FilesSignature = tuple[tuple[str, int, int], ...]  # The path, modification time and size of each file.
 # Write permission bits.
 _WRITABLE_BY_GROUP = 0o020
 _WRITABLE_BY_OTHERS = 0o002
@@ -142,13 +142,13 @@ class ConfigFiles:
 
     def __init__(self, user: Path | None, system: Path | None = None, *, is_default: bool = False) -> None:
         self.is_default = is_default
-        self.top_level = tuple(
+        self.top_level_files = tuple(
             (path, is_user_file) for path, is_user_file in ((user, True), (system, False)) if path is not None
         )
         self._lock = threading.Lock()
         self._cache: dict[Path, tuple[tuple[int, int], tuple[ConfigLine, ...]]] = {}
 
-    def stamp(self) -> tuple[Stamp, frozenset[str]]:
+    def signature_and_keywords(self) -> tuple[FilesSignature, frozenset[str]]:
         """Return a stamp that changes whenever any of the files does, and all keywords that they use."""
         stamps = []
         keywords = set()
@@ -160,7 +160,7 @@ class ConfigFiles:
 
     def check_include_limits(self) -> None:
         """Raise ConfigRefused if expanding every Include would exceed the limits."""
-        for path, is_user_file in self.top_level:
+        for path, is_user_file in self.top_level_files:
             self._count_lines(path, is_user_file, including=(), counted=0)
 
     def require_safe(self) -> None:
@@ -178,9 +178,9 @@ class ConfigFiles:
         real_path = os.path.realpath(path)
         if real_path in including:
             raise ConfigRefused(_("{file} includes itself").format(file=path))
-        if len(including) > MAX_DEPTH:
+        if len(including) > MAX_INCLUDE_DEPTH:
             message = _("{file} is included through more than {n} other files")
-            raise ConfigRefused(message.format(file=path, n=MAX_DEPTH))
+            raise ConfigRefused(message.format(file=path, n=MAX_INCLUDE_DEPTH))
         try:
             lines = self.lines(path)
         except OSError:
@@ -188,7 +188,7 @@ class ConfigFiles:
         counted += _FILE_COST + len(lines)
         if counted > MAX_LINES:
             message = _("with its includes, {file} has more than {n} lines")
-            raise ConfigRefused(message.format(file=(*including, path)[0], n=count(MAX_LINES)))
+            raise ConfigRefused(message.format(file=(*including, path)[0], n=format_count(MAX_LINES)))
         for line in lines:
             for included_file in included_files(line, is_user_file):
                 counted = self._count_lines(included_file, is_user_file, (*including, real_path), counted)
@@ -197,10 +197,10 @@ class ConfigFiles:
     def _readable_files(self) -> Iterator[tuple[Path, bool]]:
         """Yield every readable file in order of first use, and whether ssh checks its permissions."""
         seen = set()
-        pending = [(path, is_user_file, 0) for path, is_user_file in self.top_level]
+        pending = [(path, is_user_file, 0) for path, is_user_file in self.top_level_files]
         while pending:
             path, is_user_file, depth = pending.pop(0)
-            if path in seen or depth > MAX_DEPTH:
+            if path in seen or depth > MAX_INCLUDE_DEPTH:
                 continue
             seen.add(path)
             try:
@@ -222,7 +222,7 @@ class ConfigFiles:
         with self._lock:
             if path in self._cache and self._cache[path][0] == stamp:
                 return self._cache[path][1]
-        texts = decode_text(read_limited(path, MAX_SIZE), fallback="").split("\n")
+        texts = decode_text(read_limited(path, MAX_SIZE), fallback_encoding="").split("\n")
         parsed = (_parse_line(text, f"{path}:{number}") for number, text in enumerate(texts, 1))
         lines = tuple(line for line in parsed if line is not None)
         with self._lock:
@@ -234,7 +234,7 @@ def included_files(line: ConfigLine, is_user_file: bool) -> list[Path]:
     """Return the files that an Include line names. Wildcards do not match hidden files."""
     if line.keyword != "include":
         return []
-    folder = Path("~/.ssh").expanduser() if is_user_file else SYSTEM_FOLDER
+    folder = Path("~/.ssh").expanduser() if is_user_file else SYSTEM_SSH_DIR
     patterns = (os.path.join(folder, os.path.expanduser(word)) for word in line.arguments)
     return [Path(name) for pattern in patterns for name in sorted(glob.glob(pattern)) if not os.path.isdir(name)]
 

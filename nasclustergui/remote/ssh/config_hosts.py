@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.remote.ssh.config_files import ConfigFiles, ConfigLine, ConfigRefused, included_files
-from nasclustergui.remote.ssh.host_config import expand
+from nasclustergui.remote.ssh.host_config import expand_tokens
 from nasclustergui.remote.ssh.host_keys import matches_patterns
 from nasclustergui.remote.ssh.resolver import USER_CONFIG
 
@@ -100,7 +100,7 @@ class _HostSettings:
             if is_user:
                 host.user = host.user or value
             else:
-                host.address = host.address or expand(value, {"h": host.alias, "%": "%"})
+                host.address = host.address or expand_tokens(value, {"h": host.alias, "%": "%"})
 
 
 def _matching_aliases(patterns: Sequence[str], aliases: Collection[str]) -> Collection[str]:

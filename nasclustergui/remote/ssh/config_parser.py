@@ -13,8 +13,8 @@ from pathlib import Path
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.local.processes import run_captured
-from nasclustergui.remote.ssh.config_files import MAX_DEPTH, ConfigFiles, ConfigLine, included_files, next_word
-from nasclustergui.remote.ssh.host_config import HostConfig, expand, local_user
+from nasclustergui.remote.ssh.config_files import MAX_INCLUDE_DEPTH, ConfigFiles, ConfigLine, included_files, next_word
+from nasclustergui.remote.ssh.host_config import HostConfig, expand_tokens, local_user
 from nasclustergui.remote.ssh.host_keys import matches_patterns
 
 EXEC_TIMEOUT = 3.0
@@ -62,10 +62,10 @@ class _HostConfigParser:
 
     def _host_name(self) -> str:
         """Return the configured HostName, or else the host itself."""
-        return expand(self._text("hostname", self.host), {"%": "%", "h": self.host})
+        return expand_tokens(self._text("hostname", self.host), {"%": "%", "h": self.host})
 
     def _run_pass(self) -> None:
-        for path, is_user_file in self.files.top_level:
+        for path, is_user_file in self.files.top_level_files:
             if path.exists():
                 self._apply_file(path, is_user_file, reached=True, depth=0)
             elif is_user_file and not self.files.is_default:
@@ -87,7 +87,7 @@ class _HostConfigParser:
                 active = matches_patterns(self.host, line.arguments) and reached
             elif line.keyword == "match":
                 active = self._matches(line, reached) and reached
-            elif line.keyword == "include" and depth < MAX_DEPTH:
+            elif line.keyword == "include" and depth < MAX_INCLUDE_DEPTH:
                 for included_file in included_files(line, is_user_file):
                     self._apply_file(included_file, is_user_file, active, depth + 1)
             elif active:
@@ -159,7 +159,7 @@ class _HostConfigParser:
 
     def _exec_succeeds(self, command: str) -> bool:
         options = dict(self.options)
-        command = HostConfig(self.alias, options | {"hostname": (self._host_name(),)}).expand(command)
+        command = HostConfig(self.alias, options | {"hostname": (self._host_name(),)}).expand_tokens(command)
         shell = ["cmd", "/c"] if os.name == "nt" else [os.environ.get("SHELL") or "/bin/sh", "-c"]
         try:
             status = run_captured([*shell, command], EXEC_TIMEOUT).status

@@ -19,7 +19,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.threads import Deadline, DeadlineExceeded
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.remote.ssh.auth import Authenticator
 from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
 from nasclustergui.remote.ssh.host_keys import SYSTEM_KNOWN_HOSTS, HostKeys, key_changed_error
@@ -81,8 +81,8 @@ class Connector:
         try:
             return self._connect_hops(node.name, route.hops, self._handshakes)
         except Unreachable as error:
-            if route.notes:  # The notes are the likely cause.
-                error.hint = " ".join(f"{note.rstrip('.')}." for note in route.notes)
+            if route.config_warnings:  # The notes are the likely cause.
+                error.hint = " ".join(f"{note.rstrip('.')}." for note in route.config_warnings)
             raise
         finally:
             self._handshakes.pop(node.name, None)
@@ -133,7 +133,7 @@ class Connector:
         try:
             with Deadline(TCP_TIMEOUT) as deadline:
                 channel = open_channel(transport, "direct-tcpip", (hop.host, hop.port, "127.0.0.1", 0), deadline)
-                channel.listen(threading.Event())
+                channel.set_wakeup_event(threading.Event())
                 return channel
         except DeadlineExceeded as error:
             transport.drop()
@@ -229,7 +229,9 @@ def _tcp_error(node: str, hop: Hop, error: OSError) -> Unreachable:
     address = f"{hop.host}:{hop.port}"
     hint = ""
     if isinstance(error, TimeoutError):
-        message = _("no response from {address} within {time}").format(address=address, time=duration(TCP_TIMEOUT))
+        message = _("no response from {address} within {time}").format(
+            address=address, time=format_duration(TCP_TIMEOUT)
+        )
     elif isinstance(error, ConnectionRefusedError):
         message = _("nothing is listening on {address}").format(address=address)
         hint = _("Check that the SSH server is running and that the port is correct.")
@@ -243,7 +245,7 @@ def _tcp_error(node: str, hop: Hop, error: OSError) -> Unreachable:
 def handshake(transport: SshTransport, node: str, hop: Hop, keys: HostKeys, *, is_target: bool = True) -> None:
     """Negotiate encryption and verify the host key before any secret is sent. `is_target` is False for a jump host."""
     try:
-        transport.prefer_keys(keys.key_types(hop.known_as, hop.port, hop.has_host_key_alias))
+        transport.prefer_host_key_types(keys.key_types(hop.known_hosts_name, hop.port, hop.has_host_key_alias))
     except InvalidInput as error:
         hint = _("Set a different known_hosts file in the cluster's profile.")
         raise Unreachable(node, str(error), hint=hint) from error
@@ -275,7 +277,7 @@ def handshake(transport: SshTransport, node: str, hop: Hop, keys: HostKeys, *, i
         raise _handshake_error(node, hop, sentence, str(cause)) from error
     keys.check(
         node,
-        host=hop.known_as,
+        host=hop.known_hosts_name,
         port=hop.port,
         key_type=key.get_name(),
         key=key.asbytes(),
@@ -320,7 +322,7 @@ def _proxy_exit_error(node: str, hop: Hop, code: int, output: str) -> NodeError:
 
 
 def _proxy_error(node: str, hop: Hop, message: str, reason: str, details: str = "") -> Unreachable:
-    hint = _("It is set in your ssh_config. Test it in a terminal: ssh {host}").format(host=hop.alias)
+    hint = _("The ProxyCommand is set in your ssh_config. Test it in a terminal: ssh {host}").format(host=hop.alias)
     return Unreachable(node, message.format(host=hop.host, reason=reason), hint=hint, details=details)
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from nasclustergui.remote.ssh.config_files import SYSTEM_FOLDER
+from nasclustergui.remote.ssh.config_files import SYSTEM_SSH_DIR
 from nasclustergui.remote.ssh.host_keys import SSH_PORT, SYSTEM_KNOWN_HOSTS
 
 DEFAULT_KEYS = tuple(
@@ -35,7 +35,7 @@ def local_user() -> str:
         return getpass.getuser()
 
 
-def expand(text: str, tokens: Mapping[str, str]) -> str:
+def expand_tokens(text: str, tokens: Mapping[str, str]) -> str:
     """Expand %tokens and ${VARIABLES}, leaving unknown ones unchanged."""
 
     def value(match: re.Match[str]) -> str:
@@ -52,40 +52,40 @@ class HostConfig:
     Attributes:
         alias: The host name that was looked up.
         options: The values by lower-case keyword, with tokens not yet expanded.
-        notes: Sentences on parts of the configuration that were ignored.
+        warnings: Sentences on parts of the configuration that were ignored.
     """
 
     alias: str
     options: Mapping[str, tuple[str, ...]]
-    notes: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
 
-    def text(self, keyword: str, default: str = "") -> str:
+    def option_value(self, keyword: str, default: str = "") -> str:
         return next(iter(self.options.get(keyword, ())), default)
 
     @property
     def host(self) -> str:
-        return self.text("hostname", self.alias)
+        return self.option_value("hostname", self.alias)
 
     @property
     def user(self) -> str:
         """The login user, by default the local user."""
-        return self.text("user") or local_user()
+        return self.option_value("user") or local_user()
 
     @property
     def port(self) -> int:
-        return int(self.text("port", str(SSH_PORT)))
+        return int(self.option_value("port", str(SSH_PORT)))
 
     @property
     def proxy_jump(self) -> str:
         """The ProxyJump, or ""."""
-        value = self.expand(self.text("proxyjump"))
+        value = self.expand_tokens(self.option_value("proxyjump"))
         return "" if value.lower() == "none" else value
 
     @property
     def proxy_command(self) -> str:
         """The expanded ProxyCommand, or ""."""
-        value = self.text("proxycommand")
-        return "" if value.lower() == "none" else self.expand(value)
+        value = self.option_value("proxycommand")
+        return "" if value.lower() == "none" else self.expand_tokens(value)
 
     @property
     def has_explicit_keys(self) -> bool:
@@ -121,7 +121,7 @@ class HostConfig:
     @property
     def agent_socket(self) -> str | None:
         """The agent's socket, "" for the default agent, or None for no agent."""
-        value = self.text("identityagent")
+        value = self.option_value("identityagent")
         if value.lower() == "none":
             return None
         if value == "SSH_AUTH_SOCK":
@@ -131,15 +131,15 @@ class HostConfig:
         return self._path(value) if value else ""
 
     def is_enabled(self, keyword: str) -> bool:
-        return self.text(keyword).lower() in ("yes", "true")
+        return self.option_value(keyword).lower() in ("yes", "true")
 
     def is_disabled(self, keyword: str) -> bool:
         """Return whether an option that is enabled by default is disabled."""
-        return self.text(keyword).lower() in ("no", "false")
+        return self.option_value(keyword).lower() in ("no", "false")
 
-    def expand(self, text: str) -> str:
+    def expand_tokens(self, text: str) -> str:
         """Expand the tokens of ssh_config(5), except %C, and ${VARIABLES}."""
-        return expand(text, self._tokens) if "%" in text or "$" in text else text
+        return expand_tokens(text, self._tokens) if "%" in text or "$" in text else text
 
     @cached_property
     def _tokens(self) -> dict[str, str]:
@@ -149,7 +149,7 @@ class HostConfig:
             "d": os.path.expanduser("~"),
             "h": self.host,
             "i": str(os.getuid()) if hasattr(os, "getuid") else "",
-            "k": self.text("hostkeyalias", self.alias),
+            "k": self.option_value("hostkeyalias", self.alias),
             "l": hostname,
             "L": hostname.partition(".")[0],
             "n": self.alias,
@@ -159,8 +159,8 @@ class HostConfig:
         }
 
     def _path(self, name: str) -> str:
-        name = name.replace("__PROGRAMDATA__", str(SYSTEM_FOLDER.parent))  # As printed by ssh on Windows.
-        return self.expand(os.path.expanduser(name))
+        name = name.replace("__PROGRAMDATA__", str(SYSTEM_SSH_DIR.parent))  # As printed by ssh on Windows.
+        return self.expand_tokens(os.path.expanduser(name))
 
     def _paths(self, names: tuple[str, ...]) -> tuple[Path, ...]:
         return tuple(dict.fromkeys(Path(self._path(name)) for name in names if name.lower() != "none"))

@@ -25,7 +25,7 @@ SYSTEM_KNOWN_HOSTS = Path("/etc/ssh/ssh_known_hosts")
 _KEY_FILE_TYPES = {"ssh-rsa": "rsa", "ssh-dss": "dsa", "ssh-ed25519": "ed25519"}
 
 
-def own_known_hosts_file() -> Path:
+def app_known_hosts_file() -> Path:
     return config_dir() / "known_hosts"
 
 
@@ -39,7 +39,7 @@ def fingerprint(key: bytes) -> str:
     return "SHA256:" + base64.b64encode(hashlib.sha256(key).digest()).decode().rstrip("=")
 
 
-def console_command(key_type: str) -> str:
+def fingerprint_command(key_type: str) -> str:
     """Return the command that prints the fingerprint of a host key of this type on the node itself."""
     kind = _KEY_FILE_TYPES.get(key_type, "ecdsa" if key_type.startswith("ecdsa-") else "*")
     if kind == "*":
@@ -237,8 +237,8 @@ def _mismatch_error(node: str, token: str, entry: KnownHostsEntry, key_type: str
     error.file = str(entry.file)
     error.line = entry.line
     error.key_type = key_type
-    error.stored = stored_fingerprint
-    error.shown = shown_fingerprint
+    error.stored_fingerprint = stored_fingerprint
+    error.presented_fingerprint = shown_fingerprint
     return error
 
 
@@ -249,5 +249,5 @@ def _revoked_error(node: str, token: str, entry: KnownHostsEntry) -> HostKeyChan
     shown = fingerprint(entry.key)
     error = HostKeyChanged(node, message, hint=hint, details=f"{entry.key_type} {shown}")
     error.key_type = entry.key_type
-    error.shown = shown
+    error.presented_fingerprint = shown
     return error

@@ -70,7 +70,7 @@ class Identities:
     def _all_identities(self) -> Iterator[Identity]:
         yield from self._certificates()
         yield from self._from_agent(blob for blob in self._file_keys.values() if blob in self._agent_keys)
-        if self._hop.explicit_keys:
+        if self._hop.has_explicit_keys:
             yield from self._from_files(path for path in self._file_keys if self._files.is_unlocked(path))
         if not self._hop.identities_only:
             yield from self._from_agent(self._agent_keys)
@@ -88,7 +88,7 @@ class Identities:
     def _from_files(self, paths: Iterable[Path]) -> Iterator[Identity]:
         for path in paths:
             blob = self._file_keys[path]
-            if blob in self._agent_keys or not (self._hop.explicit_keys or path.exists()):
+            if blob in self._agent_keys or not (self._hop.has_explicit_keys or path.exists()):
                 continue
             try:
                 if is_public_file(path):
@@ -99,7 +99,7 @@ class Identities:
 
     def _not_in_agent_problem(self, path: Path) -> KeyProblem:
         """Explain why a public key file, which refers to a key in the agent, is unusable."""
-        if not self._hop.agent:
+        if not self._hop.use_agent:
             hint = _("Specify the private key, usually the file without “.pub”, or enable the SSH agent.")
             return KeyProblem(_("{file} is a public key"), hint, file=path)
         if self._agent is not None and not self._agent.is_configured:

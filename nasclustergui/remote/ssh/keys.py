@@ -28,7 +28,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.local.credentials import CredentialCache
-from nasclustergui.local.files import DEFAULT_LIMIT, read_limited
+from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, read_limited
 
 
 class KeyProblem(Exception):
@@ -82,7 +82,7 @@ class KeyFiles:
             return _parse(path, passphrase=None)
         except paramiko.PasswordRequiredException:
             pass
-        passphrase = self._credentials.ask("passphrase", str(path))
+        passphrase = self._credentials.get_or_prompt("passphrase", str(path))
         if not passphrase:
             hint = _("Enter the passphrase, or add the key to the SSH agent with ssh-add.")
             raise KeyProblem(_("the key file {file} requires a passphrase"), hint, file=path)
@@ -99,7 +99,7 @@ def _check_file(path: Path) -> tuple[int, int]:
     """Apply OpenSSH's checks to a key file, and return its modification time and size."""
     try:
         status = path.stat()
-        read_limited(path, DEFAULT_LIMIT)
+        read_limited(path, DEFAULT_MAX_FILE_BYTES)
     except FileNotFoundError:
         hint = _("Set a different key file in the profile.")
         raise KeyProblem(_("the key file {file} does not exist"), hint, file=path) from None
@@ -115,7 +115,7 @@ def _check_file(path: Path) -> tuple[int, int]:
 
 def _parse(path: Path, passphrase: Secret | None) -> paramiko.PKey:
     """Parse a key file. Raises KeyProblem, or PasswordRequiredException if it needs a passphrase."""
-    data = read_limited(path, DEFAULT_LIMIT)
+    data = read_limited(path, DEFAULT_MAX_FILE_BYTES)
     if not data.lstrip().startswith(b"-----BEGIN"):
         raise _not_private_problem(path, data.lstrip())
     load = load_ssh_private_key if b"OPENSSH PRIVATE KEY" in data else load_pem_private_key

@@ -95,7 +95,7 @@ class NodeLink:
         transport = self._transport
         return transport is not None and self._pinged_at > transport.last_received_at
 
-    def current(self) -> SshTransport | None:
+    def current_transport(self) -> SshTransport | None:
         transport = self._transport
         return transport if transport is not None and transport.is_active() else None
 
@@ -106,7 +106,7 @@ class NodeLink:
                 self._start_attempt(callers_wait=True)
 
     def retry_now(self) -> None:
-        """Connect immediately, regardless of earlier failures. `transport` waits for the outcome."""
+        """Connect immediately, regardless of earlier failures. `wait_for_transport` waits for the outcome."""
         with self._lock:
             self._failures = 0
             if self._transport is None:
@@ -121,14 +121,14 @@ class NodeLink:
             self.info = LinkInfo(LinkState.CONNECTING, error, self.info.since)
         self._notify()
 
-    def retry_early(self) -> None:
+    def retry_unless_refused(self) -> None:
         """Retry ahead of schedule because the network may be back. Refused logins are not retried."""
         with self._lock:
             if self._transport is None and self._retry_at and self.info.state is not LinkState.REFUSED:
                 self._failures = 0
                 self._start_attempt(callers_wait=False)
 
-    def transport(self, deadline: Deadline) -> SshTransport:
+    def wait_for_transport(self, deadline: Deadline) -> SshTransport:
         """Return the connection, waiting for a first or explicitly requested attempt.
 
         Raises the last connection error, Cancelled or DeadlineExceeded.
@@ -138,12 +138,16 @@ class NodeLink:
             self._waiters.add(deadline.wakeup)
         try:
             deadline.wait_until(
-                lambda: self._closed or self.current() is not None or not (self._connecting and self._callers_wait)
+                lambda: (
+                    self._closed
+                    or self.current_transport() is not None
+                    or not (self._connecting and self._callers_wait)
+                )
             )
         finally:
             with self._lock:
                 self._waiters.discard(deadline.wakeup)
-        transport = self.current()
+        transport = self.current_transport()
         error = self.info.error
         if transport is not None:
             return transport
@@ -188,7 +192,7 @@ class NodeLink:
     def _start_attempt(self, callers_wait: bool) -> None:
         """Start a connection attempt unless one is running. The lock must be held.
 
-        With `callers_wait`, `transport` waits for its outcome instead of raising the previous error at once.
+        With `callers_wait`, `wait_for_transport` waits for its outcome instead of raising the previous error at once.
         """
         self._retry_at = 0.0
         self._callers_wait = self._callers_wait or callers_wait
@@ -334,10 +338,10 @@ class LinkMonitor:
         for link in self._links:
             if not (resumed or network_changed):
                 link.tick(mono)
-            elif link.current() is not None:
+            elif link.current_transport() is not None:
                 link.probe(RESUME_TIMEOUT)
             else:
-                link.retry_early()
+                link.retry_unless_refused()
 
 
 def local_address_for(peer: tuple[str, int] | None) -> str | None:

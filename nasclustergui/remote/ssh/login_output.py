@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 BEGIN_MARKER = b"@nasclustergui-begin\n"
-PRINT_MARKER = f"echo {BEGIN_MARKER.decode().strip()}; "  # The prefix of every command line sent to a node.
+ECHO_BEGIN_MARKER = f"echo {BEGIN_MARKER.decode().strip()}; "  # The prefix of every command line sent to a node.
 MAX_PREAMBLE_BYTES = 1 << 16
 
 

@@ -18,7 +18,7 @@ from nasclustergui.core.errors import NasError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.threads import Deadline, DeadlineExceeded, WakeupEvent
 from nasclustergui.remote.ssh.link import LinkState
-from nasclustergui.remote.ssh.login_output import PRINT_MARKER, LoginOutputFilter
+from nasclustergui.remote.ssh.login_output import ECHO_BEGIN_MARKER, LoginOutputFilter
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.sessions import open_session
 
@@ -46,7 +46,7 @@ class LoginShell:
         self.wakeup = wakeup
         self.user = transport.user
         channel.settimeout(0.0)
-        channel.listen(wakeup)
+        channel.set_wakeup_event(wakeup)
 
     def start(self, columns: int, lines: int) -> None:
         """Request the pseudo-terminal and the shell. A refusal closes the channel."""
@@ -126,7 +126,7 @@ END = b"\n@end\n"
 # - At most 40 processes are inspected, which includes the top of even a large build.
 # - It is one line without single quotes, exclamation marks or double backslashes, so that any login shell passes it on
 #   unchanged.
-_SCRIPT = PRINT_MARKER + (
+_SCRIPT = ECHO_BEGIN_MARKER + (
     "PATH=$PATH:/usr/bin:/bin; LC_ALL=C; export PATH LC_ALL; "
     # The PID, then the fields after the name: state, parent, group, session, terminal, foreground group.
     "look() { read -r stat 2>/dev/null </proc/$1/stat || return 1; name=${stat#*(}; name=${name%)*}; "
@@ -158,10 +158,10 @@ class ProcessProbe:
 
     def send_request(self) -> None:
         """Send a request, unless a reply is outstanding."""
-        if self._channel.refusal is not None or self._channel.closed or self.reply_pending:
+        if self._channel.refusal_reason is not None or self._channel.closed or self.reply_pending:
             return
         if not self._started:
-            if not self._channel.ready():
+            if not self._channel.is_open():
                 return
             self._channel.settimeout(0.0)
             self._channel.request("exec", want_reply=True, text=COMMAND)
@@ -205,14 +205,14 @@ class ShellOpener:
         return shell
 
     def is_online(self, node: str) -> bool:
-        return self._nodes.link(node).state is LinkState.ONLINE
+        return self._nodes.link_info(node).state is LinkState.ONLINE
 
-    def listen(self, node: str, changed: Callable[[], None]) -> Callable[[], None]:
+    def add_connection_listener(self, node: str, changed: Callable[[], None]) -> Callable[[], None]:
         """Call `changed` from any thread when the node's connection state changes.
 
         Return a function that unsubscribes it.
         """
-        return self._nodes.listen(lambda name, _info: changed() if name == node else None)
+        return self._nodes.add_connection_listener(lambda name, _info: changed() if name == node else None)
 
 
 def as_shell_error(node: str, error: Exception) -> NasError:

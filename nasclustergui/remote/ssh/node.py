@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.threads import DaemonPool, Deadline, DeadlineExceeded, WakeupEvent
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.local.credentials import CredentialCache
 from nasclustergui.remote.ssh.link import NodeLink
 from nasclustergui.remote.ssh.sessions import SessionPool
@@ -38,13 +38,15 @@ class SshNode:
         self._sudo = Sudo(profile.name, credentials)
         self._keepalive_pool = keepalive_pool
         self._sessions = SessionPool(profile.name, self._on_abandoned)
-        self._kill_sessions = SessionPool(profile.name, lambda _line, channel, _pid: channel.abandon(), limit=1)
+        self._kill_sessions = SessionPool(
+            profile.name, lambda _line, channel, _pid: channel.terminate_and_close(), limit=1
+        )
         self._kill_lock = threading.Lock()
         self.recorder: NodeRecorder | None = None
 
     def retry_now(self) -> None:
         """Reconnect at the user's request, forgetting earlier refusals."""
-        self._sudo.ask_again()
+        self._sudo.forget_refusal()
         self.link.retry_now()
 
     def prepare_for_polling(self) -> None:
@@ -63,7 +65,7 @@ class SshNode:
             result = self._run_with_timeout(command, job)
         except NodeError as error:
             # A lost connection is recorded by the link.
-            if self.recorder is not None and self.link.current() is not None:
+            if self.recorder is not None and self.link.current_transport() is not None:
                 self.recorder.record_result(self.name, command, error)
             raise
         if self.recorder is not None:
@@ -76,7 +78,7 @@ class SshNode:
                 return self._run(command, deadline, self._sessions)
             except DeadlineExceeded as exceeded:
                 error = self.timeout_error(command.timeout or 0.0, str(command))
-                error.sent = exceeded.sent
+                error.may_have_been_sent = exceeded.command_was_sent
                 raise error from None
 
     def stream(
@@ -94,10 +96,10 @@ class SshNode:
 
     def open_session(self, deadline: Deadline) -> SshChannel:
         """Open a session outside the pool for commands. Raises NodeError, Cancelled or DeadlineExceeded."""
-        return self._sessions.open_extra(self.link.transport(deadline), deadline)
+        return self._sessions.open_unpooled_session(self.link.wait_for_transport(deadline), deadline)
 
     def timeout_error(self, seconds: float, details: str = "") -> CommandTimeout:
-        message = _("no response within {time}").format(time=duration(seconds))
+        message = _("no response within {time}").format(time=format_duration(seconds))
         hint = _("The node may be overloaded, or one of its services may be hanging.")
         return CommandTimeout(self.name, message, hint=hint, details=details)
 
@@ -107,27 +109,29 @@ class SshNode:
         deadline: Deadline,
         sessions: SessionPool,
         *,
-        quiet: bool = False,
+        never_prompt: bool = False,
         factory: CommandFactory | None = None,
     ) -> Result:
-        """Run the command, with sudo if needed. With `quiet`, the user is never prompted for the sudo password."""
+        """Run the command, with sudo if needed. With `never_prompt`, the sudo password is not asked for."""
         transport = self._transport(deadline)
 
         def execute(line: str, stdin: bytes, prompt: StderrPrompt | None) -> Result:
-            if command.only_reads and not (stdin or prompt or factory):
-                return sessions.read(transport, line, deadline)
+            if command.read_only and not (stdin or prompt or factory):
+                return sessions.run_read_only(transport, line, deadline)
             return sessions.run(transport, line, stdin, prompt, deadline=deadline, factory=factory)
 
-        if command.root and transport.user != "root":
-            return self._sudo.run(command, transport.user, self.host, execute, deadline=deadline, quiet=quiet)
-        return execute(command.line(), command.input(), prompt=None)
+        if command.needs_root and transport.user != "root":
+            return self._sudo.run(
+                command, transport.user, self.host, execute, deadline=deadline, never_prompt=never_prompt
+            )
+        return execute(command.unmasked_command_line(), command.stdin_with_secret(), prompt=None)
 
     def _transport(self, deadline: Deadline) -> SshTransport:
         """Return the connection. An error gets `sent = False`, since the command cannot have reached the node."""
         try:
-            return self.link.transport(deadline)
+            return self.link.wait_for_transport(deadline)
         except NodeError as error:
-            error.sent = False
+            error.may_have_been_sent = False
             raise
 
     def _on_abandoned(self, line: str, channel: SshChannel, pid: int | None) -> None:
@@ -140,9 +144,9 @@ class SshNode:
         session_signal_req), so its process group is killed by ID.
         """
         with self._kill_lock:
-            channel.abandon()
-            if pid is None or self.link.current() is None:
+            channel.terminate_and_close()
+            if pid is None or self.link.current_transport() is None:
                 return
-            kill = Command(("kill", "-TERM", "--", f"-{pid}"), timeout=KILL_TIMEOUT, root=root)
+            kill = Command(("kill", "-TERM", "--", f"-{pid}"), timeout=KILL_TIMEOUT, needs_root=root)
             with Deadline(KILL_TIMEOUT) as deadline, suppress(NasError, DeadlineExceeded):
-                self._run(kill, deadline, self._kill_sessions, quiet=True)
+                self._run(kill, deadline, self._kill_sessions, never_prompt=True)

@@ -12,7 +12,7 @@ from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.threads import DaemonPool
 from nasclustergui.local.credentials import CredentialCache, Credentials
-from nasclustergui.remote.ssh.host_keys import own_known_hosts_file
+from nasclustergui.remote.ssh.host_keys import app_known_hosts_file
 from nasclustergui.remote.ssh.link import LinkInfo, LinkListener, LinkMonitor, LinkState, NodeLink
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.route import Route, SshConfig
@@ -36,7 +36,7 @@ class SshNodes:
         self, profile: Profile, credentials: Credentials | None = None, *, known_hosts: Path | None = None
     ) -> None:
         self.profile = profile
-        self._known_hosts = known_hosts or own_known_hosts_file()
+        self._known_hosts = known_hosts or app_known_hosts_file()
         self._credentials = CredentialCache(credentials or Credentials())
         # Separate, so that an open prompt for an HTTP server does not hold up SSH logins.
         self.server_credentials = CredentialCache(credentials or Credentials())
@@ -95,7 +95,7 @@ class SshNodes:
     def __len__(self) -> int:
         return len(self._nodes)
 
-    def link(self, name: str) -> LinkInfo:
+    def link_info(self, name: str) -> LinkInfo:
         return self._nodes[name].link.info
 
     def online_names(self) -> tuple[str, ...]:
@@ -130,7 +130,9 @@ class SshNodes:
         """
         with self._changed:
             while pending := self._pending():
-                connected_at = [info.since for info in map(self.link, self._nodes) if info.state is LinkState.ONLINE]
+                connected_at = [
+                    info.since for info in map(self.link_info, self._nodes) if info.state is LinkState.ONLINE
+                ]
                 allowed = (
                     min(max_wait, grace + 2 * (max(connected_at) - self._started_at)) if connected_at else max_wait
                 )
@@ -139,12 +141,12 @@ class SshNodes:
                 self._changed.wait(remaining)
         return ()
 
-    def record(self, recorder: NodeRecorder) -> None:
+    def start_recording(self, recorder: NodeRecorder) -> None:
         """Record all responses and connection changes from now on."""
         for name, node in self._nodes.items():
             node.recorder = recorder
             recorder.record_link(name, node.link.info)
-        self.listen(recorder.record_link)
+        self.add_connection_listener(recorder.record_link)
 
     def stop_waiting_for(self, names: Iterable[str]) -> None:
         """Stop waiting for these nodes to connect. Their commands fail immediately until they are connected.
@@ -155,7 +157,7 @@ class SshNodes:
             if (error := self._connector().diagnose_pending(self._nodes[name].profile)) is not None:
                 self._nodes[name].link.stop_waiting(error)
 
-    def listen(self, listener: LinkListener) -> Callable[[], None]:
+    def add_connection_listener(self, listener: LinkListener) -> Callable[[], None]:
         """Call `listener(name, info)` from worker threads on every connection change.
 
         Return a function that unsubscribes it.
@@ -184,19 +186,19 @@ class SshNodes:
 
     def accept_host_key(self, error: HostKeyUnknown) -> None:
         self.store_host_key(error)
-        self.retry_now(None if error.jump else error.node)  # Other nodes may be behind the same jump host.
+        self.retry_now(None if error.jump_host else error.node)  # Other nodes may be behind the same jump host.
 
     def retry_now(self, name: str | None = None) -> None:
         """Reconnect now to one node, or to all disconnected ones, repeating any prompts that were dismissed."""
-        self._credentials.forget_dismissed()
-        self.server_credentials.forget_dismissed()
+        self._credentials.reset_dismissed_prompts()
+        self.server_credentials.reset_dismissed_prompts()
         for node in self._nodes.values() if name is None else (self._nodes[name],):
             node.retry_now()
 
-    def retry_early(self, names: Iterable[str]) -> None:
+    def retry_unless_refused(self, names: Iterable[str]) -> None:
         """Retry these nodes ahead of schedule, because other nodes report them as online."""
         for name in names:
-            self._nodes[name].link.retry_early()
+            self._nodes[name].link.retry_unless_refused()
 
     def close(self) -> None:
         """Close all connections without waiting."""

@@ -40,29 +40,29 @@ class PersistentShell(ChannelCommand):
         return not self.channel.ended()
 
     def _has_started(self) -> bool:
-        self._drain()
+        self._drain_output()
         return self.pid is not None or self.channel.ended()
 
     def run(self, line: str, deadline: Deadline) -> Result:
         """Run a command line. Raises SSHException, Cancelled or DeadlineExceeded."""
         self.started = False
-        self.channel.listen(deadline.wakeup)
-        self._drain()
+        self.channel.set_wakeup_event(deadline.wakeup)
+        self._drain_output()
         del self._out[:], self._err[:]
-        deadline.check()
+        deadline.raise_if_expired_or_cancelled()
         self._stdin = memoryview(COMMAND_TEMPLATE.format(line=line, mark=self._mark).encode("utf-8", "surrogateescape"))
         self.started = True
         deadline.wait_until(self._pump)
         end = self._end_marker()
         if end is None:  # The shell exited along with the command.
-            return Result(self._status(), as_text(self._out), as_text(self._err))
+            return Result(self._exit_status(), as_text(self._out), as_text(self._err))
         stderr = _LINE_NUMBER.sub(rb"\g<1>1: ", self._err[: -len(self._mark) - 1])
         return Result(int(end[1]), as_text(self._out[: end.start()]), as_text(stderr))
 
     def _pump(self) -> bool:
         return super()._pump() or self._end_marker() is not None
 
-    def _feed(self) -> None:
+    def _feed_stdin(self) -> None:
         self._send()
 
     def _end_marker(self) -> re.Match[bytes] | None:
@@ -72,6 +72,6 @@ class PersistentShell(ChannelCommand):
 
     def close(self, deadline: Deadline) -> None:
         """End the shell and wait until the server has closed its session. Raises the same errors as `run`."""
-        self.channel.listen(deadline.wakeup)
+        self.channel.set_wakeup_event(deadline.wakeup)
         self.channel.shutdown_write()
         deadline.wait_until(lambda: self.channel.closed)

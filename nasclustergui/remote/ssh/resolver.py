@@ -13,7 +13,7 @@ from pathlib import Path
 
 from nasclustergui.core.i18n import _
 from nasclustergui.local.processes import run_captured
-from nasclustergui.remote.ssh.config_files import SYSTEM_FOLDER, ConfigFiles, Stamp, WritableByOthers
+from nasclustergui.remote.ssh.config_files import SYSTEM_SSH_DIR, ConfigFiles, FilesSignature, WritableByOthers
 from nasclustergui.remote.ssh.config_parser import parse_host_config
 from nasclustergui.remote.ssh.host_config import HostConfig, local_user, split_paths
 
@@ -28,7 +28,7 @@ _PATH_OPTIONS = ("userknownhostsfile", "globalknownhostsfile")
 @dataclass(frozen=True)
 class _CacheEntry:
     config: HostConfig
-    stamp: Stamp
+    stamp: FilesSignature
     expires_at: float
 
 
@@ -43,7 +43,7 @@ class HostResolver:
 
     def __init__(self, config: str | None = None) -> None:
         user = USER_CONFIG.expanduser()
-        system = SYSTEM_FOLDER / "ssh_config"
+        system = SYSTEM_SSH_DIR / "ssh_config"
         self._arguments: tuple[str, ...] = ()
         if config is not None:
             self._files = ConfigFiles(Path(config).expanduser() if config else None)
@@ -51,19 +51,21 @@ class HostResolver:
             self._files = ConfigFiles(user, system, is_default=True)
         else:  # ssh would use the account's home directory and ignore HOME.
             self._files = ConfigFiles(user, is_default=True) if user.exists() else ConfigFiles(None, system)
-        if config is not None or len(self._files.top_level) == 1:
-            self._arguments = tuple(word for path, _is_user_file in self._files.top_level for word in ("-F", str(path)))
+        if config is not None or len(self._files.top_level_files) == 1:
+            self._arguments = tuple(
+                word for path, _is_user_file in self._files.top_level_files for word in ("-F", str(path))
+            )
         self._lock = threading.Lock()
         self._host_locks: dict[tuple[str, str, int], threading.Lock] = {}
         self._cache: dict[tuple[str, str, int], _CacheEntry] = {}
-        self._timed_out_stamp: Stamp | None = None
+        self._timed_out_stamp: FilesSignature | None = None
 
     def resolve(self, host: str, user: str = "", port: int = 0, default_user: str = "") -> HostConfig:
         """Resolve the settings for `ssh -l USER -p PORT HOST`.
 
         `default_user` applies if none is configured. Raises ConfigRefused.
         """
-        stamp, keywords = self._files.stamp()
+        stamp, keywords = self._files.signature_and_keywords()
         is_static = not keywords & _DYNAMIC_KEYWORDS
         if default_user and not user:
             if "user" in keywords:
@@ -74,7 +76,7 @@ class HostResolver:
             user = default_user
         return self._cached((host, user, port), stamp, is_static)
 
-    def _cached(self, target: tuple[str, str, int], stamp: Stamp, is_static: bool) -> HostConfig:
+    def _cached(self, target: tuple[str, str, int], stamp: FilesSignature, is_static: bool) -> HostConfig:
         with self._lock:
             host_lock = self._host_locks.setdefault(target, threading.Lock())
         with host_lock:  # Nodes behind the same jump host look it up concurrently.
@@ -84,7 +86,7 @@ class HostResolver:
                 entry = self._cache[target] = _CacheEntry(self._resolve_uncached(target, stamp), stamp, until)
             return entry.config
 
-    def _resolve_uncached(self, target: tuple[str, str, int], stamp: Stamp) -> HostConfig:
+    def _resolve_uncached(self, target: tuple[str, str, int], stamp: FilesSignature) -> HostConfig:
         self._files.require_safe()  # ssh checks this itself, but not for a file given with -F.
         self._files.check_include_limits()
         program = ssh_program() if stamp and stamp != self._timed_out_stamp else ""
@@ -105,12 +107,12 @@ class HostResolver:
         if result.status is None:
             self._timed_out_stamp = stamp
             note = _("ssh took too long to read its configuration, so the application parsed it instead.")
-            return replace(parsed, notes=(note, *parsed.notes))
+            return replace(parsed, warnings=(note, *parsed.warnings))
         if "usage:" in result.stderr:  # Too old to support -G.
             return parsed
         reason = "; ".join(line.strip() for line in result.stderr.splitlines() if "terminating," not in line)
         note = _("ssh rejected its configuration, so the application parsed it instead: {reason}").format(reason=reason)
-        return replace(parsed, notes=(note,))
+        return replace(parsed, warnings=(note,))
 
 
 def ssh_program() -> str:

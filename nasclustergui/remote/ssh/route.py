@@ -30,12 +30,12 @@ class Hop:
     """One host on the route to a node.
 
     Attributes:
-        known_as: Its name in known_hosts: the HostKeyAlias, or else `host`.
+        known_hosts_name: Its name in known_hosts: the HostKeyAlias, or else `host`.
         identity_files: The private keys to try.
-        explicit_keys: Whether the keys were configured explicitly, so that an unusable one is reported.
+        has_explicit_keys: Whether the keys were configured explicitly, so that an unusable one is reported.
         identities_only: Whether to use only those agent keys that match `identity_files`.
-        agent: Whether to use the SSH agent.
-        has_host_key_alias: Whether `known_as` is a HostKeyAlias, which known_hosts stores without a port.
+        use_agent: Whether to use the SSH agent.
+        has_host_key_alias: Whether `known_hosts_name` is a HostKeyAlias, which known_hosts stores without a port.
         known_hosts: The known_hosts files from ssh_config.
         certificate_files: Certificates to offer in addition to KEY-cert.pub.
         agent_socket: The IdentityAgent, if set.
@@ -46,11 +46,11 @@ class Hop:
     host: str
     port: int
     user: str
-    known_as: str
+    known_hosts_name: str
     identity_files: tuple[Path, ...] = ()
-    explicit_keys: bool = False
+    has_explicit_keys: bool = False
     identities_only: bool = False
-    agent: bool = True
+    use_agent: bool = True
     has_host_key_alias: bool = False
     known_hosts: tuple[Path, ...] = ()
     certificate_files: tuple[Path, ...] = ()
@@ -68,12 +68,12 @@ class Route:
 
     Attributes:
         known_hosts: The user's files for the node's host key. The system's and the application's own file also apply.
-        notes: Sentences on parts of ssh_config that could not be used.
+        config_warnings: Sentences on parts of ssh_config that could not be used.
     """
 
     hops: tuple[Hop, ...]
     known_hosts: tuple[Path, ...] = ()
-    notes: tuple[str, ...] = ()
+    config_warnings: tuple[str, ...] = ()
 
     @property
     def target(self) -> Hop:
@@ -112,26 +112,26 @@ class SshConfig:
         return Route(
             hops,
             (Path(profile_known_hosts).expanduser(),) if profile_known_hosts else hops[-1].known_hosts,
-            tuple(builder.notes),
+            tuple(builder.warnings),
         )
 
 
 class _RouteBuilder:
-    """Builds one route. `identities` are the profile's key files, and `notes` collects ssh_config warnings."""
+    """Builds one route. `identities` are the profile's key files, and `warnings` come from ssh_config."""
 
     def __init__(self, name: str, resolver: HostResolver, defaults: SshDefaults, identities: tuple[str, ...]) -> None:
         self.name = name
         self.resolver = resolver
         self.defaults = defaults
         self.identities = tuple(Path(file).expanduser() for file in identities)
-        self.notes: dict[str, None] = {}
+        self.warnings: dict[str, None] = {}
 
     def resolve(self, host: str, user: str = "", port: int = 0, default_user: str = "") -> HostConfig:
         try:
             config = self.resolver.resolve(host, user, port, default_user)
         except ConfigRefused as error:
             raise Unreachable(self.name, str(error), hint=error.hint) from error
-        self.notes |= dict.fromkeys(config.notes)
+        self.warnings |= dict.fromkeys(config.warnings)
         return config
 
     def hop(self, config: HostConfig, prefer_profile_keys: bool = False) -> Hop:
@@ -143,11 +143,11 @@ class _RouteBuilder:
             host=config.host,
             port=config.port,
             user=config.user,
-            known_as=config.text("hostkeyalias", config.host),
+            known_hosts_name=config.option_value("hostkeyalias", config.host),
             identity_files=self.identities if use_profile_keys else configured_keys,
-            explicit_keys=use_profile_keys or config.has_explicit_keys,
+            has_explicit_keys=use_profile_keys or config.has_explicit_keys,
             identities_only=config.is_enabled("identitiesonly"),
-            agent=self.defaults.agent and config.agent_socket is not None and use_keys,
+            use_agent=self.defaults.agent and config.agent_socket is not None and use_keys,
             has_host_key_alias="hostkeyalias" in config.options,
             known_hosts=config.known_hosts,
             certificate_files=config.certificate_files,

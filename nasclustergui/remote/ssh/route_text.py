@@ -20,7 +20,7 @@ def _hop_data(hop: Hop) -> dict[str, Any]:
         "host": hop.host,
         "port": hop.port,
         "user": hop.user,
-        "known_as": hop.known_as,
+        "known_as": hop.known_hosts_name,
         "identity_files": [str(path) for path in hop.identity_files],
         "identities_only": hop.identities_only,
     }
@@ -29,15 +29,15 @@ def _hop_data(hop: Hop) -> dict[str, Any]:
 def route_lines(route: Route) -> tuple[str, ...]:
     """Return one line per hop, omitting defaults, followed by the known_hosts files and any notes."""
     known_hosts = _("host keys: {files}").format(files=_files(route.known_hosts))
-    return (*(_hop_line(hop) for hop in route.hops), known_hosts, *route.notes)
+    return (*(_hop_line(hop) for hop in route.hops), known_hosts, *route.config_warnings)
 
 
 def _hop_line(hop: Hop) -> str:
     host = f"[{hop.host}]" if ":" in hop.host else hop.host
     parts = [f"{hop.user}@{host}:{hop.port}"]
-    if hop.known_as != hop.host:
-        parts.append(_("known as {name}").format(name=hop.known_as))
-    if hop.explicit_keys and hop.identity_files:
+    if hop.known_hosts_name != hop.host:
+        parts.append(_("host key alias {name}").format(name=hop.known_hosts_name))
+    if hop.has_explicit_keys and hop.identity_files:
         template = _("only with {keys}") if hop.identities_only else _("with {keys}")
         parts.append(template.format(keys=_files(hop.identity_files)))
     if hop.proxy_command:

@@ -70,7 +70,7 @@ class SessionPool:
                 if not channel.ended():
                     self._on_abandoned(line, channel, None if command is None else command.pid)
 
-    def read(self, transport: SshTransport, line: str, deadline: Deadline) -> Result:
+    def run_read_only(self, transport: SshTransport, line: str, deadline: Deadline) -> Result:
         """Run a read-only command in the persistent shell or, if that is busy, in a new session."""
         if transport is not self._no_shell_on and self._acquire_shell(deadline):
             try:
@@ -84,7 +84,7 @@ class SessionPool:
                 self._shell_slot.release()
         return self.run(transport, line, stdin=b"", prompt=None, deadline=deadline)
 
-    def open_extra(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
+    def open_unpooled_session(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
         """Open a session outside the pool's limit. If the server has none to spare, wait as a command would."""
         from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
 
@@ -115,7 +115,7 @@ class SessionPool:
             return shell
         with self._translate_errors(transport), suppress(ChannelRefused):
             self._shell = shell = PersistentShell(open_channel(transport, "session", (), deadline))
-            with self._kill_shell_on_error(shell, ""):
+            with self._kill_shell_on_error(shell, line=""):
                 if shell.start(deadline):
                     return shell
         self._shell = None
@@ -143,10 +143,10 @@ class SessionPool:
         try:
             yield
         except DeadlineExceeded as exceeded:
-            exceeded.sent = was_sent()
+            exceeded.command_was_sent = was_sent()
             raise
         except (paramiko.SSHException, EOFError, OSError) as error:
-            raise connection_lost_error(self._node, transport, error, started=was_sent()) from error
+            raise connection_lost_error(self._node, transport, error, command_sent=was_sent()) from error
 
     def _open(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
         """Take a slot and open a session.
@@ -161,7 +161,7 @@ class SessionPool:
             try:
                 return self._open_channel(transport, deadline)
             except ChannelRefused as error:
-                others_open = self._slots.shrink()
+                others_open = self._slots.try_lower_limit()
                 self._slots.release()
                 if others_open:
                     continue
@@ -169,7 +169,7 @@ class SessionPool:
                     message = _("the SSH server refused to open a session")
                     hint = _("Earlier commands may still be running, or MaxSessions is too low (the default is 10).")
                     refusal = Unreachable(self._node, message, hint=hint, details=str(error))
-                    refusal.sent = False
+                    refusal.may_have_been_sent = False
                     raise refusal from error
                 sleep = time.sleep if deadline.job is None else deadline.job.sleep
                 sleep(pause)
@@ -212,17 +212,17 @@ def open_session(node: str, transport: SshTransport, deadline: Deadline, window:
     except ChannelRefused as error:
         raise NodeError(node, _("the SSH server refused to open a session"), details=str(error)) from error
     except (paramiko.SSHException, EOFError, OSError) as error:
-        raise connection_lost_error(node, transport, error, started=False) from error
+        raise connection_lost_error(node, transport, error, command_sent=False) from error
 
 
-def connection_lost_error(node: str, transport: SshTransport, error: Exception, started: bool) -> Unreachable:
-    """Build the error for a lost connection. `started` says whether a command had been sent."""
+def connection_lost_error(node: str, transport: SshTransport, error: Exception, command_sent: bool) -> Unreachable:
+    """Build the error for a lost connection. `command_sent` says whether a command had been sent."""
     reason = transport.drop_reason or transport.disconnect_message
-    if started:
+    if command_sent:
         hint = _("The command may still be running on the node. Check its state before you try again.")
         return Unreachable(
             node, _("the connection was lost while a command was running"), hint=hint, details=reason or str(error)
         )
     unsent = Unreachable(node, reason or _("the connection was lost"), details=str(error))
-    unsent.sent = False
+    unsent.may_have_been_sent = False
     return unsent

@@ -36,12 +36,12 @@ class StderrPrompt:
     """A prompt that a command prints on stderr, and its answer.
 
     Attributes:
-        mark: The prompt's text. It and everything before it are removed from the output.
-        answer: Returns the reply, including its newline. Never shown.
+        prompt_text: The prompt's text. It and everything before it are removed from the output.
+        get_answer: Returns the reply, including its newline. Never shown.
     """
 
-    mark: bytes
-    answer: Callable[[], bytes]
+    prompt_text: bytes
+    get_answer: Callable[[], bytes]
 
 
 Execute = Callable[[str, bytes, StderrPrompt | None], Result]  # Takes a command line, its input and a prompt to answer.
@@ -53,7 +53,7 @@ class Sudo:
     A command is first tried with `sudo -n`. If that needs a password, the command has not run, and it is repeated with
     `sudo -k -S`: -k forces a prompt despite cached credentials, and -S reads the password from stdin. The password is
     sent only after the prompt, so a command never receives it as its own input. After a wrong password there are no
-    further attempts until `ask_again`, as they could lock the account.
+    further attempts until `forget_refusal`, as they could lock the account.
     """
 
     def __init__(self, node: str, credentials: CredentialCache) -> None:
@@ -64,27 +64,38 @@ class Sudo:
         self._verify_slot = AdaptiveSemaphore(1)
         self._password_verified = False
 
-    def ask_again(self) -> None:
+    def forget_refusal(self) -> None:
         self._refusal = None
 
     def run(
-        self, command: Command, user: str, host: str, execute: Execute, deadline: Deadline, *, quiet: bool = False
+        self,
+        command: Command,
+        user: str,
+        host: str,
+        execute: Execute,
+        deadline: Deadline,
+        *,
+        never_prompt: bool = False,
     ) -> Result:
         """Run a command as root, using `execute` to run command lines. Raises SudoRefused and the errors of `execute`.
 
-        With `quiet`, never prompt the user and only send a password that was accepted before.
+        With `never_prompt`, never prompt the user and only send a password that was accepted before.
         """
         if command.argv not in self._needs_password:
-            result = execute(f"sudo -n -- {command.line()}", command.input(), None)
+            result = execute(f"sudo -n -- {command.unmasked_command_line()}", command.stdin_with_secret(), None)
             sudo_error = _sudo_error_text(result)
             if not _NEEDS_PASSWORD.search(sudo_error):
                 return self._check_result(result, sudo_error, user, host)
             self._remember(command.argv)
-        if quiet and not self._password_verified:
+        if never_prompt and not self._password_verified:
             raise self._error(_("{user} needs a password for sudo").format(user=user), hint="", details="")
         self._verify_password(user, host, execute, deadline)
         return self._with_password(
-            arguments=f"-- {command.line()}", stdin=command.input(), user=user, host=host, execute=execute
+            arguments=f"-- {command.unmasked_command_line()}",
+            stdin=command.stdin_with_secret(),
+            user=user,
+            host=host,
+            execute=execute,
         )
 
     def _remember(self, argv: tuple[str, ...]) -> None:
@@ -102,7 +113,7 @@ class Sudo:
                 raise self._refusal.with_traceback(None)
             if not self._password_verified:
                 started = time.monotonic()
-                self._credentials.ask("sudo_password", user, host)
+                self._credentials.get_or_prompt("sudo_password", user, host)
                 deadline.extend(time.monotonic() - started)
                 self._with_password(arguments="-v", stdin=b"", user=user, host=host, execute=execute)
                 self._password_verified = True
@@ -110,7 +121,7 @@ class Sudo:
             self._verify_slot.release()
 
     def _with_password(self, arguments: str, stdin: bytes, user: str, host: str, execute: Execute) -> Result:
-        password = self._credentials.ask("sudo_password", user, host)
+        password = self._credentials.get_or_prompt("sudo_password", user, host)
         if not password:
             hint = _("Reconnect to enter it. For unattended use, allow sudo without a password or log in as root.")
             raise self._refuse(_("{user} needs a password for sudo").format(user=user), hint)
@@ -148,7 +159,7 @@ class Sudo:
         return self._refuse(_("the sudo password for {user} was rejected").format(user=user), hint, details)
 
     def _refuse(self, message: str, hint: str, details: str = "") -> SudoRefused:
-        """Create the error that all commands needing the password will raise until `ask_again`."""
+        """Create the error that all commands needing the password will raise until `forget_refusal`."""
         self._refusal = self._error(message, hint, details)
         return self._refusal
 

@@ -59,7 +59,7 @@ class SshChannel(paramiko.Channel):
     """A channel that sets an event whenever anything happens to it.
 
     Attributes:
-        refusal: The server's reason for refusing to open it.
+        refusal_reason: The server's reason for refusing to open it.
         forbidden: Whether the server allows no channels of this type.
         exit_signal: The signal that killed its command, such as "KILL", or "".
         disconnected: Whether the connection ended while the channel was open.
@@ -73,23 +73,23 @@ class SshChannel(paramiko.Channel):
 
     def __init__(self, number: int, wakeup: threading.Event) -> None:
         super().__init__(number)
-        self.refusal: str | None = None
+        self.refusal_reason: str | None = None
         self.forbidden = False
         self.exit_signal = ""
         self.disconnected = False
         self.exits_on_close = False
         self._opened = self._abandoned = False
-        self.listen(wakeup)
+        self.set_wakeup_event(wakeup)
 
     @property
-    def answered(self) -> bool:
+    def open_request_finished(self) -> bool:
         """Whether the server has opened or refused the channel, or the connection has ended."""
-        return self._opened or self.refusal is not None or self.closed or not self.transport.is_active()
+        return self._opened or self.refusal_reason is not None or self.closed or not self.transport.is_active()
 
-    def ready(self) -> bool:
-        return self._opened and self.refusal is None and bool(self.active)
+    def is_open(self) -> bool:
+        return self._opened and self.refusal_reason is None and bool(self.active)
 
-    def listen(self, wakeup: threading.Event) -> None:
+    def set_wakeup_event(self, wakeup: threading.Event) -> None:
         """Set this event on all future activity, and immediately if data is already waiting."""
         self._wakeup = wakeup
         self.in_buffer.set_event(wakeup)
@@ -102,7 +102,7 @@ class SshChannel(paramiko.Channel):
     def refuse(self, text: str, forbidden: bool) -> None:
         """Record that the server refused the channel. Called by the connection's thread."""
         self.forbidden = forbidden
-        self.refusal = text
+        self.refusal_reason = text
         self._wakeup.set()
 
     def request(self, kind: str, want_reply: bool, text: bytes | str) -> None:
@@ -143,7 +143,7 @@ class SshChannel(paramiko.Channel):
         except (paramiko.SSHException, EOFError, OSError):
             return False
 
-    def abandon(self) -> None:
+    def terminate_and_close(self) -> None:
         """Send SIGTERM to the command's process group and close the channel, which is all that SSH can do.
 
         May block.
@@ -299,7 +299,7 @@ class SshTransport(paramiko.Transport):
         """The host key algorithms, without certificates, since @cert-authority is not supported."""
         return tuple(self._preferred_keys)
 
-    def prefer_keys(self, types: tuple[str, ...]) -> None:
+    def prefer_host_key_types(self, types: tuple[str, ...]) -> None:
         """Prefer these host key types, because they are the ones in known_hosts."""
         preferred: list[str] = []
         for name in types:
@@ -380,7 +380,7 @@ class SshTransport(paramiko.Transport):
     def begin_channel(
         self, kind: str, details: tuple[str | int, ...], wakeup: threading.Event, window: int = 0
     ) -> SshChannel:
-        """Request a channel without waiting. `wakeup` is set once it is `answered`.
+        """Request a channel without waiting. `wakeup` is set once the server has replied.
 
         `window` is the receive window in bytes, or 0 for the connection's default.
         """

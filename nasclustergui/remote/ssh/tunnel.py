@@ -29,12 +29,12 @@ current_deadline: ContextVar[Deadline] = ContextVar("current_deadline")  # The d
 
 
 @contextmanager
-def request_deadline(seconds: float | None, job: Job | None) -> Iterator[None]:
+def request_deadline(timeout_seconds: float | None, job: Job | None) -> Iterator[None]:
     """Set the deadline for this thread's requests in the block; None means no limit.
 
     Raises DeadlineExceeded or Cancelled.
     """
-    with Deadline(seconds, job) as deadline:
+    with Deadline(timeout_seconds, job) as deadline:
         token = current_deadline.set(deadline)
         try:
             yield
@@ -59,7 +59,7 @@ class Tunnel(ABC):
         """Wait for data, or return b"" at the end of the stream."""
 
     @abstractmethod
-    def end(self) -> None: ...
+    def close_underlying(self) -> None: ...
 
     def makefile(self, *_args: object) -> io.BufferedReader:
         self._ref_count += 1
@@ -71,7 +71,7 @@ class Tunnel(ABC):
     def close(self) -> None:
         self._ref_count -= 1
         if not self._ref_count:
-            self.end()
+            self.close_underlying()
 
 
 class _TunnelReader(io.RawIOBase):
@@ -106,7 +106,7 @@ class ForwardedTunnel(Tunnel):
     def sendall(self, data: bytes) -> None:
         deadline = current_deadline.get()
         remaining = memoryview(data)
-        self._channel.listen(deadline.wakeup)
+        self._channel.set_wakeup_event(deadline.wakeup)
         while remaining:
             deadline.wait_until(self._channel.send_ready)
             remaining = remaining[self._channel.send(bytes(remaining[:CHUNK_BYTES])) :]
@@ -116,7 +116,7 @@ class ForwardedTunnel(Tunnel):
         current_deadline.get().wait_until(lambda: channel.recv_ready() or bool(channel.eof_received) or channel.closed)
         return channel.recv(max_bytes)
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         self._channel.close()
 
     def detach(self) -> SshChannel:
@@ -131,7 +131,7 @@ class CommandTunnel(Tunnel):
     def __init__(self, node: SshNode, command: Command) -> None:
         self._node = node
         self._command = command
-        self._job = Job("pipe", quiet=True)
+        self._job = Job("pipe", unlisted=True)
         self._deadline = current_deadline.get()
         self._request = b""
         self._response = bytearray()
@@ -152,7 +152,7 @@ class CommandTunnel(Tunnel):
         del self._response[: len(data)]
         return data
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         self._job.cancel()
 
     # The following methods run in the command's thread; see `channel.StreamHandler`.
@@ -185,8 +185,8 @@ def open_forwarded(node: SshNode, kind: str, target: tuple[str | int, ...], dead
 
     from nasclustergui.remote.ssh.channel import open_channel
 
-    transport = node.link.transport(deadline)
+    transport = node.link.wait_for_transport(deadline)
     try:
         return ForwardedTunnel(open_channel(transport, kind, target, deadline))
     except (paramiko.SSHException, EOFError) as error:
-        raise connection_lost_error(node.name, transport, error, started=False) from error
+        raise connection_lost_error(node.name, transport, error, command_sent=False) from error

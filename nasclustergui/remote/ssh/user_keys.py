@@ -22,7 +22,7 @@ DEFAULT_KEY = Path("~/.ssh/id_ed25519")
 
 def choose_key_file(hop: Hop) -> Path | None:
     """Return the key file to install, which may have to be created first, or None for the keys of the SSH agent."""
-    if hop.explicit_keys and hop.identity_files:
+    if hop.has_explicit_keys and hop.identity_files:
         return next((path for path in hop.identity_files if path.exists()), hop.identity_files[0])
     default = DEFAULT_KEY.expanduser()
     for path in (default, *hop.identity_files):
@@ -41,7 +41,7 @@ def public_key_lines(hop: Hop, file: Path | None) -> tuple[str, ...]:
 
 
 def _agent_keys(hop: Hop) -> list[bytes]:
-    if not hop.agent or hop.identities_only:
+    if not hop.use_agent or hop.identities_only:
         return []
     try:
         agent = SshAgent(hop.agent_socket)

@@ -11,7 +11,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 from nasclustergui.subsystems.balancer.model import Certificate
 
 EXPIRY_WARNING_SECONDS = 14 * 86400.0  # seconds before expiry; ACME clients renew 30 days before
@@ -19,9 +19,11 @@ _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct",
 _NOT_AFTER = re.compile(rf"notAfter[:=] ?({'|'.join(_MONTHS)}) +(\d\d?) (\d\d):(\d\d):(\d\d) ([1-9]\d{{3}}) GMT")
 
 
-def read_expiry(path: str) -> Command:
+def read_expiry_command(path: str) -> Command:
     """Return the command that reads the expiry date of a file that HAProxy has not loaded yet; see `parse_expiry`."""
-    return Command(("openssl", "x509", "-noout", "-enddate", "-in", path), timeout=5.0, recorded=False, only_reads=True)
+    return Command(
+        ("openssl", "x509", "-noout", "-enddate", "-in", path), timeout=5.0, include_in_recording=False, read_only=True
+    )
 
 
 def parse_expiry(text: str) -> float | None:
@@ -65,7 +67,7 @@ def expiry_problems(certificates: Iterable[Certificate]) -> Iterator[Problem]:
             severity=warning.severity,
             title=warning.title,
             text=warning.text,
-            todo=(advice,),
+            advice=(advice,),
             action=show,
             subject="HAProxy",
         )
@@ -85,4 +87,9 @@ def _warnings(certificates: Iterable[Certificate]) -> Iterator[tuple[str, Conseq
             title = _("Certificate {path} expires on {day}")
             text = _("After that, clients refuse TLS connections to {nodes}.")
         nodes = summarize_names([copy.node for copy in copies if expiry_severity(copy) is severity])
-        yield path, Consequence(severity, title.format(path=path, day=day(copies[0].expires)), text.format(nodes=nodes))
+        yield (
+            path,
+            Consequence(
+                severity, title.format(path=path, day=format_date(copies[0].expires)), text.format(nodes=nodes)
+            ),
+        )

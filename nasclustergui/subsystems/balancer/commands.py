@@ -14,7 +14,8 @@ from shlex import quote
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import compact_script, resource_text
+from nasclustergui.core.resources import load_compact_script, resource_text
+from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.scripts import shell
 
 CHANGE_TIMEOUT = 60.0  # seconds; a reload has to wait for HAProxy
@@ -57,7 +58,7 @@ for (@ARGV) {
 
 def perl_source(*names: str) -> str:
     """Concatenate scripts from resources/balancer."""
-    return compact_script("balancer", *names)
+    return load_compact_script("balancer", *names)
 
 
 def checksum(raw: bytes) -> str:
@@ -82,7 +83,7 @@ def _run_change_script(*args: str, stdin: bytes = b"") -> Command:
     )
 
 
-def stage(raw: bytes, old_checksum: str) -> Command:
+def stage_config(raw: bytes, old_checksum: str) -> Command:
     """Write a new configuration beside the current files and have HAProxy check it.
 
     The command fails if the current files no longer have the SHA-256 hash `old_checksum`.
@@ -91,23 +92,25 @@ def stage(raw: bytes, old_checksum: str) -> Command:
 
 
 def validate(raw: bytes) -> Command:
-    """Check a configuration like `stage`, but leave no files behind."""
+    """Check a configuration like `stage_config`, but leave no files behind."""
     return _run_change_script("validate", checksum(raw), stdin=raw)
 
 
-def check_boot() -> Command:
+def check_boot_config() -> Command:
     """Check the configuration for the next start.
 
     The exit status is `EXIT_INVALID_CONFIG` if HAProxy would not start, and `EXIT_OTHER_FILES` if it would load
     different files.
     """
-    return Command(("perl", "-e", _socket_script("haproxy_files.pl"), "boot"), recorded=False, only_reads=True)
+    return Command(
+        ("perl", "-e", _socket_script("haproxy_files.pl"), "boot"), include_in_recording=False, read_only=True
+    )
 
 
-def probe(*addresses: str) -> Command:
+def probe_servers(*addresses: str) -> Command:
     """Print the server addresses that accept a connection."""
     argv = ("perl", "-e", _socket_script() + _PROBE_SCRIPT, "--", *addresses)
-    return Command(argv, timeout=10.0 + 2 * len(addresses), recorded=False, only_reads=True)
+    return Command(argv, timeout=10.0 + 2 * len(addresses), include_in_recording=False, read_only=True)
 
 
 def start() -> Command:
@@ -123,7 +126,7 @@ def stop() -> Command:
     return Command(("systemctl", "stop", "haproxy"), timeout=CHANGE_TIMEOUT)
 
 
-def apply(title: str, confirm_seconds: int) -> Command:
+def apply_staged_config(title: str, confirm_seconds: int) -> Command:
     """Activate the staged configuration.
 
     Unless it is confirmed, it is rolled back after `confirm_seconds`, or when servers go down. Servers keep their
@@ -132,9 +135,11 @@ def apply(title: str, confirm_seconds: int) -> Command:
     return _run_change_script("apply", " ".join(title.split()), str(confirm_seconds))
 
 
-confirm = partial(_run_change_script, "keep")  # confirms the pending configuration
-revert = partial(_run_change_script, "revert")  # rolls back the pending configuration
-undo = partial(_run_change_script, "undo")  # like `revert`, but succeeds if it was already rolled back
+confirm_config = partial(_run_change_script, "keep")  # confirms the pending configuration
+revert_config = partial(_run_change_script, "revert")  # rolls back the pending configuration
+revert_config_if_pending = partial(
+    _run_change_script, "undo"
+)  # like `revert_config`, but succeeds if it was already rolled back
 
 
 def list_versions() -> Command:
@@ -160,32 +165,35 @@ def send_to_socket(*lines: str) -> Command:
     return Command(("perl", "-e", _socket_script() + _SEND_SCRIPT, *lines), timeout=10.0)
 
 
-def read(previous_stamp: str = "", *, fresh: bool = False) -> Command:
+def read(previous_stamp: str = "", *, baseline: str = "", refresh_vrrp: bool = False) -> Command:
     """Read the whole state of a node in one call.
 
     `previous_stamp` is the version marker from the previous output; parts that have not changed since are omitted.
-    `fresh` makes keepalived report its state now; otherwise it does so once a minute.
+    With the previous `baseline`, a node on which nothing has changed sends only its statistics and addresses.
+    `refresh_vrrp` makes keepalived report its state now; otherwise it does so once a minute.
     """
-    argv = ("perl", "-e", _socket_script("keepalived.pl", "read.pl"), previous_stamp, *(["fresh"] if fresh else []))
-    return Command(argv, timeout=10.0 if fresh else 6.0, recorded=False, only_reads=True)
+    script = perl_source("quick_poll.pl") + _socket_script("keepalived.pl", "read.pl")
+    argv = ("perl", "-e", script, previous_stamp, *(["fresh"] if refresh_vrrp else ["", baseline]))
+    return Command(argv, timeout=10.0 if refresh_vrrp else 6.0, include_in_recording=False, read_only=True)
 
 
 def list_addresses() -> Command:
-    return Command(("ip", "-j", "addr"), timeout=3.0, root=False, recorded=False, only_reads=True)
+    return Command(("ip", "-j", "addr"), timeout=3.0, needs_root=False, include_in_recording=False, read_only=True)
 
 
+@stored_as(replaced_at="at")
 @dataclass(frozen=True)
 class ConfigVersion:
     """A previous configuration.
 
     Attributes:
         id: The same on all HAProxy nodes.
-        at: When it was replaced.
+        replaced_at: When it was replaced.
         title: The change that replaced it.
     """
 
     id: str
-    at: float
+    replaced_at: float
     title: str
 
 
@@ -221,7 +229,7 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
         ),
         EXIT_NOTHING_PENDING: (
             _("No configuration is pending confirmation."),
-            _("It has already been confirmed or rolled back."),
+            _("The configuration has already been confirmed or rolled back."),
         ),
         EXIT_ALREADY_PENDING: (
             _("Another configuration is pending confirmation."),
@@ -238,7 +246,7 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
         ),
         EXIT_CHANGED_WHILE_PENDING: (
             _("Someone else changed haproxy.cfg while it was pending confirmation."),
-            _("Confirm it, or restore an earlier version."),
+            _("Confirm the current configuration, or restore an earlier version."),
         ),
         # The files that HAProxy loads ({reason}) are not those that the new configuration names in its ".file" lines.
         EXIT_OTHER_FILES: (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from difflib import unified_diff
 
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.text import printable
 
 
@@ -16,4 +16,4 @@ def diff_lines(old: bytes, new: bytes, old_name: str, new_name: str) -> list[str
     before, after = (text.decode("utf-8", "replace").splitlines() for text in (old, new))
     lines = unified_diff(before, after, old_name, new_name, lineterm="")
     # Mask first: "stats auth" is not recognized once a tab between its words has been escaped.
-    return [printable(line[0] + mask_text(line[1:])) for line in lines]
+    return [printable(line[0] + mask_secret_patterns(line[1:])) for line in lines]

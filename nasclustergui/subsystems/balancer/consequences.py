@@ -11,13 +11,18 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
-from nasclustergui.subsystems.balancer.listeners import Listener, configured_listeners, first_overlap, foreign_listeners
+from nasclustergui.subsystems.balancer.listeners import (
+    Listener,
+    configured_listeners,
+    first_overlap,
+    non_haproxy_listeners,
+)
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.presets import smb_locks_warning
-from nasclustergui.subsystems.balancer.proxies import balancers
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
 
 MAX_SHOWN_LINES = 200  # of a diff
 SMB_PORT = "445"
@@ -34,7 +39,7 @@ def require_free_ports(state: BalancerState, old: bytes, new: bytes) -> None:
     The nodes check again before the reload.
     """
     added = _added_listeners(old, new)
-    foreign = foreign_listeners(state) if added else []
+    foreign = non_haproxy_listeners(state) if added else []
     for listener in added:
         if other := first_overlap(listener, foreign):
             text = _("Another process is listening on {address} on {node}.").format(
@@ -71,7 +76,7 @@ def smb_warnings(old: bytes, new: bytes) -> Iterator[Consequence]:
 def _multi_server_smb_balancers(raw: bytes) -> set[str]:
     return {
         balancer.name
-        for balancer in balancers(raw)
+        for balancer in parse_balancers(raw)
         if sum(server.address.endswith(f":{SMB_PORT}") and not server.backup for server in balancer.servers) > 1
     }
 
@@ -85,8 +90,8 @@ def describe_changed_lines(old: bytes, new: bytes) -> Iterator[Consequence]:
     title = ngettext("{n} line of haproxy.cfg changes", "{n} lines of haproxy.cfg change", len(changed))
     shown = changed[:MAX_SHOWN_LINES]
     if hidden := len(changed) - len(shown):
-        shown.append(ngettext("… and {n} more line", "… and {n} more lines", hidden).format(n=count(hidden)))
-    yield Consequence(Severity.INFO, title.format(n=count(len(changed))), "\n".join(shown), quotes_diff=True)
+        shown.append(ngettext("… and {n} more line", "… and {n} more lines", hidden).format(n=format_count(hidden)))
+    yield Consequence(Severity.INFO, title.format(n=format_count(len(changed))), "\n".join(shown), is_diff_excerpt=True)
 
 
 def added_certificates(old: bytes, new: bytes) -> list[str]:

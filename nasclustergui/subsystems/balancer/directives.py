@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.balancer.document import ConfigLine, parse_line
-from nasclustergui.subsystems.balancer.proxies import REDIRECTS
+from nasclustergui.subsystems.balancer.proxies import HTTPS_REDIRECT_DIRECTIVES
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
 
 FRONTEND_TIMEOUTS = ("client", "client-fin", "http-request", "http-keep-alive")
@@ -39,8 +39,11 @@ def setting_lines(spec: BalancerSpec, is_frontend: bool, is_backend: bool) -> di
     """
     lines: dict[tuple[str, ...], tuple[str, ...]] = {("mode",): (f"mode {spec.mode}",)}
     if is_frontend:
-        redirect = f"{REDIRECTS[0]} code 301 unless {{ ssl_fc }}"
-        lines |= {REDIRECTS: (redirect,) if spec.redirect else (), **_timeout_lines(spec, is_frontend=True)}
+        redirect = f"{HTTPS_REDIRECT_DIRECTIVES[0]} code 301 unless {{ ssl_fc }}"
+        lines |= {
+            HTTPS_REDIRECT_DIRECTIVES: (redirect,) if spec.redirect else (),
+            **_timeout_lines(spec, is_frontend=True),
+        }
     if is_backend:
         balance: tuple[str, ...] = (f"balance {spec.balance}",) if spec.balance else ()
         # unlike a stick table, a hash selects the same server on every HAProxy node and after every reload
@@ -57,13 +60,13 @@ def _timeout_lines(spec: BalancerSpec, is_frontend: bool) -> Mapping[tuple[str, 
     return {(f"timeout {kind}",): (f"timeout {kind} {time}",) for kind, time in timeouts}
 
 
-def check_lines(spec: BalancerSpec) -> tuple[str, ...]:
+def health_check_lines(spec: BalancerSpec) -> tuple[str, ...]:
     if not spec.check.startswith("/"):
         return ("option tcp-check",) if spec.check else ()
-    return (f"option httpchk GET {spec.check}", *expect_lines(spec))
+    return (f"option httpchk GET {spec.check}", *http_expect_lines(spec))
 
 
-def expect_lines(spec: BalancerSpec) -> tuple[str, ...]:
+def http_expect_lines(spec: BalancerSpec) -> tuple[str, ...]:
     return (f"http-check expect status {spec.expect}",) if spec.expect else ()
 
 
@@ -191,7 +194,9 @@ def _cross_field_rules(spec: BalancerSpec) -> Iterator[tuple[bool, str, str]]:
     redirect_message = _("Redirecting requires a certificate and ports 80 and 443.")
     missing_field = "binds" if spec.certificate else "certificate"
     yield not spec.redirect or bool(spec.certificate and ports >= {"80", "443"}), redirect_message, missing_field
-    source_message = _("The client address determines the server: leave the algorithm empty.")
+    source_message = _(
+        "Sticky sessions by source address already determine the server: leave the algorithm at its default."
+    )
     yield not (spec.sticky == "source" and spec.balance), source_message, "balance"
     yield (
         not spec.expect or spec.check.startswith("/"),

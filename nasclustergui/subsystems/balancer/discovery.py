@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.machines.daemons.catalog import HAPROXY, KEEPALIVED
-from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, unchecked_service_gap
-from nasclustergui.machines.daemons.detection import Detection, ProfileOffer
+from nasclustergui.machines.daemons.coverage import CoverageGap, DaemonInventory, unchecked_service_gap
+from nasclustergui.machines.daemons.detection import ProfileProposal, ServiceDetection
 from nasclustergui.machines.daemons.model import NodeDaemons
 
 SERVICES = (HAPROXY, KEEPALIVED)
 
 
-def find_gaps(_state: object, inventory: DaemonInventory) -> Iterator[Gap]:
+def find_gaps(_state: object, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     """Report every daemon that is not monitored.
 
     Only one instance of each is read, and only on the profile's HAProxy nodes.
@@ -25,7 +25,7 @@ def find_gaps(_state: object, inventory: DaemonInventory) -> Iterator[Gap]:
             if units and node not in inventory.profile.balancers:
                 reason = _("Only nodes that the profile lists as HAProxy nodes are checked.")
                 if _runs_haproxy(inventory.scans[node]):
-                    advice = _("Add them to the HAProxy nodes in the profile.")
+                    advice = _("List these nodes as HAProxy nodes in the profile.")
                     yield unchecked_service_gap(service, node, reason, advice, profile_can_fix=True)
                 else:
                     yield unchecked_service_gap(
@@ -36,7 +36,9 @@ def find_gaps(_state: object, inventory: DaemonInventory) -> Iterator[Gap]:
                     )
             elif any(daemon.in_container for daemon in daemons):
                 yield unchecked_service_gap(
-                    service, node, _("It runs in a container, where its configuration is not read.")
+                    service,
+                    node,
+                    _("The service runs in a container, where the application does not read its configuration."),
                 )
             elif len(units) > 1:
                 names = summarize_names(sorted(unit or _("started manually") for unit in units))
@@ -44,7 +46,7 @@ def find_gaps(_state: object, inventory: DaemonInventory) -> Iterator[Gap]:
                 yield unchecked_service_gap(service, node, reason)
 
 
-def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detection]) -> ProfileOffer:
+def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, ServiceDetection]) -> ProfileProposal:
     """Offer to add the nodes that run HAProxy to the profile."""
     profile = inventory.profile
     others = {node: scan for node, scan in inventory.scans.items() if node not in profile.balancers}
@@ -58,7 +60,7 @@ def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detecti
     ]:
         note = _("keepalived runs without HAProxy on {nodes}, so it will not be checked there.")
         notes.append(note.format(nodes=summarize_names(without_haproxy)))
-    return ProfileOffer(replace(profile, balancers=(*profile.balancers, *new_nodes)), tuple(additions), tuple(notes))
+    return ProfileProposal(replace(profile, balancers=(*profile.balancers, *new_nodes)), tuple(additions), tuple(notes))
 
 
 def _runs_haproxy(scan: NodeDaemons) -> bool:

@@ -32,29 +32,29 @@ class ConfigLine(NamedTuple):
     Attributes:
         text: The raw text, including the line ending.
         words: The unquoted words, without the comment.
-        spans: The position of each word in `text`.
+        word_spans: The position of each word in `text`.
         line_index: The 0-based line number.
         if_depth: The number of enclosing `.if` blocks.
     """
 
     text: str
     words: tuple[str, ...] = ()
-    spans: tuple[tuple[int, int], ...] = ()
+    word_spans: tuple[tuple[int, int], ...] = ()
     line_index: int = -1
     if_depth: int = 0
 
     @property
     def indent(self) -> str:
-        return self.text[: self.spans[0][0]]
+        return self.text[: self.word_spans[0][0]]
 
     def with_word(self, index: int, word: str) -> ConfigLine:
-        start, end = self.spans[index]
+        start, end = self.word_spans[index]
         return parse_line(self.text[:start] + word + self.text[end:])
 
     def without_words(self, index: int, count: int = 1) -> ConfigLine:
         """Return the line without `count` words and the whitespace before them."""
-        last = self.spans[min(index + count, len(self.spans)) - 1]
-        return parse_line(self.text[: self.spans[index - 1][1]] + self.text[last[1] :])
+        last = self.word_spans[min(index + count, len(self.word_spans)) - 1]
+        return parse_line(self.text[: self.word_spans[index - 1][1]] + self.text[last[1] :])
 
     def starts_with(self, *prefixes: str) -> bool:
         """Return whether the line starts with one of the prefixes, comparing whole words."""
@@ -67,7 +67,7 @@ class ConfigLine(NamedTuple):
 
     def with_appended(self, words: str) -> ConfigLine:
         """Return the line with more words appended, before any comment."""
-        end = self.spans[-1][1]
+        end = self.word_spans[-1][1]
         return parse_line(f"{self.text[:end]} {words}{self.text[end:]}") if words else self
 
 
@@ -90,7 +90,7 @@ class ConfigSection:
     has_explicit_defaults: bool
 
     @property
-    def end(self) -> int:
+    def end_line_index(self) -> int:
         """The index after its last directive.
 
         Everything that follows, including comments, belongs to the next section.
@@ -98,9 +98,9 @@ class ConfigSection:
         return (self.header, *self.body)[-1].line_index + 1
 
     @cached_property
-    def lines(self) -> tuple[ConfigLine, ...]:
+    def effective_lines(self) -> tuple[ConfigLine, ...]:
         """The inherited directives, followed by its own."""
-        return (*(self.defaults_section.lines if self.defaults_section else ()), *self.body)
+        return (*(self.defaults_section.effective_lines if self.defaults_section else ()), *self.body)
 
     @cached_property
     def binds(self) -> tuple[str, ...]:
@@ -140,7 +140,7 @@ class HaproxyConfig(TextFile):
 
     @cached_property
     def lines(self) -> tuple[ConfigLine, ...]:
-        return tuple(parse_line(text)._replace(line_index=at) for at, text in enumerate(self.texts))
+        return tuple(parse_line(text)._replace(line_index=at) for at, text in enumerate(self.raw_lines))
 
     @cached_property
     def active_lines(self) -> tuple[ConfigLine, ...]:

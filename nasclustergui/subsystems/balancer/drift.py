@@ -14,15 +14,15 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import proxies
 from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.overridden_servers import overridden_servers, state_file_advice
 from nasclustergui.subsystems.balancer.plans import plan_change, plan_copy_config, plan_weight
-from nasclustergui.subsystems.balancer.vrrp import instances
-from nasclustergui.subsystems.balancer.vrrp_agreement import disagreements
+from nasclustergui.subsystems.balancer.vrrp import parse_instances
+from nasclustergui.subsystems.balancer.vrrp_agreement import peer_config_mismatches
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip, read_vip_spec
 
 VipIdentity = tuple[str, int]  # the addresses as written in keepalived.conf, and the router ID
@@ -31,12 +31,12 @@ VipIdentity = tuple[str, int]  # the addresses as written in keepalived.conf, an
 def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job) -> Iterator[Drift]:
     """Yield all drift. Files may legitimately differ while a configuration is pending confirmation.
 
-    A drift's `enforce` plans restoring the desired value, and `adopt` plans making the differing value the desired one.
+    Enforcing a drift restores the desired value; adopting it makes the differing value the desired one.
     Raises NasError at the end if a node was not compared.
     """
     if state.usable_hosts and not any(host.pending_config for host in state.hosts):
         yield from _file_drift(state)
-        if not state.differing_hosts:
+        if not state.hosts_with_config_drift:
             yield from _weight_drift(state)
             yield from _server_address_drift(state)
     yield from _vip_drift(state)
@@ -47,35 +47,35 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
 
 def _file_drift(state: BalancerState) -> Iterator[Drift]:
     # The most common file is the desired one. On a tie, prefer one that HAProxy has loaded.
-    desired = most_common(host.text for host in sorted(state.usable_hosts, key=lambda host: host.stale))
-    source = next(host.node for host in state.usable_hosts if host.text == desired)
+    desired = most_common(host.raw_config for host in sorted(state.usable_hosts, key=lambda host: host.needs_reload))
+    source = next(host.node for host in state.usable_hosts if host.raw_config == desired)
     for host in state.usable_hosts:
         drift = Drift(
             f"balancer/file/{host.node}", "haproxy.cfg", host.node, _("same as on {node}").format(node=source)
         )
         drift = drift._replace(
-            running_value=_("an older version of the file") if host.stale else "",
-            enforce=partial(plan_copy_config, state, source),
+            running_value=_("an older version of the file") if host.needs_reload else "",
+            enforce_plan_factory=partial(plan_copy_config, state, source),
         )
-        if host.text != desired:
-            signs = [line[0] for line in diff_lines(desired, host.text, old_name="", new_name="")[2:]]
+        if host.raw_config != desired:
+            signs = [line[0] for line in diff_lines(desired, host.raw_config, old_name="", new_name="")[2:]]
             n = max(signs.count("+"), signs.count("-"))  # a changed line appears with both signs
-            summary = ngettext("{n} line differs", "{n} lines differ", n).format(n=count(n))
+            summary = ngettext("{n} line differs", "{n} lines differ", n).format(n=format_count(n))
             reason = _("Clients are served differently depending on which HAProxy node they reach.")
             yield drift._replace(
-                file_value=summary, explanation=reason, adopt=partial(plan_copy_config, state, host.node)
+                file_value=summary, explanation=reason, adopt_plan_factory=partial(plan_copy_config, state, host.node)
             )
-        elif host.stale:
+        elif host.needs_reload:
             reason = _("The file was changed, but HAProxy was not reloaded.")
             yield drift._replace(desired_value=_("as in the file"), explanation=reason)
 
 
 def _weight_drift(state: BalancerState) -> Iterator[Drift]:
     """Yield the server weights that were changed at runtime."""
-    raw = state.usable_hosts[0].text
+    raw = state.usable_hosts[0].raw_config
     reason = _("This is a runtime change and is lost at the next restart.")
     configured = {
-        (proxy.name, member.name): member.weight for proxy in proxies.balancers(raw) for member in proxy.servers
+        (proxy.name, member.name): member.weight for proxy in proxies.parse_balancers(raw) for member in proxy.servers
     }
     for balancer in state.balancers:
         for server in balancer.servers:
@@ -100,21 +100,21 @@ def _weight_drift(state: BalancerState) -> Iterator[Drift]:
                 running_value=str(server.weight),
                 explanation=reason,
                 severity=Severity.INFO,
-                enforce=enforce,
-                adopt=adopt,
+                enforce_plan_factory=enforce,
+                adopt_plan_factory=adopt,
             )
 
 
 def _server_address_drift(state: BalancerState) -> Iterator[Drift]:
-    if any(host.stale for host in state.usable_hosts):  # reported by `_file_drift`
+    if any(host.needs_reload for host in state.usable_hosts):  # reported by `_file_drift`
         return
-    for name, server in overridden_servers(state, state.usable_hosts[0].text):
+    for name, server in overridden_servers(state, state.usable_hosts[0].raw_config):
         yield Drift(
             f"balancer/server-address/{name}",
             _("Address of {server}").format(server=name),
             server.node,
             file_value=server.address,
-            running_value=server.resolved,
+            running_value=server.resolved_address,
             explanation=join_sentences(
                 _("The address was set at runtime, or was carried over from before a reload."), state_file_advice()
             ),
@@ -128,7 +128,7 @@ def _vrrp_setting_drift(state: BalancerState) -> Iterator[Drift]:
     """
     for vip in state.virtual_ips:
         reference_node = next((router.node for router in vip.routers if router.state), "")
-        for node, keywords in disagreements(
+        for node, keywords in peer_config_mismatches(
             state, vip, reference_node, state.keepalived_configs.get(reference_node, b"")
         ):
             if others := [keyword for keyword in keywords if keyword != "virtual_ipaddress"]:
@@ -149,7 +149,7 @@ def _vip_drift(state: BalancerState) -> Iterator[Drift]:
         (router.node, vip.instance_on(router.node)): vip.name for vip in state.virtual_ips for router in vip.routers
     }
     for node, text in state.keepalived_configs.items():
-        for instance in instances(text):
+        for instance in parse_instances(text):
             if name := names.get((node, instance.name)):
                 configured.setdefault(name, {})[node] = ", ".join(instance.addresses), instance.router_id
     for name, nodes in configured.items():
@@ -167,7 +167,8 @@ def _vip_drift(state: BalancerState) -> Iterator[Drift]:
                     explanation=reason,
                 )
                 yield drift._replace(
-                    enforce=_vip_change_planner(state, name, desired), adopt=_vip_change_planner(state, name, actual)
+                    enforce_plan_factory=_vip_change_planner(state, name, desired),
+                    adopt_plan_factory=_vip_change_planner(state, name, actual),
                 )
 
 

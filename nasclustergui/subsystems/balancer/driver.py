@@ -1,6 +1,6 @@
 """Checks that run before a plan step, and functions that monitor its effect afterwards.
 
-The manager calls `CHECKS[step.check](step)` and `FOLLOWS[step.follow](read, step, job)`.
+The manager calls `PRECONDITIONS[step.check](step)` and `TASK_WAITERS[step.follow](read, step, job)`.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from nasclustergui.core.errors import NasError, PlanOutdated
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count, duration
+from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.remote.outage import is_serving, measure_outage
-from nasclustergui.subsystems.balancer.health import holders
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState
-from nasclustergui.subsystems.balancer.vrrp_failover import LEAD_SECONDS, TRAIL_SECONDS
+from nasclustergui.subsystems.balancer.vrrp_failover import POST_FAILOVER_SECONDS, PRE_FAILOVER_SECONDS
 
 SETTLE_SECONDS = 7  # a health check needs 6 s to fail three times, which is HAProxy's default for marking a server down
 
@@ -25,7 +25,7 @@ def wait_until_serving(read: Callable[[Job], BalancerState], step: Step, job: Jo
 
     `read` returns a fresh state. A configuration that is no longer pending confirmation has been rolled back.
     """
-    job.report(_("Checking that {node} still serves clients").format(node=step.node))
+    job.report_progress(_("Checking that {node} still serves clients").format(node=step.node))
     for _second in range(SETTLE_SECONDS):
         job.sleep(1.0)
         host = next(host for host in read(job).hosts if host.node == step.node)
@@ -42,30 +42,32 @@ def require_reachable(step: Step) -> None:
     """Require that this workstation reaches the virtual IP; otherwise the failover test could not measure an
     outage.
     """
-    address = step.args["address"]
-    port = step.args["port"]
-    if not is_serving(address, int(port), step.args["path"]):
+    address = step.driver_args["address"]
+    port = step.driver_args["port"]
+    if not is_serving(address, int(port), step.driver_args["path"]):
         text = _("This workstation gets no response from {address}:{port}.").format(address=address, port=port)
         raise PlanOutdated(text, hint=_("Run the failover test from the clients' network."))
 
 
 def measure_failover(read: Callable[[Job], BalancerState], step: Step, job: Job) -> None:
     """Probe the virtual IP like a client until the failover test is over. `read` returns a fresh state."""
-    args = step.args
-    seconds = LEAD_SECONDS + int(step.args["seconds"]) + TRAIL_SECONDS
+    args = step.driver_args
+    seconds = PRE_FAILOVER_SECONDS + int(step.driver_args["seconds"]) + POST_FAILOVER_SECONDS
     outage = measure_outage(args["address"], int(args["port"]), args["path"], seconds, job)
-    holder_nodes = next((holders(vip) for vip in read(job).virtual_ips if vip.name == args["name"]), ())
+    holder_nodes = next((nodes_holding_vip(vip) for vip in read(job).virtual_ips if vip.name == args["name"]), ())
     text = _("Longest outage: {time}. {failed} of {tries} requests failed. {address} is now held by {node}.")
-    failed = count(outage.failed)
-    tries = count(outage.tries)
+    failed = format_count(outage.failed)
+    tries = format_count(outage.tries)
     node = ", ".join(holder_nodes) or _("nobody")
-    text = text.format(time=duration(outage.seconds), failed=failed, tries=tries, node=node, address=args["address"])
+    text = text.format(
+        time=format_duration(outage.seconds), failed=failed, tries=tries, node=node, address=args["address"]
+    )
     job.set_result_summary(text, {**outage._asdict(), "nodes": holder_nodes})
     if len(holder_nodes) != 1:
         raise NasError(text, hint=_("Check keepalived on {node}.").format(node=step.node))
 
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {"reached": require_reachable}
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {"serves": wait_until_serving, "drill": measure_failover}
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {"reached": require_reachable}
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS = {"serves": wait_until_serving, "drill": measure_failover}

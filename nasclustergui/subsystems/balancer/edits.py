@@ -182,7 +182,7 @@ def _section_range(document: HaproxyConfig, section: ConfigSection) -> Iterable[
     """
     top = proxies.comment_start(document, section)
     start = section.header.line_index
-    end = section.end
+    end = section.end_line_index
     words = ["".join(line.words[:1]) for line in document.lines]
     unclosed = words[start:end].count(".if") - words[start:end].count(".endif")
     while unclosed > 0 and end < len(words):
@@ -215,11 +215,13 @@ def _section_body(document: HaproxyConfig, spec: BalancerSpec) -> Iterable[str]:
     for lines in directives.setting_lines(spec, is_frontend=not spec.path, is_backend=True).values():
         yield from lines
     last_defaults = [*document.sections_of("defaults")][-1:]
-    if spec.mode == "tcp" and any(line.starts_with("option httplog") for item in last_defaults for line in item.lines):
+    if spec.mode == "tcp" and any(
+        line.starts_with("option httplog") for item in last_defaults for line in item.effective_lines
+    ):
         yield "option tcplog"
-    if not spec.check and any(map(proxies.checks_by_default, last_defaults)):
+    if not spec.check and any(map(proxies.has_default_health_check, last_defaults)):
         yield "default-server no-check"
-    yield from directives.check_lines(spec)
+    yield from directives.health_check_lines(spec)
     yield from (directives.server_line(spec, item) for item in spec.servers)
 
 
@@ -248,7 +250,9 @@ def _add_route(draft: LineEdits[HaproxyConfig], spec: BalancerSpec) -> None:
         if route.frontend is frontend_section and route.path and route.backend != spec.name
     ]
     above = [
-        route.line.line_index - 1 for route in routes if route.line and f"{spec.path}/".startswith(f"{route.path}/")
+        route.line.line_index - 1
+        for route in routes
+        if route.line and any(f"{spec.path}/".startswith(f"{path}/") for path in route.paths)
     ]
     index = _last_line_index(frontend_section, "use_backend")
     if above:
@@ -311,13 +315,13 @@ class _BalancerEditor:
         lines = [line for line in self.backend.body if proxies.is_check_directive(line)]
         paths = [line for line in lines if old in line.words and old[:1] == new[:1] == "/"]
         if old != new and not paths:
-            self._replace_directives(self.backend, lines, directives.check_lines(self.spec))
+            self._replace_directives(self.backend, lines, directives.health_check_lines(self.spec))
             return
         for line in paths:
             self.draft.replace_line(line.line_index, line.with_word(line.words.index(old), new).text)
         if self.before.expect != self.spec.expect:
             self._replace_directives(
-                self.backend, self.backend.own_directives("http-check expect"), directives.expect_lines(self.spec)
+                self.backend, self.backend.own_directives("http-check expect"), directives.http_expect_lines(self.spec)
             )
 
     def _update_binds(self) -> None:
@@ -392,7 +396,7 @@ class _BalancerEditor:
         if bool(self.before.check) != bool(self.spec.check):
             line = directives.with_option(line, "check", bool(self.spec.check))
             line = directives.with_option(
-                line, "no-check", proxies.checks_by_default(self.backend) and not self.spec.check
+                line, "no-check", proxies.has_default_health_check(self.backend) and not self.spec.check
             )
         if (self.before.sticky == "cookie") != (self.spec.sticky == "cookie"):
             line = directives.with_option(line, "cookie", server.name if self.spec.sticky == "cookie" else "")
@@ -415,7 +419,7 @@ class _BalancerEditor:
         line = self._with_shared_options(
             directives.with_option(directives.with_weight_and_backup(line, server), "cookie", cookie), server
         )
-        if self.spec.check and not last_sibling.check:
+        if self.spec.check and not last_sibling.has_health_check:
             line = directives.with_option(line, "check", value=True)
-        _start, end_of_last_word = line.spans[-1]  # the sibling's comment is not copied
+        _start, end_of_last_word = line.word_spans[-1]  # the sibling's comment is not copied
         self.draft.insert_after(last_sibling.line.line_index, line.text[:end_of_last_word])

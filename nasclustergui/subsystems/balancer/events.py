@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.subsystems.balancer.health import describe_check, holders
+from nasclustergui.subsystems.balancer.health import describe_check, nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
 
 EventFields = tuple[Severity, str, str, str]  # severity, title, text, subject
@@ -36,7 +36,7 @@ def _server_changes(before: BalancerState, state: BalancerState) -> Iterator[Eve
             yield (
                 severity,
                 text.format(balancer=name, server=server.name),
-                describe_check(server.check),
+                describe_check(server.check_status),
                 server.node or name,
             )
 
@@ -56,14 +56,14 @@ def _host_changes(before: BalancerState, state: BalancerState) -> Iterator[Event
 
 
 def _vip_changes(before: BalancerState, state: BalancerState) -> Iterator[EventFields]:
-    old = {vip.name: holders(vip) for vip in before.virtual_ips}
+    old = {vip.name: nodes_holding_vip(vip) for vip in before.virtual_ips}
     for vip in state.virtual_ips:
-        holder_nodes = holders(vip)
+        holder_nodes = nodes_holding_vip(vip)
         previous = old.get(vip.name)
         if holder_nodes and previous is not None and holder_nodes != previous:
             title = ngettext(
                 "Virtual IP {ip} moved to {node}", "Virtual IP {ip} is now active on {node}", len(holder_nodes)
             )
             title = title.format(node=", ".join(holder_nodes), ip=", ".join(vip.addresses))
-            text = _("It was on {node} before.").format(node=", ".join(previous)) if previous else ""
+            text = _("The virtual IP was previously on {node}.").format(node=", ".join(previous)) if previous else ""
             yield Severity.INFO if len(holder_nodes) == 1 else Severity.CRITICAL, title, text, holder_nodes[0]

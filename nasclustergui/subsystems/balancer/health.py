@@ -8,10 +8,10 @@ from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.balancer.certificates import expiry_problems
-from nasclustergui.subsystems.balancer.following.health import exclusion_note, following_problems
-from nasclustergui.subsystems.balancer.listeners import is_balanced
+from nasclustergui.subsystems.balancer.following.health import exclusion_note, service_follower_problems
+from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip
 from nasclustergui.subsystems.balancer.model import (
-    FAULT,
+    FAULT_PRIORITY_DROP,
     BackendServer,
     Balancer,
     BalancerState,
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.balancer.model import (
     ServerStatus,
     VirtualIp,
 )
-from nasclustergui.subsystems.balancer.nonlocal_bind import bound_virtual_ips, setting_for
+from nasclustergui.subsystems.balancer.nonlocal_bind import bound_virtual_ips, sysctl_name_for
 
 WARN = Severity.WARN
 CRITICAL = Severity.CRITICAL
@@ -28,7 +28,7 @@ INFO = Severity.INFO
 
 def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
-    result = [*shared_problems(state), *following_problems(state)]
+    result = [*shared_problems(state), *service_follower_problems(state)]
     result += [problem for balancer in state.balancers for problem in _balancer_problems(state, balancer)]
     result += [problem for vip in state.virtual_ips for problem in _holder_problems(state, vip)]
     result += [problem for vip in state.virtual_ips for problem in _failover_problems(state, vip)]
@@ -72,13 +72,13 @@ def describe_check(check: str) -> str:
 
 def describe_failure(server: BackendServer) -> str:
     """Return why HAProxy considers the server unavailable; "" if it does not say."""
-    return _("host name cannot be resolved") if server.is_unresolved else describe_check(server.check)
+    return _("host name cannot be resolved") if server.is_unresolved else describe_check(server.check_status)
 
 
 def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Problem]:
     unresolved = {server.name for server in balancer.unresolved_servers}
     down_servers = [server for server in balancer.servers if is_down_anywhere(server) or server.name in unresolved]
-    is_down = state.fails_clients(balancer)
+    is_down = state.clients_get_errors(balancer)
     hosts_without_server = state.hosts_without_server(balancer)
     if not (down_servers or is_down or hosts_without_server):
         return
@@ -92,7 +92,7 @@ def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Pro
     text = _("The remaining servers are handling the clients.")
     if balancer.is_down:
         title = _("Load balancer {balancer} has no available server")
-        text = _("Its clients get an error.")
+        text = _("Clients of this load balancer get an error.")
     elif hosts_without_server:
         title = _("Load balancer {balancer} has no available server on {nodes}")
         if is_down:
@@ -111,12 +111,12 @@ def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Pro
         severity=severity,
         title=title,
         text=text,
-        todo=advice,
+        advice=advice,
         action=show,
         subject=balancer.name,
         urgency=Urgency.SERVICE_OUTAGE if is_down else Urgency.NORMAL,
         caused_by_nodes=tuple(server.node or server.name for server in down_servers),
-        hidden_if_unreachable=hidden_if_unreachable,
+        hidden_by_outage_of=hidden_if_unreachable,
     )
 
 
@@ -130,7 +130,7 @@ def _unassigned_ip_problem(balancer: Balancer, unassigned: str) -> Problem:
         severity=CRITICAL,
         title=title,
         text=text,
-        todo=(advice,),
+        advice=(advice,),
         action=show,
         subject=balancer.name,
     )
@@ -157,7 +157,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             action = Action("balancer.start", host.node, _("Start HAProxy…"))
         else:
             title = _("HAProxy is not installed on {node}")
-            text = _("The cluster profile lists it as an HAProxy node.")
+            text = _("The cluster profile lists this node as an HAProxy node.")
             advice = _("Install it, or remove the node from the HAProxy nodes in the cluster settings.")
             action = Action("service.install", f"haproxy/{host.node}", _("Install HAProxy…"))
         others = _("Clients are served by {nodes}.").format(nodes=", ".join(running_nodes))
@@ -172,11 +172,11 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             severity=severity,
             title=title,
             text=text,
-            todo=(advice, *bind_advice),
+            advice=(advice, *bind_advice),
             action=action,
             subject=host.node,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            hidden_if_unreachable=hidden_if_unreachable,
+            hidden_by_outage_of=hidden_if_unreachable,
             caused_by_nodes=(host.node,),
         )
 
@@ -184,7 +184,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
 def _nonlocal_bind_advice(state: BalancerState, host: HaproxyNode) -> tuple[str, ...]:
     """Name the kernel settings that HAProxy needs if its configuration binds virtual IPs."""
     advice = _("If it cannot bind a virtual IP, set {setting}=1 with sysctl and in /etc/sysctl.d.")
-    settings = sorted({setting_for(ip) for ip in bound_virtual_ips(state, host)})
+    settings = sorted({sysctl_name_for(ip) for ip in bound_virtual_ips(state, host)})
     return tuple(advice.format(setting=setting) for setting in settings)
 
 
@@ -203,11 +203,11 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
             severity=WARN,
             title=title,
             text=text,
-            todo=(_("Confirm it if everything works."),),
+            advice=(_("Confirm it if everything works."),),
             action=confirm,
             subject="HAProxy",
         )
-    elif differing := state.differing_hosts:
+    elif differing := state.hosts_with_config_drift:
         title = _("The HAProxy nodes have different configurations")
         advice = (_("Copy the correct one to all HAProxy nodes."),)
         text = _(
@@ -216,9 +216,15 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
         rollback_reason = next((host.rollback_message for host in hosts if host.rollback_message), "")
         text = join_sentences(text.format(nodes=differing[0].node, other_nodes=hosts[0].node), rollback_reason)
         yield Problem(
-            key="balancer/drift", severity=WARN, title=title, text=text, todo=advice, action=compare, subject="HAProxy"
+            key="balancer/drift",
+            severity=WARN,
+            title=title,
+            text=text,
+            advice=advice,
+            action=compare,
+            subject="HAProxy",
         )
-    elif stale_nodes := [host.node for host in hosts if host.stale]:
+    elif stale_nodes := [host.node for host in hosts if host.needs_reload]:
         title = _("HAProxy on {nodes} has not loaded its current configuration file").format(
             nodes=", ".join(stale_nodes)
         )
@@ -229,7 +235,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
             severity=WARN,
             title=title,
             text=text,
-            todo=advice,
+            advice=advice,
             action=compare,
             subject=stale_nodes[0],
         )
@@ -242,43 +248,43 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
             severity=INFO,
             title=title,
             text=rollback_reason,
-            todo=advice,
+            advice=advice,
             action=history,
             subject="HAProxy",
         )
 
 
-def holders(vip: VirtualIp) -> tuple[str, ...]:
+def nodes_holding_vip(vip: VirtualIp) -> tuple[str, ...]:
     """Return the nodes that currently have the virtual IP; normally exactly one."""
     return tuple(router.node for router in vip.routers if router.holds_address)
 
 
-def successor_without_haproxy(vip: VirtualIp, node: str) -> str:
+def successor_if_haproxy_fails(vip: VirtualIp, node: str) -> str:
     """Return the node that takes over the virtual IP when the holder's tracked checks fail; "" if it would
     not move.
     """
     holder = next(router for router in vip.routers if router.node == node)
-    backups = [router for router in vip.routers if router.state == "backup" and not router.mismatched]
-    if holder.failure_drop != FAULT:
-        reduced_priority = max(holder.priority, holder.base_priority) - holder.failure_drop
+    backups = [router for router in vip.routers if router.state == "backup" and not router.has_config_mismatch]
+    if holder.priority_drop_on_failure != FAULT_PRIORITY_DROP:
+        reduced_priority = max(holder.priority, holder.base_priority) - holder.priority_drop_on_failure
         backups = [
             router
             for router in backups
-            if holder.failure_drop and not router.nopreempt and router.priority > reduced_priority
+            if holder.priority_drop_on_failure and not router.nopreempt and router.priority > reduced_priority
         ]
     return max(backups, key=lambda router: router.priority).node if backups else ""
 
 
 def _holders_without_haproxy(state: BalancerState, vip: VirtualIp) -> list[str]:
     """Return the nodes that hold a load-balanced virtual IP but are not running HAProxy."""
-    stopped = [host.node for host in state.responding_hosts if not host.running and host.node in holders(vip)]
-    return stopped if stopped and is_balanced(state, vip) else []
+    stopped = [host.node for host in state.responding_hosts if not host.running and host.node in nodes_holding_vip(vip)]
+    return stopped if stopped and haproxy_listens_on_vip(state, vip) else []
 
 
 def _failover_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
     """Yield a problem if no HAProxy is behind the virtual IP, now or after a failure."""
     ip = ", ".join(vip.addresses)
-    holder_nodes = holders(vip)
+    holder_nodes = nodes_holding_vip(vip)
     name = vip.name
     show = Action("balancer.address", name, _("Open virtual IP"))
     if without_haproxy := _holders_without_haproxy(state, vip):
@@ -293,13 +299,13 @@ def _failover_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem
             severity=CRITICAL,
             title=title,
             text=text,
-            todo=(advice,),
+            advice=(advice,),
             action=start,
             subject=name,
             urgency=Urgency.SERVICE_OUTAGE,
             caused_by_problems=(f"balancer/host/{without_haproxy[0]}",),
         )
-    elif mismatched := [router.node for router in vip.routers if router.mismatched]:
+    elif mismatched := [router.node for router in vip.routers if router.has_config_mismatch]:
         title = _("Virtual IP {ip} is configured inconsistently").format(ip=ip)
         text = _("keepalived on {nodes} uses a different router ID or different addresses.").format(
             nodes=", ".join(mismatched)
@@ -310,11 +316,11 @@ def _failover_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem
             severity=WARN,
             title=title,
             text=text,
-            todo=(advice,),
+            advice=(advice,),
             action=show,
             subject=name,
         )
-    elif len(holder_nodes) == 1 and vip.standby_nodes and not successor_without_haproxy(vip, holder_nodes[0]):
+    elif len(holder_nodes) == 1 and vip.standby_nodes and not successor_if_haproxy_fails(vip, holder_nodes[0]):
         title = _("Virtual IP {ip} does not fail over when HAProxy stops").format(ip=ip)
         text = _("If HAProxy stops on {node}, the virtual IP stays there and its clients get no response.")
         advice = _("Configure keepalived to track HAProxy with a script that has no weight.")
@@ -323,11 +329,11 @@ def _failover_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem
             severity=INFO,
             title=title,
             text=text.format(node=holder_nodes[0]),
-            todo=(advice,),
+            advice=(advice,),
             action=show,
             subject=name,
         )
-        if is_balanced(state, vip):
+        if haproxy_listens_on_vip(state, vip):
             yield problem
 
 
@@ -341,7 +347,7 @@ def _keepalived_problems(state: BalancerState) -> Iterator[Problem]:
             severity=WARN,
             title=title,
             text=reason,
-            todo=(advice,),
+            advice=(advice,),
             action=refresh,
             subject=node,
             caused_by_nodes=(node,),
@@ -360,13 +366,13 @@ def _missing_router_nodes(state: BalancerState, vip: VirtualIp) -> tuple[str, ..
 
 
 def _holder_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
-    holder_nodes = holders(vip)
+    holder_nodes = nodes_holding_vip(vip)
     ip = ", ".join(vip.addresses)
     start = _("Start keepalived on the other nodes of this virtual IP.")
     if len(holder_nodes) == 1 and any(router.state == "backup" for router in vip.routers):
         return
     title = _("No node holds virtual IP {ip}")
-    text = _("Clients that use it get no response.")
+    text = _("Clients that use this virtual IP get no response.")
     advice = start
     if len(holder_nodes) > 1:
         title = _("Virtual IP {ip} is active on several nodes: {nodes}")
@@ -390,7 +396,7 @@ def _holder_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
         severity=severity,
         title=title,
         text=text,
-        todo=(advice,),
+        advice=(advice,),
         action=show,
         subject=vip.name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,

@@ -5,70 +5,73 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
-from nasclustergui.subsystems.balancer.health import holders
-from nasclustergui.subsystems.balancer.listeners import canonical_ip, host_part, is_balanced
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
+from nasclustergui.subsystems.balancer.listeners import canonical_ip, haproxy_listens_on_vip, host_part
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, ServerStatus, VirtualIp
 
 
-def impact(state: BalancerState, scenario: FailureScenario) -> Iterator[Effect]:
+def impact(state: BalancerState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     """Yield the effects of losing the nodes as HAProxy nodes, as holders of virtual IPs and as backend servers."""
     yield from _host_effects(state, scenario)
     for node, reason in state.vrrp_errors.items():
-        if node in scenario.nodes:
-            yield Effect(Harm.UNKNOWN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
+        if node in scenario.failed_nodes:
+            yield FailureEffect(Harm.UNKNOWN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
     for vip in state.virtual_ips:
         yield from _vip_effects(state, vip, scenario)
     still_served: list[str] = []
     for balancer in state.balancers:
         if effect := _balancer_effect(state, balancer, scenario):
             yield effect
-        elif any(server.node in scenario.nodes for server in balancer.serving_servers):
+        elif any(server.node in scenario.failed_nodes for server in balancer.serving_servers):
             still_served.append(balancer.name)
     if still_served:
         title = ngettext(
             "{names} would still have a server", "{names} would each still have a server", len(still_served)
         )
-        yield Effect(Harm.NONE, title.format(names=summarize_names(still_served)))
+        yield FailureEffect(Harm.NONE, title.format(names=summarize_names(still_served)))
 
 
-def _balancer_effect(state: BalancerState, balancer: Balancer, scenario: FailureScenario) -> Effect | None:
+def _balancer_effect(state: BalancerState, balancer: Balancer, scenario: FailureScenario) -> FailureEffect | None:
     """Return the effect on one load balancer; None if its clients are unaffected."""
-    affected = [server for server in balancer.servers if server.node in scenario.nodes]
+    affected = [server for server in balancer.servers if server.node in scenario.failed_nodes]
     unknown = _("The status of the servers of {balancer} is unknown").format(balancer=balancer.name)
     if affected and not balancer.is_loaded:
-        return Effect(Harm.UNKNOWN, unknown)
+        return FailureEffect(Harm.UNKNOWN, unknown)
     servers_by_host = serving_by_host(state, balancer)
     servers_per_remaining_host = [
         servers for host, servers in servers_by_host.items() if host not in scenario.offline_nodes
     ] or [balancer.serving_servers]
-    hands_over_clients = any(servers for host, servers in servers_by_host.items() if host in scenario.nodes)
+    hands_over_clients = any(servers for host, servers in servers_by_host.items() if host in scenario.failed_nodes)
     for servers in servers_per_remaining_host:
         remaining = [server for server in servers if server.node not in scenario.offline_nodes]
         if not remaining and (
-            any(server.node in scenario.nodes for server in servers) or (not servers and hands_over_clients)
+            any(server.node in scenario.failed_nodes for server in servers) or (not servers and hands_over_clients)
         ):
             title = _("{balancer} would lose its last server")
             advice = _("Add a server on another node first.")
-            return Effect(
-                Harm.OUTAGE, title.format(balancer=balancer.name), _("Its clients would get an error."), advice
+            return FailureEffect(
+                Harm.OUTAGE,
+                title.format(balancer=balancer.name),
+                _("Clients of this load balancer would get an error."),
+                advice,
             )
-        if remaining and scenario.nodes and all(map(_has_unknown_node, remaining)):
+        if remaining and scenario.failed_nodes and all(map(_has_unknown_node, remaining)):
             text = _("HAProxy does not report which machine {address} resolves to.").format(
                 address=remaining[0].address
             )
-            return Effect(Harm.UNKNOWN, unknown, text)
+            return FailureEffect(Harm.UNKNOWN, unknown, text)
     if unchecked := [
         server.name for server in affected if server.is_serving and server.status is ServerStatus.UNCHECKED
     ]:
         title = _("{balancer} would keep sending clients to {servers}").format(
             balancer=balancer.name, servers=summarize_names(unchecked)
         )
-        return Effect(
+        return FailureEffect(
             Harm.DEGRADED,
             title,
             _("Without a health check, HAProxy does not detect the failure."),
-            _("Drain it first."),
+            _("Drain the backend server first."),
         )
     return None
 
@@ -82,15 +85,15 @@ def serving_by_host(state: BalancerState, balancer: Balancer) -> dict[str, tuple
 def _has_unknown_node(server: BackendServer) -> bool:
     """Return whether the server's address is an unresolved name or variable, so that it could be any node."""
     is_socket = "/" in server.address or server.address.startswith("abns")
-    return not (server.node or server.resolved or is_socket or canonical_ip(host_part(server.address)))
+    return not (server.node or server.resolved_address or is_socket or canonical_ip(host_part(server.address)))
 
 
-def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[Effect]:
-    affected = [host for host in state.hosts if host.node in scenario.nodes]
+def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    affected = [host for host in state.hosts if host.node in scenario.failed_nodes]
     for host in affected:
         if host.error:
             title = _("It is unknown whether HAProxy on {node} is serving clients").format(node=host.node)
-            yield Effect(Harm.UNKNOWN, title, host.error)
+            yield FailureEffect(Harm.UNKNOWN, title, host.error)
     running = [host.node for host in affected if host.running]
     others = [
         host.node for host in state.hosts if host.running and not host.error and host.node not in scenario.offline_nodes
@@ -98,48 +101,55 @@ def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[E
     if running and not others:
         title = _("No HAProxy node would remain")
         text = _("Clients of all load balancers would get no response.")
-        yield Effect(Harm.OUTAGE, title, text, _("Start HAProxy on another node first."))
+        yield FailureEffect(Harm.OUTAGE, title, text, _("Start HAProxy on another node first."))
     elif running and not state.virtual_ips:
         text = _("Clients that connect directly to {nodes} would get no response.").format(
             nodes=summarize_names(running)
         )
-        yield Effect(
+        yield FailureEffect(
             Harm.DEGRADED, _("HAProxy would keep running on {nodes}").format(nodes=summarize_names(others)), text
         )
 
 
-def _vip_effects(state: BalancerState, vip: VirtualIp, scenario: FailureScenario) -> Iterator[Effect]:
-    if not any(router.node in scenario.nodes for router in vip.routers):
+def _vip_effects(state: BalancerState, vip: VirtualIp, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    if not any(router.node in scenario.failed_nodes for router in vip.routers):
         return
     ip = ", ".join(vip.addresses)
-    remaining_holders = set(holders(vip)) - scenario.offline_nodes
+    remaining_holders = set(nodes_holding_vip(vip)) - scenario.offline_nodes
     priorities = {router.node: router.priority for router in vip.routers}
     standby = sorted(
         (node for node in vip.standby_nodes if node not in scenario.offline_nodes),
         key=lambda node: -priorities[node],
     )
-    if any(router.mismatched and router.holds_address for router in vip.routers):
-        yield Effect(Harm.UNKNOWN, _("Virtual IP {ip} is configured inconsistently").format(ip=ip))
-    elif not remaining_holders and standby and not state.runs_on(standby[0]) and is_balanced(state, vip):
+    if any(router.has_config_mismatch and router.holds_address for router in vip.routers):
+        yield FailureEffect(Harm.UNKNOWN, _("Virtual IP {ip} is configured inconsistently").format(ip=ip))
+    elif (
+        not remaining_holders
+        and standby
+        and not state.haproxy_runs_on(standby[0])
+        and haproxy_listens_on_vip(state, vip)
+    ):
         title = _("{node} would take over virtual IP {ip}, but is not running HAProxy").format(node=standby[0], ip=ip)
         advice = _("Start HAProxy on {node} first.").format(node=standby[0])
-        yield Effect(Harm.OUTAGE, title, _("Clients that use it would get no response."), advice)
+        yield FailureEffect(Harm.OUTAGE, title, _("Clients that use this virtual IP would get no response."), advice)
     elif not remaining_holders and not standby:
         title = _("No node would take over virtual IP {ip}")
         advice = _("Start keepalived on another node of this virtual IP first.")
-        yield Effect(Harm.OUTAGE, title.format(ip=ip), _("Clients that use it would get no response."), advice)
+        yield FailureEffect(
+            Harm.OUTAGE, title.format(ip=ip), _("Clients that use this virtual IP would get no response."), advice
+        )
     elif not remaining_holders:
         title = _("{node} would take over virtual IP {ip}")
         text = _("Open connections would be dropped once.")
-        yield Effect(Harm.REDUCED_REDUNDANCY, title.format(node=standby[0], ip=ip), text)
+        yield FailureEffect(Harm.REDUCED_REDUNDANCY, title.format(node=standby[0], ip=ip), text)
     elif not standby:
         title = _("{node} would keep virtual IP {ip}")
         text = _("There would be no standby node until the others are back.")
-        yield Effect(
+        yield FailureEffect(
             Harm.REDUCED_REDUNDANCY,
             title.format(node=summarize_names(sorted(remaining_holders)), ip=ip),
             text,
-            related_nodes=frozenset(remaining_holders),
+            surviving_nodes=frozenset(remaining_holders),
         )
 
 
@@ -147,9 +157,11 @@ def critical_node_sets(state: BalancerState, losses: int) -> Iterator[frozenset[
     """Yield the sets of at most `losses` nodes whose joint failure causes an outage."""
     groups = {frozenset(host.node for host in state.hosts if host.running and not host.error)}
     for vip in state.virtual_ips:
-        candidates = frozenset((*holders(vip), *vip.standby_nodes))
-        if is_balanced(state, vip):
-            candidates = frozenset(node for node in candidates if node in holders(vip) or state.runs_on(node))
+        candidates = frozenset((*nodes_holding_vip(vip), *vip.standby_nodes))
+        if haproxy_listens_on_vip(state, vip):
+            candidates = frozenset(
+                node for node in candidates if node in nodes_holding_vip(vip) or state.haproxy_runs_on(node)
+            )
         groups |= {candidates} if candidates else {frozenset({router.node}) for router in vip.routers}
     for balancer in (balancer for balancer in state.balancers if balancer.is_loaded):
         servers_by_host = serving_by_host(state, balancer).values()

@@ -18,7 +18,9 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
     """Return the load balancer's part of the plan that adds, drains, undrains or removes the node."""
     servers = [(balancer, server) for balancer in state.balancers for server in balancer.servers if server.node == node]
     if event == LifecycleEvent.JOIN:
-        text = _("Drag it onto a load balancer on the Load balancer page, or run: nasclustergui balancer add-server")
+        text = _(
+            "Drag the node onto a load balancer on the Load balancer page, or run: nasclustergui balancer add-server"
+        )
         offer = Consequence(Severity.INFO, _("The node is not a backend server of any load balancer yet"), text)
         return LifecycleSteps(consequences=(offer,) if state.balancers and not servers else ())
     if event == LifecycleEvent.LEAVE:
@@ -37,7 +39,7 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
         title = _("The load balancers cannot be updated for {node}").format(node=node)
         return LifecycleSteps(
             consequences=(
-                Consequence(Severity.WARN, title, error.with_hint),
+                Consequence(Severity.WARN, title, error.message_with_hint),
                 *_remaining_duties(state, node, target_state),
             )
         )
@@ -80,14 +82,14 @@ def _leave_steps(state: BalancerState, node: str, servers: plans.BalancerServers
     if blockers or not servers:
         return LifecycleSteps(consequences=duties, blockers=blockers)
     try:
-        new_config = plans.common_config(remaining)
+        new_config = plans.require_common_config(remaining)
         for balancer, server in servers:
             new_config = edits.remove_server(new_config, balancer.name, server.name)
         steps = plans.config_steps(remaining, new_config, _("Remove {node} from the load balancers").format(node=node))
     except InvalidInput as error:
         return LifecycleSteps(blockers=(_blocker(str(error), error.hint),))
     confirm_steps = (
-        plans.confirm_step(_("Confirm the configuration"), step.node, new_config) for step in steps if step.undo
+        plans.confirm_step(_("Confirm the configuration"), step.node, new_config) for step in steps if step.undo_command
     )
     text = _("New clients go to the other servers. Open connections continue until they close.")
     names = ", ".join(balancer.name for balancer, _server in servers)

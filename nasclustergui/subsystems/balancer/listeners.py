@@ -108,12 +108,12 @@ def parse_listening(output: str) -> tuple[str, ...]:
     return tuple(sorted({row[3] for row in rows if len(row) > 3}))
 
 
-def foreign_listeners(state: BalancerState) -> list[Listener]:
+def non_haproxy_listeners(state: BalancerState) -> list[Listener]:
     """Return the listeners of other processes on the HAProxy nodes. Their `owner` is the node."""
     listeners = []
     for host in state.usable_hosts:
-        haproxy_listeners = configured_listeners(host.text, host.variables) if host.running else []
-        for address in host.listening:
+        haproxy_listeners = configured_listeners(host.raw_config, host.variables) if host.running else []
+        for address in host.listening_addresses:
             # ss prints "*" for a dual-stack socket and "[::]" for an IPv6-only one.
             listener = parse_listener(address.replace("*:", ":::"), v6only=address.startswith("["), owner=host.node)
             if listener and not first_overlap(listener, haproxy_listeners):
@@ -125,7 +125,7 @@ def first_overlap(listener: Listener, others: Iterable[Listener]) -> Listener | 
     return next((other for other in others if listener.overlaps(other)), None)
 
 
-def is_balanced(state: BalancerState, vip: VirtualIp) -> bool:
+def haproxy_listens_on_vip(state: BalancerState, vip: VirtualIp) -> bool:
     """Return whether HAProxy is configured to accept clients on the virtual IP."""
     binds = {bind for balancer in state.balancers for bind in balancer.binds}
     binds |= {bind for frontend in state.frontends for bind in frontend.binds}

@@ -11,18 +11,18 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import Reader
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.recipe import PlanInputReader
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.balancer import commands
-from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry
+from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry_command
 from nasclustergui.subsystems.balancer.commands import ConfigVersion
-from nasclustergui.subsystems.balancer.driver import CHECKS, FOLLOWS
+from nasclustergui.subsystems.balancer.driver import PRECONDITIONS, TASK_WAITERS
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
 from nasclustergui.subsystems.balancer.following.read import read_prerequisites
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, host_part
@@ -48,7 +48,7 @@ class BalancerManager(Manager[BalancerState]):
         self._addresses: dict[str, tuple[str, ...]] = {}  # of the nodes without HAProxy
         self._addresses_read_at: float | None = None
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         self._last_readings.clear()
 
     def allow_retry(self) -> None:
@@ -61,30 +61,36 @@ class BalancerManager(Manager[BalancerState]):
     @record_and_replay
     def read(self, job: Job) -> BalancerState:
         """Read the current state. If no node can be read, raise the error of the first one."""
-        return self.read_hosts(job, fresh=False)
+        return self.read_hosts(job, refresh_vrrp=False)
 
-    def read_hosts(self, job: Job, *, fresh: bool) -> BalancerState:
-        """Like `read`. With `fresh`, keepalived must report now; otherwise its state may be up to a minute old."""
-        readings = gather({name: partial(self._read_node, name, fresh) for name in self._profile.balancers}, job)
+    def read_hosts(self, job: Job, *, refresh_vrrp: bool) -> BalancerState:
+        """Like `read`. With `refresh_vrrp`, keepalived must report now; else its state may be up to a minute old."""
+        readings = gather_outcomes(
+            {name: partial(self._read_node, name, refresh_vrrp) for name in self._profile.balancers}, job
+        )
         errors = [answer for answer in readings.values() if isinstance(answer, NasError)]
         if errors and len(errors) == len(readings):
             raise errors[0]
         state = build_state(readings, self._node_of_address())
         read_at = self._addresses_read_at
-        is_due = fresh or read_at is None or time.monotonic() - read_at > ADDRESSES_MAX_AGE
+        is_due = refresh_vrrp or read_at is None or time.monotonic() - read_at > ADDRESSES_MAX_AGE
         if is_due and _has_unassigned_server(state):
             self._read_addresses(job)
             state = build_state(readings, self._node_of_address())
-        return replace(state, cluster_store=cluster_store(self._profile))
+        return replace(state, cluster_store=cluster_store_kind(self._profile))
 
     def _read_node(self, name: str, fresh: bool, job: Job) -> HaproxyReading:
         previous = self._last_readings.get(name)
-        result = self._nodes[name].run(commands.read(previous.stamp if previous else "", fresh=fresh), job)
+        if previous is None:
+            command = commands.read(refresh_vrrp=fresh)
+        else:
+            command = commands.read(previous.version_marker, baseline=previous.baseline, refresh_vrrp=fresh)
+        result = self._nodes[name].run(command, job)
         reading = self._last_readings[name] = parse_reading(name, result, previous)
         return reading
 
     def _node_of_address(self) -> dict[str, str]:
-        return {ip: node for node, ips in self._addresses.items() for ip in ips} | self._profile.hosts
+        return {ip: node for node, ips in self._addresses.items() for ip in ips} | self._profile.node_names_by_host
 
     def _read_addresses(self, job: Job) -> None:
         """Read the addresses of the other nodes.
@@ -95,45 +101,49 @@ class BalancerManager(Manager[BalancerState]):
         others = [node.name for node in self._profile.nodes if node.name not in self._profile.balancers]
         tasks = {name: partial(self._nodes[name].run, commands.list_addresses()) for name in others}
         addresses = {name: self._addresses.get(name, ()) for name in others}
-        for name, result in gather(tasks, job).items():
+        for name, result in gather_outcomes(tasks, job).items():
             if isinstance(result, Result) and not result.status:
                 links = parse_links(result.stdout.encode("utf-8", "replace")).values()
                 addresses[name] = tuple(address.partition("/")[0] for link in links for address in link)
         self._addresses = addresses
 
-    def certificates(self, paths: Iterable[str], job: Job) -> tuple[Certificate, ...]:
+    def read_certificates(self, paths: Iterable[str], job: Job) -> tuple[Certificate, ...]:
         """Read the expiry dates of certificate files.
 
         Unreadable files are skipped, as HAProxy's own check reports them.
         """
         certificates = []
         for path in paths:
-            tasks = {name: partial(self._nodes[name].run, read_expiry(path)) for name in self._profile.balancers}
-            for name, result in gather(tasks, job).items():
+            tasks = {
+                name: partial(self._nodes[name].run, read_expiry_command(path)) for name in self._profile.balancers
+            }
+            for name, result in gather_outcomes(tasks, job).items():
                 if isinstance(result, Result) and (expires := parse_expiry(result.stdout)) is not None:
                     certificates.append(Certificate(name, path, expires))
         return tuple(certificates)
 
-    def follower_prerequisites(self, job: Job) -> FollowerPrerequisites:
+    def read_follower_prerequisites(self, job: Job) -> FollowerPrerequisites:
         return read_prerequisites((self._nodes[name] for name in self._profile.balancers), job)
 
     def validate(self, text: bytes, nodes: Iterable[str], job: Job) -> None:
         """Have HAProxy on the nodes check a configuration without changing anything. Raise the first error."""
-        for answer in gather({node: partial(self.run, node, commands.validate(text)) for node in nodes}, job).values():
+        for answer in gather_outcomes(
+            {node: partial(self.run, node, commands.validate(text)) for node in nodes}, job
+        ).values():
             if isinstance(answer, NasError):
                 raise answer
 
-    def versions(self, job: Job) -> tuple[ConfigVersion, ...]:
+    def list_config_versions(self, job: Job) -> tuple[ConfigVersion, ...]:
         """Return the previous configurations of all responding nodes, newest first."""
         tasks = {
             name: partial(self._query_history, name, commands.list_versions(), ("versions",))
             for name in self._profile.balancers
         }
-        results = (result for result in gather(tasks, job).values() if isinstance(result, Result))
+        results = (result for result in gather_outcomes(tasks, job).values() if isinstance(result, Result))
         by_id = {version.id: version for result in results for version in commands.parse_versions(result)}
-        return tuple(sorted(by_id.values(), key=lambda version: -version.at))
+        return tuple(sorted(by_id.values(), key=lambda version: -version.replaced_at))
 
-    def version(self, name: str, job: Job) -> bytes:
+    def read_config_version(self, name: str, job: Job) -> bytes:
         """Return the text of a previous configuration from the first node that has it. Raise NotFound if none does."""
         for node in self._profile.balancers:
             result = self._query_history(node, commands.read_version(name), ("version", name), job)
@@ -157,15 +167,15 @@ class BalancerManager(Manager[BalancerState]):
             raise commands.rejection_error(node, command, result)
         return result
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Check the step's precondition, if it names one."""
-        if step.check:
-            CHECKS[step.check](step)
+        if step.precondition:
+            PRECONDITIONS[step.precondition](step)
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Monitor the effect of the step's command, if the step names a function for that."""
-        if step.follow:
-            FOLLOWS[step.follow](self.read, step, job)
+        if step.background_task:
+            TASK_WAITERS[step.background_task](self.read, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Read the nodes that the postcondition names. Return "" if it holds, otherwise what was observed."""
@@ -173,15 +183,15 @@ class BalancerManager(Manager[BalancerState]):
         readings = {name: self._read_node(name, fresh, job) for name in condition.args["nodes"].split()}
         return VERIFIERS[condition.verifier](build_state(readings, {}), condition.args)
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
         return {
             BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read),
-            FollowerPrerequisites: lambda _old, replanner: self.follower_prerequisites(replanner.job),
+            FollowerPrerequisites: lambda _old, replanner: self.read_follower_prerequisites(replanner.job),
         }
 
 
 def _has_unassigned_server(state: BalancerState) -> bool:
     servers = (server for balancer in state.balancers for server in balancer.servers if not server.node)
-    ips = (canonical_ip(host) for host in {host_part(server.resolved) for server in servers})
+    ips = (canonical_ip(host) for host in {host_part(server.resolved_address) for server in servers})
     return any(ip and ip != "::1" and not ip.startswith("127.") for ip in ips)

@@ -11,7 +11,11 @@ from typing import Any
 
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
-from nasclustergui.subsystems.balancer.following.model import ADDED_SERVER_PREFIX, Follower, FollowSettings
+from nasclustergui.subsystems.balancer.following.model import (
+    ADDED_SERVER_PREFIX,
+    ServiceFollower,
+    ServiceFollowerSettings,
+)
 
 
 class AdminState(StrEnum):
@@ -36,7 +40,9 @@ class ServerStatus(StrEnum):
 
 
 SERVING_STATUSES = (ServerStatus.UP, ServerStatus.UNCHECKED)
-FAULT = 255  # As a router's `failure_drop`: the router enters the FAULT state and releases the virtual IP.
+FAULT_PRIORITY_DROP = (
+    255  # As a router's `priority_drop_on_failure`: the router enters the FAULT state and releases the virtual IP.
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,7 +86,14 @@ class Traffic:
         return totals
 
 
-@stored_as(status="standing", differing_statuses="elsewhere")
+@stored_as(
+    zero_weight_hosts="zero_weight_on",
+    resolved_address="resolved",
+    seconds_in_status="since",
+    check_status="check",
+    status="standing",
+    differing_statuses="elsewhere",
+)
 @dataclass(frozen=True)
 class BackendServer(Traffic):
     """A backend server, merged over all HAProxy nodes.
@@ -88,12 +101,12 @@ class BackendServer(Traffic):
     Attributes:
         address: For example "10.0.0.11:8080" or "/run/app.sock".
         node: The node that has this address; "" if it is not in the profile.
-        check: HAProxy's code for the last health check result ("L7STS 503", "L4CON"); "" if there is none.
-        since: Seconds in the current status; None if unknown.
+        check_status: HAProxy's code for the last health check result ("L7STS 503", "L4CON"); "" if there is none.
+        seconds_in_status: Seconds in the current status; None if unknown.
         weight: None if unknown.
         differing_statuses: The status on each HAProxy node that disagrees with the others.
-        resolved: The address that the running HAProxy connects to; "" if it does not report one.
-        zero_weight_on: The HAProxy nodes that give it weight 0 while others do not.
+        resolved_address: The address that the running HAProxy connects to; "" if it does not report one.
+        zero_weight_hosts: The HAProxy nodes that give it weight 0 while others do not.
         downtime: Seconds that it has been down since HAProxy started.
         is_unresolved: Whether an HAProxy put it into MAINT because its host name cannot be resolved.
     """
@@ -102,13 +115,13 @@ class BackendServer(Traffic):
     address: str = ""
     node: str = ""
     status: ServerStatus = ServerStatus.NOT_LOADED
-    check: str = ""
-    since: float | None = None
+    check_status: str = ""
+    seconds_in_status: float | None = None
     weight: int | None = None
     backup: bool = False
     differing_statuses: Mapping[str, ServerStatus] = field(default_factory=dict)
-    resolved: str = ""
-    zero_weight_on: tuple[str, ...] = ()
+    resolved_address: str = ""
+    zero_weight_hosts: tuple[str, ...] = ()
     downtime: int = 0
     is_unresolved: bool = False
 
@@ -127,7 +140,7 @@ class BackendServer(Traffic):
 
     def is_serving_on(self, host: str) -> bool:
         """Return whether HAProxy on the given node sends it new clients."""
-        has_weight = host not in self.zero_weight_on if self.zero_weight_on else self.weight != 0
+        has_weight = host not in self.zero_weight_hosts if self.zero_weight_hosts else self.weight != 0
         return has_weight and self.status_on(host) in SERVING_STATUSES
 
 
@@ -140,6 +153,7 @@ class Balancer(Traffic):
         frontend: The name of the section with the binds; the same as `name` for a `listen`.
         binds: For example "10.0.0.100:8080" or "*:443".
         path: A prefix such as "/api" if only requests below it are routed here.
+        other_paths: Further prefixes that are routed here, such as "/b" for `path_beg /a /b`.
         mode: "http" or "tcp".
         balance: The algorithm; "" for HAProxy's default.
         line: The 1-based line number of its section; 0 if it exists only in the running HAProxy.
@@ -155,6 +169,12 @@ class Balancer(Traffic):
     servers: tuple[BackendServer, ...] = ()
     line: int = 0
     downtime: int = 0
+    other_paths: tuple[str, ...] = ()
+
+    @property
+    def paths_text(self) -> str:
+        """All path prefixes for display, such as "/a, /b"."""
+        return ", ".join((self.path, *self.other_paths))
 
     @property
     def serving_servers(self) -> tuple[BackendServer, ...]:
@@ -180,7 +200,7 @@ class Balancer(Traffic):
     @property
     def address(self) -> str:
         """The address that clients use, such as "10.0.0.100:8080/api"."""
-        return ", ".join(self.binds) + self.path
+        return ", ".join(self.binds) + self.paths_text
 
 
 @dataclass(frozen=True)
@@ -233,24 +253,34 @@ class PendingConfig:
     expires_at: float
 
 
+@stored_as(idle_percent="idle", session_rate="request_rate")
 @dataclass(frozen=True)
 class HaproxyLoad:
     """The load of one HAProxy process.
 
     Attributes:
-        request_rate: New sessions per second, summed over its backends. The name is part of the JSON output.
+        session_rate: New sessions per second, summed over its backends. The name is part of the JSON output.
         maxconn: Its connection limit.
-        idle: Its idle time in percent.
+        idle_percent: Its idle time in percent.
     """
 
-    request_rate: int
+    session_rate: int
     connections: int
     maxconn: int
     connection_rate: int
-    idle: int
+    idle_percent: int
 
 
-@stored_as(pending_config="trial", rollback_message="reverted")
+@stored_as(
+    service_followers="followers",
+    listening_addresses="listening",
+    lacks_admin_socket="read_only",
+    config_files="files",
+    needs_reload="stale",
+    raw_config="text",
+    pending_config="trial",
+    rollback_message="reverted",
+)
 @dataclass(frozen=True)
 class HaproxyNode:
     """A node that runs HAProxy.
@@ -260,17 +290,18 @@ class HaproxyNode:
         running: Whether the systemd service is active.
         uptime: In seconds.
         error: A sentence that says why the node could not be read.
-        text: The configuration; b"" if it could not be read. If HAProxy loads several files, each file after the first
+        raw_config: The configuration; b"" if it could not be read. If HAProxy loads several files, each
+            file after the first
             begins with a line ".file PATH".
-        stale: Whether the file was modified after HAProxy loaded it.
+        needs_reload: Whether the file was modified after HAProxy loaded it.
         pending_config: The configuration that is pending confirmation, if any.
         rollback_message: Why the node automatically rolled back the last unconfirmed configuration; "" if it did not.
         load: None if HAProxy is not running.
-        files: The paths that HAProxy loads, in order.
+        config_files: The paths that HAProxy loads, in order.
         variables: The environment variables that addresses in the files refer to.
-        read_only: Whether none of its stats sockets has `level admin`.
-        listening: The TCP addresses on which any process of the node listens; up to a minute old.
-        followers: The programs that keep load balancers in step with registered services.
+        lacks_admin_socket: Whether none of its stats sockets has `level admin`.
+        listening_addresses: The TCP addresses on which any process of the node listens; up to a minute old.
+        service_followers: The programs that keep load balancers in step with registered services.
     """
 
     node: str
@@ -278,22 +309,27 @@ class HaproxyNode:
     running: bool = False
     uptime: float | None = None
     error: str = ""
-    text: bytes = field(default=b"", repr=False)
-    stale: bool = False
+    raw_config: bytes = field(default=b"", repr=False)
+    needs_reload: bool = False
     pending_config: PendingConfig | None = None
     rollback_message: str = ""
     load: HaproxyLoad | None = None
-    files: tuple[str, ...] = ()
+    config_files: tuple[str, ...] = ()
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
-    read_only: bool = False
-    listening: tuple[str, ...] = field(default=(), repr=False)
-    followers: tuple[Follower, ...] = ()
+    lacks_admin_socket: bool = False
+    listening_addresses: tuple[str, ...] = field(default=(), repr=False)
+    service_followers: tuple[ServiceFollower, ...] = ()
 
-    def follower(self, balancer: str) -> Follower | None:
-        return next((follower for follower in self.followers if follower.balancer == balancer), None)
+    def service_follower(self, balancer: str) -> ServiceFollower | None:
+        return next((follower for follower in self.service_followers if follower.balancer == balancer), None)
 
 
-@stored_as(holds_address="holds", base_priority="base")
+@stored_as(
+    priority_drop_on_failure="failure_drop",
+    has_config_mismatch="mismatched",
+    holds_address="holds",
+    base_priority="base",
+)
 @dataclass(frozen=True)
 class VrrpRouter:
     """The VRRP router (keepalived) of one node for one virtual IP.
@@ -303,9 +339,10 @@ class VrrpRouter:
         holds_address: Whether the virtual IP is on this node.
         priority, base_priority: The effective and the configured priority.
         instance: The name of its `vrrp_instance` on this node; "" if it is the name of the virtual IP.
-        mismatched: Whether its router ID or addresses differ from those of the other nodes.
+        has_config_mismatch: Whether its router ID or addresses differ from those of the other nodes.
         nopreempt: Whether it takes over the virtual IP only from a node that has failed.
-        failure_drop: How far its priority drops when all tracked checks fail; 0 if it tracks nothing, or `FAULT`.
+        priority_drop_on_failure: How far its priority drops when all tracked checks fail; 0 if it tracks
+            nothing, or `FAULT_PRIORITY_DROP`.
     """
 
     node: str
@@ -314,9 +351,9 @@ class VrrpRouter:
     priority: int = 0
     base_priority: int = 0
     instance: str = ""
-    mismatched: bool = False
+    has_config_mismatch: bool = False
     nopreempt: bool = False
-    failure_drop: int = FAULT
+    priority_drop_on_failure: int = FAULT_PRIORITY_DROP
 
 
 @dataclass(frozen=True)
@@ -340,7 +377,9 @@ class VirtualIp:
         """The backup nodes that could take over the virtual IP and keep it."""
         backups = (router for router in self.routers if router.state == "backup" and not router.holds_address)
         return tuple(
-            router.node for router in backups if router.priority >= router.base_priority and not router.mismatched
+            router.node
+            for router in backups
+            if router.priority >= router.base_priority and not router.has_config_mismatch
         )
 
     @property
@@ -380,7 +419,7 @@ class BalancerState:
     def host(self, node: str) -> HaproxyNode | None:
         return next((host for host in self.hosts if host.node == node), None)
 
-    def runs_on(self, node: str) -> bool:
+    def haproxy_runs_on(self, node: str) -> bool:
         """Return whether HAProxy is known to be running on the given node."""
         return any(host.node == node and host.running and not host.error for host in self.hosts)
 
@@ -388,12 +427,14 @@ class BalancerState:
         return next((balancer for balancer in self.balancers if balancer.name == name), None)
 
     @property
-    def followers(self) -> list[Follower]:
-        return [follower for host in self.hosts for follower in host.followers]
+    def service_followers(self) -> list[ServiceFollower]:
+        return [follower for host in self.hosts for follower in host.service_followers]
 
-    def follow_settings(self, balancer: str) -> FollowSettings | None:
+    def service_follower_settings(self, balancer: str) -> ServiceFollowerSettings | None:
         """Return which service the load balancer follows, if any."""
-        return next((each.settings for each in self.followers if each.balancer == balancer and each.settings), None)
+        return next(
+            (each.settings for each in self.service_followers if each.balancer == balancer and each.settings), None
+        )
 
     def hosts_without_server(self, balancer: Balancer) -> tuple[str, ...]:
         """Return the nodes whose HAProxy runs the load balancer, but has no server to send its clients to."""
@@ -405,7 +446,7 @@ class BalancerState:
             and any(server.status_on(host.node) is not ServerStatus.NOT_LOADED for server in balancer.servers)
         )
 
-    def fails_clients(self, balancer: Balancer) -> bool:
+    def clients_get_errors(self, balancer: Balancer) -> bool:
         """Return whether clients get an error for lack of a server. A node that only stands by has no clients."""
         routers = [router for vip in self.virtual_ips for router in vip.routers]
         holders = {router.node for router in routers if router.holds_address}
@@ -439,6 +480,6 @@ class BalancerState:
         return tuple(host for host in self.responding_hosts if host.version)
 
     @property
-    def differing_hosts(self) -> tuple[HaproxyNode, ...]:
+    def hosts_with_config_drift(self) -> tuple[HaproxyNode, ...]:
         """The usable nodes whose configuration differs from that of the first one."""
-        return tuple(host for host in self.usable_hosts if host.text != self.usable_hosts[0].text)
+        return tuple(host for host in self.usable_hosts if host.raw_config != self.usable_hosts[0].raw_config)

@@ -26,7 +26,7 @@ def bound_virtual_ips(state: BalancerState, host: HaproxyNode) -> list[str]:
     virtual = {canonical_ip(ip) for address in state.virtual_ips for ip in address.ips}
     binds = (
         line
-        for line in HaproxyConfig(host.text).active_lines
+        for line in HaproxyConfig(host.raw_config).active_lines
         if line.words[0] == "bind" and "transparent" not in line.words
     )
     addresses = (
@@ -35,20 +35,22 @@ def bound_virtual_ips(state: BalancerState, host: HaproxyNode) -> list[str]:
     return sorted({listener.host for listener in map(parse_listener, addresses) if listener} & virtual)
 
 
-def setting_for(ip: str) -> str:
+def sysctl_name_for(ip: str) -> str:
     return f"net.ipv{6 if ':' in ip else 4}.ip_nonlocal_bind"
 
 
-def is_set_at_boot(setting: str) -> Command:
+def boot_setting_check_command(setting: str) -> Command:
     """Return a command that succeeds if the setting is enabled at boot."""
-    return Command(("sh", "-c", _SET_AT_BOOT, "sh", setting), recorded=False, only_reads=True)
+    return Command(("sh", "-c", _SET_AT_BOOT, "sh", setting), include_in_recording=False, read_only=True)
 
 
 def plan_set_at_boot(node: str, setting: str, cluster: str) -> Plan:
-    """Plan enabling the setting in /etc/sysctl.d. While it runs, the plan locks the virtual IPs (`touches`)."""
+    """Plan enabling the setting in /etc/sysctl.d. While it runs, the plan locks the virtual IPs."""
     title = _("Allow HAProxy on {node} to bind virtual IPs after a reboot").format(node=node)
     path = f"/etc/sysctl.d/60-{setting}.conf"
-    postcondition = command_succeeds(_("{setting} is set at boot").format(setting=setting), is_set_at_boot(setting))
+    postcondition = command_succeeds(
+        _("{setting} is set at boot").format(setting=setting), boot_setting_check_command(setting)
+    )
     step = Step(title, node, shell('echo "$1 = 1" >"$2"', setting, path), DRIVER, postconditions=(postcondition,))
     text = _(
         "Without the kernel setting ip_nonlocal_bind, HAProxy does not start on a node that does not hold "
@@ -57,5 +59,11 @@ def plan_set_at_boot(node: str, setting: str, cluster: str) -> Plan:
     consequence = Consequence(Severity.INFO, _("Processes on these nodes may bind non-local addresses"), text)
     undo = _("Delete {path}.").format(path=path)
     return Plan(
-        title, cluster, (step,), (consequence,), undo=undo, touches=(resource_path(DRIVER, "address"),), icon="route"
+        title,
+        cluster,
+        (step,),
+        (consequence,),
+        undo_text=undo,
+        affected_resources=(resource_path(DRIVER, "address"),),
+        icon="route",
     )

@@ -28,7 +28,7 @@ def overridden_servers(state: BalancerState, text: bytes) -> Iterator[tuple[str,
     }
     for balancer in state.balancers:
         for server in balancer.servers:
-            if (balancer.name, server.name) in fixed and _differs(server.address, server.resolved):
+            if (balancer.name, server.name) in fixed and _differs(server.address, server.resolved_address):
                 yield f"{balancer.name}/{server.name}", server
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.subsystems.balancer.certificates import parse_certificates
 from nasclustergui.subsystems.balancer.commands import socket_hint
@@ -30,7 +30,7 @@ from nasclustergui.subsystems.balancer.model import (
     ServerStatus,
     Traffic,
 )
-from nasclustergui.subsystems.balancer.proxies import balancers, frontends
+from nasclustergui.subsystems.balancer.proxies import parse_balancers, parse_frontends
 from nasclustergui.subsystems.balancer.vrrp_nodes import KeepalivedReading, parse_keepalived, virtual_ips
 
 _STATUSES = {
@@ -59,17 +59,22 @@ class HaproxyReading:
     """The parsed output of one node.
 
     Attributes:
-        stamp: A version marker. Passed to `commands.read` next time, so that the node omits unchanged parts.
-        cached_parts: The parts that the node omits while they are unchanged.
+        version_marker: Passed to `commands.read` next time, so that the node omits unchanged parts.
+        parts: The raw parts of the output, from which the next reading takes those that the node omits.
     """
 
     host: HaproxyNode
-    stamp: str
+    version_marker: str
     stats: ServerStats
     keepalived: KeepalivedReading
     frontends: tuple[Frontend, ...] = ()
     certificates: tuple[Certificate, ...] = ()
-    cached_parts: Mapping[str, bytes] = field(default_factory=dict, repr=False)
+    parts: Mapping[str, bytes] = field(default_factory=dict, repr=False)
+
+    @property
+    def baseline(self) -> str:
+        """What the node needs to tell cheaply that nothing has changed since this reading; "" if it cannot."""
+        return self.parts.get("baseline", b"").decode("utf-8", "replace")
 
 
 def parse_reading(node: str, result: Result, previous: HaproxyReading | None = None) -> HaproxyReading:
@@ -80,9 +85,11 @@ def parse_reading(node: str, result: Result, previous: HaproxyReading | None = N
     parts, is_complete = _split_parts(result.stdout.encode("utf-8", "surrogateescape"))
     if result.status or not is_complete:
         raise unexpected_output_error(node, result)
+    if previous and "unchanged" in parts:
+        parts = {**previous.parts, **parts}
     stamp = parts.get("stamp", b"").decode("utf-8", "replace")
-    if previous and previous.stamp == stamp:
-        parts = {**previous.cached_parts, **parts}
+    if previous and previous.version_marker == stamp:
+        parts = {name: part for name, part in previous.parts.items() if name in _CACHED_PARTS} | parts
     sections = {name: part.decode("utf-8", "replace") for name, part in parts.items() if name not in ("file", "vrrp")}
     # The part "said" is HAProxy's reply to `show info` and `show stat`.
     info, _blank, stat = sections.get("said", "").partition("\n\n")
@@ -95,7 +102,7 @@ def parse_reading(node: str, result: Result, previous: HaproxyReading | None = N
             parse_keepalived(parts),
             frontends=_parse_frontend_stats(stat.strip()),
             certificates=parse_certificates(node, sections.get("certificates", "")),
-            cached_parts={name: parts[name] for name in _CACHED_PARTS if name in parts},
+            parts=parts,
         )
     except (ValueError, csv.Error) as error:
         raise unexpected_output_error(node, result) from error
@@ -152,8 +159,8 @@ def _parse_server_row(row: Sequence[str], columns: Mapping[str, int]) -> Backend
         row[1],
         text("addr"),
         status=_STATUSES.get(text("status").partition(" ")[0], ServerStatus.NOT_LOADED),
-        check=f"{text('check_status').removeprefix('* ')} {text('check_code')}".strip(),
-        since=float(text("lastchg")) if text("lastchg") else None,
+        check_status=f"{text('check_status').removeprefix('* ')} {text('check_code')}".strip(),
+        seconds_in_status=float(text("lastchg")) if text("lastchg") else None,
         weight=int(text("uweight") or text("weight")) if text("weight") else None,
         sessions=number("scur"),
         rate=number("rate"),
@@ -184,7 +191,7 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
     if "silent" in sections:
         hint = _("Its log may show the reason: journalctl -u haproxy") if b"stats socket" in text else socket_hint()
         error = _("HAProxy is running on {node}, but its stats socket is not responding.").format(node=node)
-        return HaproxyNode(node, error=f"{error} {hint}", text=text)
+        return HaproxyNode(node, error=f"{error} {hint}", raw_config=text)
     facts = dict(line.split(": ", 1) for line in info.splitlines() if ": " in line)
     version = re.search(r"\d+(\.\d+)+", facts.get("Version", sections.get("version", "")))
     session_rate = sum(row.rate for (_section, name), row in stats.items() if name == "BACKEND")
@@ -194,16 +201,16 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
         version=version[0] if version else "",
         running=bool(facts),
         uptime=float(facts["Uptime_sec"]) if "Uptime_sec" in facts else None,
-        text=text,
-        stale=0 < float(facts.get("Start_time_sec", 0)) < float(sections.get("written", 0)),
+        raw_config=text,
+        needs_reload=0 < float(facts.get("Start_time_sec", 0)) < float(sections.get("written", 0)),
         pending_config=_parse_pending(sections.get("trial", "")),
         rollback_message=_rollback_reason(sections.get("reverted", "")),
         load=HaproxyLoad(session_rate, *load) if facts else None,
-        files=tuple(sections.get("paths", "").splitlines()),
+        config_files=tuple(sections.get("paths", "").splitlines()),
         variables=dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line),
-        read_only="readonly" in sections,
-        listening=parse_listening(sections.get("listening", "")),
-        followers=parse_followers(node, sections.get("followers", "")),
+        lacks_admin_socket="readonly" in sections,
+        listening_addresses=parse_listening(sections.get("listening", "")),
+        service_followers=parse_followers(node, sections.get("followers", "")),
     )
 
 
@@ -211,10 +218,10 @@ def _limit_error(text: bytes, sections: Mapping[str, str]) -> str:
     """Return why the configuration exceeds a limit and is not parsed, or ""."""
     if "oversized" in sections:
         return _("The HAProxy configuration is larger than {limit} or has more than 1,000 files.").format(
-            limit=size(MAX_CONFIG_BYTES)
+            limit=format_size(MAX_CONFIG_BYTES)
         )
     try:
-        balancers(text)
+        parse_balancers(text)
     except InvalidInput as error:
         return str(error)
     return ""
@@ -270,7 +277,7 @@ def _merge_frontends(hosts: Sequence[HaproxyNode], rows: Sequence[Frontend]) -> 
     """Yield the configured frontends, then those that exist only at runtime."""
     by_name: dict[str, Frontend] = {}
     for host in hosts:
-        for frontend in frontends(host.text):
+        for frontend in parse_frontends(host.raw_config):
             if frontend.name not in by_name:
                 by_name[frontend.name] = replace(frontend, binds=_expand_binds(frontend.binds, host))
     for row in rows:
@@ -291,7 +298,7 @@ def _merge_balancers(
     by_name: dict[str, Balancer] = {}
     variables: dict[str, Mapping[str, str]] = {}
     for host in hosts:
-        for balancer in balancers(host.text):
+        for balancer in parse_balancers(host.raw_config):
             if balancer.name not in by_name:
                 by_name[balancer.name] = replace(balancer, binds=_expand_binds(balancer.binds, host))
                 variables[balancer.name] = host.variables
@@ -329,11 +336,11 @@ def _merge_server(server: BackendServer, section: str, stats: Mapping[str, Serve
     return replace(
         representative,
         address=server.address or representative.address,
-        resolved=representative.address,
+        resolved_address=representative.address,
         backup=server.backup,
         differing_statuses=others,
         is_unresolved=any(row.is_unresolved for row in rows.values()),
-        zero_weight_on=zero_weight_nodes if len(zero_weight_nodes) < len(rows) else (),
+        zero_weight_hosts=zero_weight_nodes if len(zero_weight_nodes) < len(rows) else (),
         **Traffic.sum_counters(rows.values()),
     )
 
@@ -341,7 +348,7 @@ def _merge_server(server: BackendServer, section: str, stats: Mapping[str, Serve
 def _with_node(server: BackendServer, variables: Mapping[str, str], nodes: Mapping[str, str]) -> BackendServer:
     """Return the server with its node, looked up by its resolved address or else by the configured one."""
     address = expand_variables(server.address, variables)
-    names = (host_part(server.resolved), host_part(address))
+    names = (host_part(server.resolved_address), host_part(address))
     node = next((nodes[name] for name in names if name in nodes), "")
     if not node and ":" in names[0]:
         node = nodes.get(canonical_ip(names[0]), "")

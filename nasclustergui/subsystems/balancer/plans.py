@@ -4,7 +4,7 @@ A new configuration is checked on all HAProxy nodes before the first one loads i
 still serves clients. A failed plan leaves nothing behind: every node is told to roll back, and it also does so by
 itself unless the configuration is confirmed in time.
 
-`@replannable` lets a plan be rebuilt from fresh state just before it runs. `touches` lists the resources that it locks.
+`@replannable` lets a plan be rebuilt from fresh state just before it runs.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.units import count, duration, size
+from nasclustergui.core.units import format_count, format_duration, format_size
 from nasclustergui.subsystems.balancer import commands, consequences, edits, postconditions
 from nasclustergui.subsystems.balancer.certificates import expiry_warnings
 from nasclustergui.subsystems.balancer.document import MAX_CONFIG_BYTES, additional_files
@@ -36,7 +36,7 @@ from nasclustergui.subsystems.balancer.model import (
     ServerStatus,
 )
 from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES
-from nasclustergui.subsystems.balancer.proxies import balancers, config_errors
+from nasclustergui.subsystems.balancer.proxies import config_errors, parse_balancers
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, join_host_port
 
 CONFIRM_SECONDS = 180  # time allowed for confirming a new configuration
@@ -49,24 +49,26 @@ WARN = Severity.WARN
 BalancerServers = Sequence[tuple[Balancer, BackendServer]]
 
 
-def common_config(state: BalancerState) -> bytes:
+def require_common_config(state: BalancerState) -> bytes:
     """Return the configuration that all HAProxy nodes share. Raise InvalidInput if there is none."""
     hosts = state.usable_hosts
-    others = state.differing_hosts
+    others = state.hosts_with_config_drift
     if not hosts:
         reason = next((host.error for host in state.hosts if host.error), _("HAProxy is not installed there."))
         raise InvalidInput(_("Load balancers cannot be changed at the moment."), hint=reason)
     if others:
         text = _("The configurations of {host} and {other} differ.").format(host=hosts[0].node, other=others[0].node)
         raise InvalidInput(text, hint=_("Choose the correct one and copy it to all nodes first."))
-    return hosts[0].text
+    return hosts[0].raw_config
 
 
 # ---- Configuration changes
 
 
 @replannable
-def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: str, *effects: Consequence) -> Plan:
+def plan_deploy_config(
+    state: BalancerState, new_config: bytes, title: str, cluster: str, *effects: Consequence
+) -> Plan:
     """Plan the deployment of a configuration to all HAProxy nodes. A warning among the consequences marks the plan as
     disruptive.
 
@@ -76,7 +78,7 @@ def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: st
         InvalidInput: If it is invalid.
     """
     if len(new_config) > MAX_CONFIG_BYTES:
-        raise InvalidInput(_("The configuration is larger than {limit}.").format(limit=size(MAX_CONFIG_BYTES)))
+        raise InvalidInput(_("The configuration is larger than {limit}.").format(limit=format_size(MAX_CONFIG_BYTES)))
     old = _previous_config(state, new_config)
     consequences.require_free_ports(state, old, new_config)
     effects = (
@@ -94,12 +96,12 @@ def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: st
         cluster=cluster,
         steps=steps,
         consequences=tuple(notes),
-        undo=undo,
+        undo_text=undo,
         confirmation_name="",
-        touches=(CONFIG,),
-        seconds=10.0,
+        affected_resources=(CONFIG,),
+        estimated_seconds=10.0,
         icon=ICON,
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -109,7 +111,7 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
         raise PartiallyCreated(
             _("Another configuration is still pending confirmation."), hint=_("Confirm it or roll it back first.")
         )
-    hosts = [host for host in state.usable_hosts if host.text != new or host.stale]
+    hosts = [host for host in state.usable_hosts if host.raw_config != new or host.needs_reload]
     if not hosts:
         raise AlreadyInEffect(_("All HAProxy nodes already run this configuration."))
     if problems := config_errors(new):
@@ -120,22 +122,24 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
         Step(
             _("Check the new configuration"),
             host.node,
-            commands.stage(new, sha256(host.text).hexdigest()),
+            commands.stage_config(new, sha256(host.raw_config).hexdigest()),
             DRIVER,
-            file_change=FileChange("haproxy.cfg", old=host.text, new=new),
+            file_change=FileChange("haproxy.cfg", old=host.raw_config, new=new),
         )
         for host in hosts
     ]
     load_steps = [
         Step(
-            _("Load it, pending confirmation"),
+            _("Load the new configuration, pending confirmation"),
             host.node,
-            commands.apply(title, CONFIRM_SECONDS),
+            commands.apply_staged_config(title, CONFIRM_SECONDS),
             DRIVER,
             risk=risk,
             undo_text=_("Undo: restore the old configuration"),
-            undo=commands.undo(),
-            follow="" if host is hosts[-1] else "serves",  # Watch that it still serves clients before the next node.
+            undo_command=commands.revert_config_if_pending(),
+            background_task=""
+            if host is hosts[-1]
+            else "serves",  # Watch that it still serves clients before the next node.
             postconditions=(postconditions.runs_configuration(host.node, new),),
             undo_postconditions=(postconditions.config_is_rolled_back(host.node, running=False),),
         )
@@ -145,9 +149,9 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
 
 
 def _require_applicable(host: HaproxyNode, new: bytes) -> None:
-    if additional_files(new) != additional_files(host.text):
+    if additional_files(new) != additional_files(host.raw_config):
         text = _("HAProxy on {node} loads different files: {files}.").format(
-            node=host.node, files=summarize_names(host.files)
+            node=host.node, files=summarize_names(host.config_files)
         )
         raise InvalidInput(text, hint=_("The “.file” lines must name every file except the first."))
     if not re.search(rb"\blevel\s+admin\b", new):
@@ -155,20 +159,21 @@ def _require_applicable(host: HaproxyNode, new: bytes) -> None:
 
 
 def require_admin_socket(host: HaproxyNode) -> None:
-    if host.read_only:
+    if host.lacks_admin_socket:
         text = _("HAProxy on {node} is read-only: its stats socket lacks “level admin”.")
         hint = _("Add “level admin” to its “stats socket” line, for example by editing the configuration here.")
         raise InvalidInput(text.format(node=host.node), hint=hint)
 
 
 def _previous_config(state: BalancerState, new: bytes) -> bytes:
-    return next((host.text for host in state.usable_hosts if host.text != new), new)
+    return next((host.raw_config for host in state.usable_hosts if host.raw_config != new), new)
 
 
 def _bind_warnings(state: BalancerState, new: bytes) -> Iterator[Consequence]:
     """Warn of binds that are removed, and of new ones whose address no node has."""
     old, current = (
-        {bind for balancer in balancers(raw) for bind in balancer.binds} for raw in (_previous_config(state, new), new)
+        {bind for balancer in parse_balancers(raw) for bind in balancer.binds}
+        for raw in (_previous_config(state, new), new)
     )
     wildcard_ports = {bind.rpartition(":")[2] for bind in current if bind.rpartition(":")[0] in ("", "*", "0.0.0.0")}
     if removed := ", ".join(sorted(bind for bind in old - current if bind.rpartition(":")[2] not in wildcard_ports)):
@@ -180,10 +185,13 @@ def _bind_warnings(state: BalancerState, new: bytes) -> Iterator[Consequence]:
 def _config_consequences(state: BalancerState, new: bytes) -> Iterator[Consequence]:
     yield from consequences.describe_changed_lines(_previous_config(state, new), new)
     text = _(
-        "Unless you confirm it in time, each HAProxy node rolls back to the old one, even if the application is closed."
+        "Unless you confirm in time, each HAProxy node rolls back to the old configuration, even if the application "
+        "is closed."
     )
     yield Consequence(
-        INFO, _("The new configuration must be confirmed within {time}").format(time=duration(CONFIRM_SECONDS)), text
+        INFO,
+        _("The new configuration must be confirmed within {time}").format(time=format_duration(CONFIRM_SECONDS)),
+        text,
     )
     text = _(
         "Active connections continue until they close. Idle connections may be closed; their clients then reconnect."
@@ -191,7 +199,9 @@ def _config_consequences(state: BalancerState, new: bytes) -> Iterator[Consequen
     yield Consequence(Severity.OK, _("HAProxy is reloaded, not restarted"), text)
     if stopped := ", ".join(host.node for host in state.usable_hosts if not host.running):
         yield Consequence(
-            INFO, _("HAProxy is started on {nodes}").format(nodes=stopped), _("It is not running there at the moment.")
+            INFO,
+            _("HAProxy is started on {nodes}").format(nodes=stopped),
+            _("HAProxy is not running there at the moment."),
         )
     for host in state.hosts:
         if host not in state.usable_hosts:
@@ -206,11 +216,11 @@ def plan_create(
     """Plan a new load balancer.
 
     `certificates` holds the expiry dates of the spec's certificate on the nodes, as in `plan_change` and
-    `plan_replace`.
+    `plan_replace_config`.
     """
-    raw = common_config(state)
+    raw = require_common_config(state)
     name = spec.name
-    if any(balancer.name == name for balancer in balancers(raw)):
+    if any(balancer.name == name for balancer in parse_balancers(raw)):
         error_class = (
             AlreadyInEffect if replace(edits.read_spec(raw, name), redispatch=spec.redispatch) == spec else NameTaken
         )
@@ -221,10 +231,10 @@ def plan_create(
         note = Consequence(
             WARN,
             _("Load balancer {balancer} has no available server").format(balancer=name),
-            _("Its clients get an error."),
+            _("Clients of this load balancer get an error."),
         )
     title = _("Create load balancer {name}").format(name=name)
-    return plan_config(state, edits.create(raw, spec), title, cluster, note, *expiry_warnings(certificates))
+    return plan_deploy_config(state, edits.create(raw, spec), title, cluster, note, *expiry_warnings(certificates))
 
 
 @replannable
@@ -232,23 +242,25 @@ def plan_change(
     state: BalancerState, name: str, spec: BalancerSpec, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
     current = require_balancer(state, name)
-    new = edits.change(common_config(state), name, spec)
+    new = edits.change(require_common_config(state), name, spec)
     notes = _open_connections_note(current.sessions) if {*current.binds} - {*spec.binds} else ()
-    return plan_config(
+    return plan_deploy_config(
         state, new, _("Change load balancer {name}").format(name=name), cluster, *notes, *expiry_warnings(certificates)
     )
 
 
 @replannable
-def plan_replace(
+def plan_replace_config(
     state: BalancerState, old: bytes, new: bytes, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
     """Plan the replacement of the whole configuration. `old` is the text that the edit started from."""
-    if common_config(state) != old:
+    if require_common_config(state) != old:
         text = _("Someone else has changed haproxy.cfg in the meantime.")
         raise InvalidInput(text, hint=_("Review the file, then plan the change again."))
-    remaining_servers = {(balancer.name, server.name) for balancer in balancers(new) for server in balancer.servers}
-    names = {balancer.name for balancer in balancers(new)}
+    remaining_servers = {
+        (balancer.name, server.name) for balancer in parse_balancers(new) for server in balancer.servers
+    }
+    names = {balancer.name for balancer in parse_balancers(new)}
     removed = [
         (balancer, server)
         for balancer in state.balancers
@@ -258,29 +270,29 @@ def plan_replace(
     title = _("The whole configuration is replaced")
     unchecked = Consequence(WARN, title, _("HAProxy checks that it is valid, but not that it does what you intend."))
     notes = (unchecked, *last_server_warnings(removed), *expiry_warnings(certificates))
-    return plan_config(state, new, _("Edit the HAProxy configuration"), cluster, *notes)
+    return plan_deploy_config(state, new, _("Edit the HAProxy configuration"), cluster, *notes)
 
 
 @replannable
 def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     current = require_balancer(state, name)
-    if state.follow_settings(name):
+    if state.service_follower_settings(name):
         text = _("{balancer} follows a service. Stop following it first.")
         raise InvalidInput(text.format(balancer=name))
-    new = edits.delete(common_config(state), name)
+    new = edits.delete(require_common_config(state), name)
     fallback = Consequence(
-        WARN, _("Requests for {path} go to {other} instead").format(path=current.path, other=current.frontend)
+        WARN, _("Requests for {path} go to {other} instead").format(path=current.paths_text, other=current.frontend)
     )
     notes = *([fallback] if current.path else []), *_open_connections_note(current.sessions)
-    return plan_config(state, new, _("Delete load balancer {name}").format(name=name), cluster, *notes)
+    return plan_deploy_config(state, new, _("Delete load balancer {name}").format(name=name), cluster, *notes)
 
 
 @replannable
 def plan_add_server(state: BalancerState, balancer: str, server: ServerSpec, cluster: str) -> Plan:
-    new = edits.add_server(common_config(state), balancer, server)
+    new = edits.add_server(require_common_config(state), balancer, server)
     title = _("Add {server} to {balancer}").format(server=server.name, balancer=balancer)
     note = _("{server} gets a share of the clients as soon as it responds").format(server=server.name)
-    return plan_config(state, new, title, cluster, Consequence(INFO, note))
+    return plan_deploy_config(state, new, title, cluster, Consequence(INFO, note))
 
 
 @replannable
@@ -293,7 +305,7 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
         raise NotFound(_("{node} is not a node of this cluster.").format(node=name), field="node")
     if any(server.node == name and not server.is_discovered for server in require_balancer(state, balancer).servers):
         raise AlreadyInEffect(_("{node} is already a server of {balancer}.").format(balancer=balancer, node=name))
-    others = edits.read_spec(common_config(state), balancer).servers
+    others = edits.read_spec(require_common_config(state), balancer).servers
     ports = {other.address.rpartition(":")[2] for other in others}
     if len(ports) != 1:
         message = _("The port cannot be derived from the servers of {balancer}: use “Edit…”.")
@@ -306,11 +318,11 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
 @replannable
 def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster: str) -> Plan:
     parent, current = require_server(state, balancer, server)
-    if current.is_discovered and state.follow_settings(balancer):
-        raise InvalidInput(_("This server is an instance of a service. Deregister that instance instead."))
-    new = edits.remove_server(common_config(state), balancer, server)
+    if current.is_discovered and state.service_follower_settings(balancer):
+        raise InvalidInput(_("This server was added by service discovery. Deregister the service instance instead."))
+    new = edits.remove_server(require_common_config(state), balancer, server)
     title = _("Remove {server} from {balancer}").format(server=server, balancer=balancer)
-    return plan_config(
+    return plan_deploy_config(
         state,
         new,
         title,
@@ -323,29 +335,31 @@ def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster
 @replannable
 def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     """Plan copying the configuration of one node to all nodes. A manually edited file is loaded as well."""
-    text = next((host.text for host in state.usable_hosts if host.node == source), None)
+    text = next((host.raw_config for host in state.usable_hosts if host.node == source), None)
     if text is None:
         raise NotFound(_("{node} is not an available HAProxy node.").format(node=source), field="node")
-    others = ", ".join(host.node for host in state.usable_hosts if host.text != text)
+    others = ", ".join(host.node for host in state.usable_hosts if host.raw_config != text)
     overwritten = Consequence(
         WARN,
         _("Changes that exist only on {nodes} are overwritten").format(nodes=others),
-        _("They remain in the configuration history."),
+        _("The overwritten versions remain in the configuration history."),
     )
     title = _("Copy the configuration of {node} to all HAProxy nodes").format(node=source)
-    return plan_config(state, text, title, cluster, *([overwritten] if others else []))
+    return plan_deploy_config(state, text, title, cluster, *([overwritten] if others else []))
 
 
 @replannable
 def plan_confirm(state: BalancerState, cluster: str) -> Plan:
     """Plan the confirmation of the pending configuration."""
     title = _("Confirm the new configuration")
-    steps = [confirm_step(title, host.node, host.text) for host in state.usable_hosts if host.pending_config]
+    steps = [confirm_step(title, host.node, host.raw_config) for host in state.usable_hosts if host.pending_config]
     return _end_pending_plan(state, cluster, title, tuple(steps))
 
 
 def confirm_step(title: str, node: str, text: bytes) -> Step:
-    return Step(title, node, commands.confirm(), DRIVER).verified_by(postconditions.config_is_confirmed(node, text))
+    return Step(title, node, commands.confirm_config(), DRIVER).with_postconditions(
+        postconditions.config_is_confirmed(node, text)
+    )
 
 
 @replannable
@@ -353,7 +367,7 @@ def plan_revert(state: BalancerState, cluster: str) -> Plan:
     """Plan an immediate rollback of the pending configuration."""
     title = _("Roll back to the old configuration")
     steps = [
-        Step(title, host.node, commands.revert(), DRIVER).verified_by(
+        Step(title, host.node, commands.revert_config(), DRIVER).with_postconditions(
             postconditions.config_is_rolled_back(host.node, running=True)
         )
         for host in state.usable_hosts
@@ -367,7 +381,7 @@ def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tup
     if not pending:
         raise AlreadyInEffect(_("No configuration is pending confirmation."))
     note = Consequence(INFO, _("Pending change: {change}").format(change=", ".join(dict.fromkeys(pending.values()))))
-    return Plan(title, cluster, steps, (note,), touches=(CONFIG,), seconds=2.0, icon=ICON)
+    return Plan(title, cluster, steps, (note,), affected_resources=(CONFIG,), estimated_seconds=2.0, icon=ICON)
 
 
 # ---- Runtime changes to servers
@@ -408,16 +422,16 @@ def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, c
     warnings = tuple(last_server_warnings([(parent, current)])) if weight == 0 else ()
     steps = []
     for host in state.usable_hosts:
-        before = 0 if host.node in current.zero_weight_on else current.weight
+        before = 0 if host.node in current.zero_weight_hosts else current.weight
         if not host.running or before == weight:
             continue
         require_admin_socket(host)
         command = commands.send_to_socket(f"set server {path} weight {weight}")
         step = Step(title, host.node, command, DRIVER, risk=Risk.CAUTION if warnings else Risk.SAFE)
         if before is not None:
-            step = replace(step, undo=commands.send_to_socket(f"set server {path} weight {before}"))
-            step = step.verified_by(undo=[postconditions.weight_is(host.node, path, before)])
-        steps.append(step.verified_by(postconditions.weight_is(host.node, path, weight)))
+            step = replace(step, undo_command=commands.send_to_socket(f"set server {path} weight {before}"))
+            step = step.with_postconditions(after_undo=[postconditions.weight_is(host.node, path, before)])
+        steps.append(step.with_postconditions(postconditions.weight_is(host.node, path, weight)))
     return _runtime_plan(state, title, cluster, tuple(steps), *warnings, _runtime_change_note())
 
 
@@ -428,18 +442,17 @@ def _runtime_plan(
         raise InvalidInput(_("HAProxy is not running on any node."), hint=_("Start HAProxy first."))
     if not steps:
         raise AlreadyInEffect(_("Already in effect: {plan}.").format(plan=title))
-    touches = (resource_path(DRIVER, "servers"),)
     undo = _("Change the setting back.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=steps,
         consequences=effects,
-        undo=undo,
-        touches=touches,
-        seconds=1.0,
+        undo_text=undo,
+        affected_resources=(resource_path(DRIVER, "servers"),),
+        estimated_seconds=1.0,
         icon=ICON,
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -461,10 +474,17 @@ def server_steps(
         require_admin_socket(host)
         after = dict.fromkeys(before, target_state)
         step = Step(
-            title=title, node=host.node, command=_set_states(after), driver=DRIVER, risk=risk, undo=_set_states(before)
+            title=title,
+            node=host.node,
+            command=_set_states(after),
+            driver=DRIVER,
+            risk=risk,
+            undo_command=_set_states(before),
         )
         undo_condition = postconditions.server_states_are(host.node, before)
-        steps.append(step.verified_by(postconditions.server_states_are(host.node, after), undo=[undo_condition]))
+        steps.append(
+            step.with_postconditions(postconditions.server_states_are(host.node, after), after_undo=[undo_condition])
+        )
     return tuple(steps)
 
 
@@ -489,7 +509,7 @@ def server_consequences(servers: BalancerServers, target_state: AdminState) -> I
         ),
         AdminState.READY: (
             _("The server gets clients of {names} again"),
-            _("If it is down, it gets them as soon as a health check succeeds."),
+            _("If the server is down, it gets clients as soon as a health check succeeds."),
         ),
     }[target_state]
     if target_state is not AdminState.READY:
@@ -502,7 +522,8 @@ def server_consequences(servers: BalancerServers, target_state: AdminState) -> I
 
 def _runtime_change_note() -> Consequence:
     text = _(
-        "It is not written to the configuration file. Configuration changes made with this application preserve it."
+        "The runtime change is not written to the configuration file. "
+        "Configuration changes made with this application preserve it."
     )
     return Consequence(INFO, _("This runtime change is lost when HAProxy restarts or is reloaded manually"), text)
 
@@ -512,7 +533,7 @@ def _open_connections_note(sessions: int) -> Iterator[Consequence]:
         "{n} open connection continues until it closes", "{n} open connections continue until they close", sessions
     )
     if sessions:
-        yield Consequence(INFO, text.format(n=count(sessions)))
+        yield Consequence(INFO, text.format(n=format_count(sessions)))
 
 
 def last_server_warnings(servers: BalancerServers) -> Iterator[Consequence]:

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystems.balancer.commands import checksum
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
-from nasclustergui.subsystems.balancer.following.health import follower_fault
+from nasclustergui.subsystems.balancer.following.health import follower_error_text
 from nasclustergui.subsystems.balancer.listeners import canonical_ip
 from nasclustergui.subsystems.balancer.model import AdminState, BackendServer, BalancerState, HaproxyNode, ServerStatus
 from nasclustergui.subsystems.balancer.overridden_servers import overridden_servers, state_file_advice
@@ -44,7 +44,7 @@ def config_is_rolled_back(node: str, *, running: bool) -> Postcondition:
     return _condition(description, "trial_reverted" if running else "trial_ended", [node])
 
 
-def haproxy_runs(node: str, *, running: bool) -> Postcondition:
+def haproxy_state_is(node: str, *, running: bool) -> Postcondition:
     description = _("HAProxy is running on {node}") if running else _("HAProxy is stopped on {node}")
     return _condition(description.format(node=node), "running" if running else "stopped", [node])
 
@@ -61,7 +61,7 @@ def weight_is(node: str, server: str, weight: int) -> Postcondition:
     return _condition(description, "weight", [node], server=server, weight=str(weight))
 
 
-def follower_is_in_step(node: str, balancer: str) -> Postcondition:
+def servers_match_service(node: str, balancer: str) -> Postcondition:
     description = _("The servers of {balancer} on {node} match the service").format(node=node, balancer=balancer)
     return replace(_condition(description, "follower_in_step", [node], balancer=balancer), timeout=FOLLOWER_TIMEOUT)
 
@@ -98,7 +98,7 @@ def _verify_running(state: BalancerState, _args: Arguments) -> str:
         return host.error
     if not host.running:
         return _("HAProxy is not running on {node}.").format(node=host.node)
-    if host.stale:
+    if host.needs_reload:
         return _("HAProxy on {node} has not loaded its files since they were changed.").format(node=host.node)
     return ""
 
@@ -109,10 +109,10 @@ def _verify_stopped(state: BalancerState, _args: Arguments) -> str:
 
 
 def _text_mismatch(host: HaproxyNode, args: Arguments) -> str:
-    if args.get("checksum") in (None, checksum(host.text)):
+    if args.get("checksum") in (None, checksum(host.raw_config)):
         return ""
     text = _("HAProxy on {node} uses {files}, whose contents differ.")
-    return host.error or host.rollback_message or text.format(node=host.node, files=summarize_names(host.files))
+    return host.error or host.rollback_message or text.format(node=host.node, files=summarize_names(host.config_files))
 
 
 def _verify_configuration(state: BalancerState, args: Arguments) -> str:
@@ -123,9 +123,9 @@ def _verify_configuration(state: BalancerState, args: Arguments) -> str:
         return _("The running HAProxy on {node} has not loaded {names}.").format(
             node=host.node, names=summarize_names(missing)
         )
-    for name, server in overridden_servers(state, host.text):
+    for name, server in overridden_servers(state, host.raw_config):
         text = _("HAProxy on {node} connects to {server} at {running} instead of {configured}.")
-        text = text.format(node=host.node, server=name, running=server.resolved, configured=server.address)
+        text = text.format(node=host.node, server=name, running=server.resolved_address, configured=server.address)
         return join_sentences(text, state_file_advice())
     return ""
 
@@ -135,8 +135,12 @@ def _not_loaded(state: BalancerState, host: HaproxyNode) -> list[str]:
     servers = _loaded_servers(state)
     listed = {frontend.name for frontend in state.frontends if frontend.status}
     missing = []
-    for section in HaproxyConfig(host.text).sections_of("frontend", "listen", "backend"):
-        if section.header.if_depth or "$" in section.name or any(line.words == ("disabled",) for line in section.lines):
+    for section in HaproxyConfig(host.raw_config).sections_of("frontend", "listen", "backend"):
+        if (
+            section.header.if_depth
+            or "$" in section.name
+            or any(line.words == ("disabled",) for line in section.effective_lines)
+        ):
             continue
         if section.binds and section.name not in listed:
             missing.append(section.name)
@@ -204,7 +208,9 @@ def _verify_keepalived(state: BalancerState, args: Arguments) -> str:
     if text_checksum(state.keepalived_configs[node]) != args["checksum"]:
         return _("keepalived on {node} uses a different configuration.").format(node=node)
     for address in state.virtual_ips:
-        if args["ip"] in address.ips and any(router.mismatched or not router.state for router in address.routers):
+        if args["ip"] in address.ips and any(
+            router.has_config_mismatch or not router.state for router in address.routers
+        ):
             return _("keepalived on {node} does not run {name} as configured.").format(node=node, name=address.name)
     return ""
 
@@ -240,12 +246,12 @@ def _verify_released(state: BalancerState, args: Arguments) -> str:
 
 def _verify_follower_in_step(state: BalancerState, args: Arguments) -> str:
     (host,) = state.hosts
-    return host.error or follower_fault(host.follower(args["balancer"]))
+    return host.error or follower_error_text(host.service_follower(args["balancer"]))
 
 
 def _verify_follower_removed(state: BalancerState, args: Arguments) -> str:
     (host,) = state.hosts
-    return _("The follower is still installed.") if host.follower(args["balancer"]) else host.error
+    return _("The backend sync agent is still installed.") if host.service_follower(args["balancer"]) else host.error
 
 
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.

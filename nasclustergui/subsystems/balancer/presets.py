@@ -9,7 +9,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.balancer.listeners import (
     configured_listeners,
     first_overlap,
-    foreign_listeners,
+    non_haproxy_listeners,
     parse_listener,
 )
 from nasclustergui.subsystems.balancer.model import BalancerState
@@ -56,9 +56,9 @@ def preset(
 
 
 def _free_port(state: BalancerState, address: str, preferred: int) -> int:
-    foreign = foreign_listeners(state)
+    foreign = non_haproxy_listeners(state)
     haproxy_listeners = [
-        listener for host in state.usable_hosts for listener in configured_listeners(host.text, host.variables)
+        listener for host in state.usable_hosts for listener in configured_listeners(host.raw_config, host.variables)
     ]
     candidates: list[int] = [preferred, *range(preferred + 10_000, preferred + 10_100)]
     for port in candidates:
@@ -98,7 +98,7 @@ def _limitations(kind: str) -> tuple[str, ...]:
             _("Users who are logged in on a node that fails may have to log in again on another one."),
         ),
         "api": (
-            _("It shares the address of web-ui, which must be created first."),
+            _("The API shares the address of the load balancer “web-ui”, which must be created first."),
             _("A request that is in progress when a node fails is not retried; the caller has to repeat it."),
         ),
         "smb": (
@@ -115,7 +115,7 @@ def _limitations(kind: str) -> tuple[str, ...]:
             _("Only NFS 4 is supported: version 3 needs additional ports."),
             _("When a node fails, its clients continue on another one, which does not have their locks."),
             _("The kernel NFS server rejects the load balancer unless its exports have the “insecure” option."),
-            _("Exports of the Shares page cannot be mounted through a load balancer."),
+            _("NFS exports created on the Shares page cannot be mounted through a load balancer."),
             address_note,
         ),
     }[kind]

@@ -6,12 +6,12 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import LinesEdit
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
-class BalancerProfileForm(ProfilePart):
+class BalancerProfileForm(ProfileFormSection):
     """Edits the list of HAProxy nodes in a cluster profile."""
 
     def __init__(self) -> None:

@@ -10,14 +10,14 @@ from typing import NamedTuple
 
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.balancer.document import ConfigLine, ConfigSection, HaproxyConfig, last_value
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, Frontend
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
 
 PATH_TESTS = ("path", "path_beg", "path_dir")
 MAX_TEMPLATE_SERVERS = 20_000  # total for all `server-template` lines
-REDIRECTS = ("http-request redirect scheme https", "redirect scheme https")
+HTTPS_REDIRECT_DIRECTIVES = ("http-request redirect scheme https", "redirect scheme https")
 
 
 class ConfiguredServer(NamedTuple):
@@ -26,7 +26,7 @@ class ConfiguredServer(NamedTuple):
     name: str
     address: str
     line: ConfigLine
-    check: bool = False  # Whether it has a health check.
+    has_health_check: bool = False
     backup: bool = False
     weight: int | None = None
 
@@ -38,6 +38,7 @@ class BackendRoute(NamedTuple):
         line: The rule's line; None if it is inherited.
         path: The path prefix that it matches; "" for all requests.
         default: Whether it is the `default_backend`.
+        other_paths: Further prefixes that it matches, such as "/b" for `path_beg /a /b`.
     """
 
     frontend: ConfigSection
@@ -45,10 +46,15 @@ class BackendRoute(NamedTuple):
     line: ConfigLine | None
     path: str = ""
     default: bool = False
+    other_paths: tuple[str, ...] = ()
+
+    @property
+    def paths(self) -> tuple[str, ...]:
+        return (self.path, *self.other_paths)
 
 
 @lru_cache(16)
-def balancers(raw: bytes) -> tuple[Balancer, ...]:
+def parse_balancers(raw: bytes) -> tuple[Balancer, ...]:
     """Return every `listen` and `backend`, as HAProxy's statistics list them.
 
     Raise InvalidInput if a limit is exceeded.
@@ -64,7 +70,7 @@ def balancers(raw: bytes) -> tuple[Balancer, ...]:
 
 
 @lru_cache(16)
-def frontends(raw: bytes) -> tuple[Frontend, ...]:
+def parse_frontends(raw: bytes) -> tuple[Frontend, ...]:
     """Return every `frontend` and `listen`."""
     sections = HaproxyConfig(raw).sections_of("frontend", "listen")
     return tuple(Frontend(section.name, section.binds, section.setting("mode") or "tcp") for section in sections)
@@ -73,11 +79,15 @@ def frontends(raw: bytes) -> tuple[Frontend, ...]:
 def _build_balancer(section: ConfigSection, incoming: Sequence[BackendRoute]) -> Balancer:
     incoming = incoming if section.kind == "backend" else ()
     frontends = [section] if section.kind == "listen" else list(dict.fromkeys(route.frontend for route in incoming))
+    paths: list[str] = []
+    if all(route.path for route in incoming):
+        paths = list(dict.fromkeys(path for route in incoming for path in route.paths))
     return Balancer(
         name=section.name,
         frontend=frontends[0].name if frontends else "",
         binds=tuple(bind for frontend in frontends for bind in frontend.binds),
-        path=incoming[0].path if incoming and all(route.path for route in incoming) else "",
+        path=paths[0] if paths else "",
+        other_paths=tuple(paths[1:]),
         mode=section.setting("mode") or "tcp",
         balance=section.setting("balance"),
         servers=tuple(
@@ -109,7 +119,7 @@ def configured_servers(section: ConfigSection) -> tuple[ConfiguredServer, ...]:
 def _server_defaults(defaults: ConfigSection) -> ConfiguredServer:
     return _with_options(
         ConfiguredServer("", address="", line=defaults.header),
-        [word for line in defaults.lines for word in _defaults_in(line)],
+        [word for line in defaults.effective_lines for word in _defaults_in(line)],
     )
 
 
@@ -145,7 +155,7 @@ def _check_template_limit(lines: Iterable[ConfigLine]) -> None:
             text = _(
                 "Line {line} of the HAProxy configuration: the server templates expand to more than {limit} servers."
             )
-            raise InvalidInput(text.format(line=line.line_index + 1, limit=count(MAX_TEMPLATE_SERVERS)))
+            raise InvalidInput(text.format(line=line.line_index + 1, limit=format_count(MAX_TEMPLATE_SERVERS)))
 
 
 def _with_options(server: ConfiguredServer, options: Sequence[str]) -> ConfiguredServer:
@@ -154,7 +164,7 @@ def _with_options(server: ConfiguredServer, options: Sequence[str]) -> Configure
     words = [word for before, word in zip(("", *options), options, strict=False) if before != "cookie"]
     weights = [after for word, after in pairwise(words) if word == "weight" and after.isdecimal() and len(after) < 9]
     return server._replace(
-        check=_flag_value(words, "check", server.check),
+        has_health_check=_flag_value(words, "check", server.has_health_check),
         backup=_flag_value(words, "backup", server.backup),
         weight=int(weights[-1]) if weights else server.weight,
     )
@@ -180,26 +190,37 @@ def _frontend_routes(frontend: ConfigSection) -> Iterator[BackendRoute]:
         acl_paths["".join(line.words[1:2])] += _tested_paths(line.words[2:])
     for line in frontend.own_directives("use_backend"):
         if len(line.words) > 1:
-            yield BackendRoute(frontend, line.words[1], line, _required_prefix(line.words[2:], acl_paths))
+            path, *other_paths = _matched_prefixes(line.words[2:], acl_paths) or [""]
+            yield BackendRoute(frontend, line.words[1], line, path, other_paths=tuple(other_paths))
     if default := frontend.setting("default_backend"):
         yield BackendRoute(
             frontend, default.split()[0], next(reversed(frontend.own_directives("default_backend")), None), default=True
         )
 
 
-def _required_prefix(condition: Sequence[str], acl_paths: Mapping[str, list[str]]) -> str:
-    """Return the path prefix that a condition requires; "" if any path can match."""
+def _matched_prefixes(condition: Sequence[str], acl_paths: Mapping[str, list[str]]) -> list[str]:
+    """Return the path prefixes that a condition matches, beginning with the shortest.
+
+    The list is empty if any path can match, or if the condition's alternatives have no prefix in common.
+    """
     if "".join(condition[:1]) != "if":
-        return ""
+        return []
     alternatives = " ".join(condition[1:]).replace(" or ", " || ").split(" || ")
-    paths = [min(_condition_paths(alternative.split(), acl_paths), key=len, default="") for alternative in alternatives]
-    shortest = min(paths, key=len)
-    return shortest if all(path.startswith(shortest) for path in paths) else ""
+    path_lists = [_condition_paths(alternative.split(), acl_paths) for alternative in alternatives]
+    shortest = _shortest(map(_shortest, path_lists))
+    if not shortest or not all(_shortest(paths).startswith(shortest) for paths in path_lists):
+        return []
+    others = (path for paths in path_lists for path in paths if not f"{path}/".startswith(f"{shortest}/"))
+    return [shortest, *others]
+
+
+def _shortest(paths: Iterable[str]) -> str:
+    return min(paths, key=len, default="")
 
 
 def _condition_paths(tests: Sequence[str], acl_paths: Mapping[str, list[str]]) -> list[str]:
-    """Return the paths that the named and inline ACLs test, ignoring negated ones."""
-    paths: list[str] = []
+    """Return the paths of the named or inline ACL that tests the shortest one, ignoring negated ACLs."""
+    path_lists: list[list[str]] = []
     is_negated = False
     words = iter(tests)
     for word in words:
@@ -211,10 +232,10 @@ def _condition_paths(tests: Sequence[str], acl_paths: Mapping[str, list[str]]) -
             tested = _tested_paths(list(takewhile(lambda inner: inner != "}", words)))
         else:
             tested = acl_paths.get(name, [])
-        if not is_negated:
-            paths += tested
+        if tested and not is_negated:
+            path_lists.append(tested)
         is_negated = False
-    return paths
+    return min(path_lists, key=lambda paths: len(_shortest(paths)), default=[])
 
 
 def _tested_paths(test: Sequence[str]) -> list[str]:
@@ -255,7 +276,7 @@ def read_spec(raw: bytes, name: str) -> BalancerSpec:
         certificate=next(
             (line.word_after("crt") for line in own_lines if line.starts_with("bind") and line.word_after("crt")), ""
         ),
-        redirect=any(line.starts_with(*REDIRECTS) for line in own_lines),
+        redirect=any(line.starts_with(*HTTPS_REDIRECT_DIRECTIVES) for line in own_lines),
         redispatch=bool(backend.own_directives("option redispatch")),
         sticky="source" if sticky_by_source else sticky_by_cookie,
         timeouts=tuple(
@@ -298,21 +319,21 @@ def comment_start(document: HaproxyConfig, section: ConfigSection) -> int:
     return index if index and not document.lines[index - 1].text.strip() else section.header.line_index
 
 
-def checks_by_default(section: ConfigSection) -> bool:
+def has_default_health_check(section: ConfigSection) -> bool:
     """Return whether `default-server` enables health checks for the section's servers."""
-    return _flag_value([word for line in section.lines for word in _defaults_in(line)], "check")
+    return _flag_value([word for line in section.effective_lines for word in _defaults_in(line)], "check")
 
 
 def _health_check(backend: ConfigSection) -> str:
     servers = configured_servers(backend)
-    if not any(server.check for server in servers) and (
-        servers or not (checks_by_default(backend) or any(map(is_check_directive, backend.body)))
+    if not any(server.has_health_check for server in servers) and (
+        servers or not (has_default_health_check(backend) or any(map(is_check_directive, backend.body)))
     ):
         return ""
-    kinds = [line for line in backend.lines if is_check_directive(line) and line.words[0] == "option"]
+    kinds = [line for line in backend.effective_lines if is_check_directive(line) and line.words[0] == "option"]
     if not kinds or kinds[-1].words[1] != "httpchk":
         return "tcp"
-    send_lines = [line for line in backend.lines if line.starts_with("http-check send")]
+    send_lines = [line for line in backend.effective_lines if line.starts_with("http-check send")]
     return next((word for line in (*send_lines[-1:], kinds[-1]) for word in line.words if word[:1] == "/"), "/")
 
 

@@ -7,7 +7,7 @@ from functools import partial
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import commands, nonlocal_bind, vrrp_nodes
@@ -16,8 +16,8 @@ from nasclustergui.subsystems.balancer.impact import impact, serving_by_host
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, ServerStatus, VirtualIp
 from nasclustergui.subsystems.balancer.plans import plan_copy_config
-from nasclustergui.subsystems.balancer.proxies import balancers
-from nasclustergui.subsystems.balancer.vrrp_agreement import disagreements
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
+from nasclustergui.subsystems.balancer.vrrp_agreement import peer_config_mismatches
 from nasclustergui.subsystems.balancer.vrrp_source import with_config_id
 
 MAX_PROBES = 5  # servers without a health check that are probed per load balancer
@@ -25,11 +25,11 @@ MAX_PROBES = 5  # servers without a health check that are probed per load balanc
 
 def check_reboot(
     state: BalancerState, manager: BalancerManager, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield what only fresh queries reveal: whether the other nodes can take over, and these would start again."""
     scenario = FailureScenario(nodes)
     already_reported = {effect.title for effect in impact(state, scenario)}
-    fresh = manager.read_hosts(job, fresh=True)
+    fresh = manager.read_hosts(job, refresh_vrrp=True)
     yield from (
         effect
         for effect in impact(fresh, scenario)
@@ -43,7 +43,9 @@ def check_reboot(
             yield from _keepalived_at_boot(fresh, host.node, cluster, job)
 
 
-def _unchecked_servers(state: BalancerState, cluster: Cluster, nodes: frozenset[str], job: Job) -> Iterator[Effect]:
+def _unchecked_servers(
+    state: BalancerState, cluster: Cluster, nodes: frozenset[str], job: Job
+) -> Iterator[FailureEffect]:
     """Probe the remaining servers if none of them has a health check, since nothing else shows that they are alive."""
     for balancer in state.balancers:
         if not any(server.node in nodes for server in balancer.serving_servers):
@@ -53,34 +55,36 @@ def _unchecked_servers(state: BalancerState, cluster: Cluster, nodes: frozenset[
         remaining = [server for server in servers_by_host.get(host, ()) if server.node not in nodes]
         if not remaining or any(server.status_on(host) is not ServerStatus.UNCHECKED for server in remaining):
             continue
-        addresses = [server.resolved for server in remaining[:MAX_PROBES]]
+        addresses = [server.resolved_address for server in remaining[:MAX_PROBES]]
         if not all(address.rpartition(":")[2].strip("0").isdecimal() for address in addresses):
             continue  # a socket, or a server that uses the client's port
-        if not cluster.nodes[host].run(commands.probe(*addresses), job).stdout.strip():
+        if not cluster.nodes[host].run(commands.probe_servers(*addresses), job).stdout.strip():
             title = _("{balancer} would lose its last server").format(balancer=balancer.name)
             text = _("The other servers have no health check and do not accept connections: {addresses}.").format(
                 addresses=summarize_names(addresses)
             )
-            yield Effect(Harm.OUTAGE, title, text, _("Start the service on another backend server first."))
+            yield FailureEffect(Harm.OUTAGE, title, text, _("Start the service on another backend server first."))
 
 
-def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, job: Job) -> Iterator[Effect]:
+def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, job: Job) -> Iterator[FailureEffect]:
     if not host.running:
         return
-    result = cluster.nodes[host.node].run(commands.check_boot(), job)
+    result = cluster.nodes[host.node].run(commands.check_boot_config(), job)
     if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("HAProxy would not start on {node} after the reboot").format(node=host.node)
-        text = _("It rejects the configuration on disk: {reason}").format(reason=commands.first_alert(result.stderr))
+        text = _("HAProxy rejects the configuration on disk: {reason}").format(
+            reason=commands.first_alert(result.stderr)
+        )
         yield _bad_configuration(state, host, cluster, title, text=text)
     elif result.status == commands.EXIT_OTHER_FILES:
         title = _("HAProxy would start with a different configuration on {node}").format(node=host.node)
-        text = _("Its systemd unit specifies {files}, but it is running with {running}.")
-        text = text.format(files=result.stderr.strip(), running=summarize_names(host.files))
-        yield Effect(Harm.OUTAGE, title, text, _("First correct the unit, or restart HAProxy and check it."))
+        text = _("The systemd unit specifies {files}, but HAProxy is running with {running}.")
+        text = text.format(files=result.stderr.strip(), running=summarize_names(host.config_files))
+        yield FailureEffect(Harm.OUTAGE, title, text, _("First correct the unit, or restart HAProxy and check it."))
     elif result.status:
         yield _unknown_effect("HAProxy", host.node, result)
-    elif host.stale:
-        on_disk = {balancer.name for balancer in balancers(host.text)}
+    elif host.needs_reload:
+        on_disk = {balancer.name for balancer in parse_balancers(host.raw_config)}
         running = (
             candidate
             for candidate in state.balancers
@@ -95,58 +99,70 @@ def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, 
             )
 
 
-def _bad_configuration(state: BalancerState, host: HaproxyNode, cluster: Cluster, title: str, text: str) -> Effect:
+def _bad_configuration(
+    state: BalancerState, host: HaproxyNode, cluster: Cluster, title: str, text: str
+) -> FailureEffect:
     """Return the effect of a bad configuration.
 
     The remedy, if available, is the configuration that another node runs.
     """
     healthy = (
-        other.node for other in state.usable_hosts if other.running and not other.stale and other.text != host.text
+        other.node
+        for other in state.usable_hosts
+        if other.running and not other.needs_reload and other.raw_config != host.raw_config
     )
     source = next(healthy, "")
     if not source:
-        return Effect(Harm.OUTAGE, title, text, _("Correct the configuration first."))
-    advice = _("Correct it, or run: nasclustergui balancer drift --from {node}").format(node=source)
-    return Effect(
-        Harm.OUTAGE, title, text, advice, remedy=partial(plan_copy_config, state, source, cluster.profile.name)
+        return FailureEffect(Harm.OUTAGE, title, text, _("Correct the configuration first."))
+    advice = _("Correct the configuration, or run: nasclustergui balancer drift --from {node}").format(node=source)
+    return FailureEffect(
+        Harm.OUTAGE,
+        title,
+        text,
+        advice,
+        remedy_plan_factory=partial(plan_copy_config, state, source, cluster.profile.name),
     )
 
 
-def _binds_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, job: Job) -> Iterator[Effect]:
+def _binds_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, job: Job) -> Iterator[FailureEffect]:
     """Check that HAProxy can bind its virtual IPs at boot, when the node does not hold them."""
     ips = nonlocal_bind.bound_virtual_ips(state, host) if host.running else []
-    for setting, ip in {nonlocal_bind.setting_for(ip): ip for ip in ips}.items():
-        if cluster.nodes[host.node].run(nonlocal_bind.is_set_at_boot(setting), job).status:
-            yield Effect(
+    for setting, ip in {nonlocal_bind.sysctl_name_for(ip): ip for ip in ips}.items():
+        if cluster.nodes[host.node].run(nonlocal_bind.boot_setting_check_command(setting), job).status:
+            yield FailureEffect(
                 Harm.OUTAGE,
                 _("HAProxy would not start on {node} after the reboot").format(node=host.node),
-                _("It binds {ip}, but ip_nonlocal_bind is not set at boot.").format(ip=ip),
+                _("HAProxy binds {ip}, but ip_nonlocal_bind is not set at boot.").format(ip=ip),
                 _("Set ip_nonlocal_bind in /etc/sysctl.d first."),
-                remedy=partial(nonlocal_bind.plan_set_at_boot, host.node, setting, cluster.profile.name),
+                remedy_plan_factory=partial(nonlocal_bind.plan_set_at_boot, host.node, setting, cluster.profile.name),
             )
 
 
-def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: Job) -> Iterator[Effect]:
+def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: Job) -> Iterator[FailureEffect]:
     running = [vip for vip in state.virtual_ips if any(router.node == node and router.state for router in vip.routers)]
     if not running:
         return
-    result = cluster.nodes[node].run(vrrp_nodes.check_boot(), job)
+    result = cluster.nodes[node].run(vrrp_nodes.boot_config_check_command(), job)
     advice = _("Correct the configuration first.")
     if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("keepalived would not start properly on {node} after the reboot").format(node=node)
-        text = _("It rejects the configuration on disk: {reason}").format(
+        text = _("HAProxy rejects the configuration on disk: {reason}").format(
             reason=result.stderr.strip().partition("\n")[0]
         )
-        yield Effect(Harm.OUTAGE, title, text, advice)
+        yield FailureEffect(Harm.OUTAGE, title, text, advice)
     elif result.status:
         yield _unknown_effect("keepalived", node, result)
     else:
-        at_boot = {(ip, instance.router_id) for instance in vrrp_nodes.parse_boot(result.stdout) for ip in instance.ips}
+        at_boot = {
+            (ip, instance.router_id)
+            for instance in vrrp_nodes.parse_boot_virtual_ips(result.stdout)
+            for ip in instance.ips
+        }
         if missing := [ip for vip in running for ip in vip.ips if (ip, vip.router_id) not in at_boot]:
             title = _("{node} would not be a standby for {ip} after the reboot").format(
                 node=node, ip=summarize_names(missing)
             )
-            yield Effect(
+            yield FailureEffect(
                 Harm.OUTAGE, title, _("keepalived's configuration on disk differs from the running one."), advice
             )
         config_id, _newline, written = result.stdout.partition("\n")
@@ -155,17 +171,19 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
             yield from _dual_master_effects(state, vip, node, on_disk)
 
 
-def _dual_master_effects(state: BalancerState, vip: VirtualIp, node: str, on_disk: bytes) -> Iterator[Effect]:
-    for other, keywords in disagreements(state, vip, node, on_disk):
+def _dual_master_effects(state: BalancerState, vip: VirtualIp, node: str, on_disk: bytes) -> Iterator[FailureEffect]:
+    for other, keywords in peer_config_mismatches(state, vip, node, on_disk):
         title = _("{node} and {other} could both claim {ip} after the reboot")
         text = _("Their keepalived files differ in: {keywords}.").format(keywords=", ".join(keywords))
         advice = _("Use the same settings on all nodes, then reload keepalived.")
-        yield Effect(Harm.OUTAGE, title.format(node=node, other=other, ip=summarize_names(vip.ips)), text, advice)
+        yield FailureEffect(
+            Harm.OUTAGE, title.format(node=node, other=other, ip=summarize_names(vip.ips)), text, advice
+        )
 
 
-def _unknown_effect(service: str, node: str, result: Result) -> Effect:
+def _unknown_effect(service: str, node: str, result: Result) -> FailureEffect:
     title = _("It is unknown whether {service} would start on {node}").format(service=service, node=node)
-    return Effect(Harm.UNKNOWN, title, commands.first_alert(result.stderr))
+    return FailureEffect(Harm.UNKNOWN, title, commands.first_alert(result.stderr))
 
 
 def pending_recovery(
@@ -173,8 +191,8 @@ def pending_recovery(
 ) -> Iterator[str]:
     """Yield what has not come back on the node yet. Anything that was failing before the reboot is left out."""
     if state.host(node) is not None:
-        state = manager.read_hosts(job, fresh=True)
-        if (before is None or before.runs_on(node)) and not state.runs_on(node):
+        state = manager.read_hosts(job, refresh_vrrp=True)
+        if (before is None or before.haproxy_runs_on(node)) and not state.haproxy_runs_on(node):
             yield "HAProxy"
         for ip in sorted(
             _available_vips(before or state, node, configured=before is None) - _available_vips(state, node)

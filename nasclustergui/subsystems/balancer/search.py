@@ -15,7 +15,7 @@ _action = partial(SearchItem, kind=SearchKind.ACTION)
 def search_items(state: BalancerState) -> Iterator[SearchItem]:
     yield _action(_("Create load balancer…"), "balancer.create", icon="plus", keywords="create new load balancer")
     yield _action(_("Create virtual IP…"), "balancer.create-vip", icon="globe", keywords="create new virtual ip vip")
-    haproxy_action = partial(_action, subject="HAProxy")
+    haproxy_action = partial(_action, parent_name="HAProxy")
     yield haproxy_action(_("Edit configuration…"), "balancer.edit-config", icon="file-text", keywords="haproxy.cfg")
     yield haproxy_action(_("Configuration history…"), "balancer.versions", icon="file-diff", keywords="history")
     yield haproxy_action(
@@ -34,7 +34,7 @@ def _balancer_items(balancer: Balancer) -> Iterator[SearchItem]:
     category = _("Load balancer")
     keywords = f"load balancer haproxy backend {balancer.address}"
     yield SearchItem(name, f"balancer.open:{name}", icon="scale", category=category, keywords=keywords)
-    action = partial(_action, subject=name, category=category)
+    action = partial(_action, parent_name=name, category=category)
     yield action(_("Edit…"), f"balancer.edit:{name}", icon="pencil", keywords="edit")
     yield action(_("Delete…"), f"balancer.delete:{name}", icon="trash-2", keywords="delete", destructive=True)
 
@@ -45,7 +45,7 @@ def _server_items(balancer: Balancer, server: BackendServer) -> Iterator[SearchI
     yield SearchItem(key, f"balancer.show:{key}", icon="server", category=category, keywords=server.address)
     if server.status is ServerStatus.NOT_LOADED:
         return
-    action = partial(_action, subject=key, category=category)
+    action = partial(_action, parent_name=key, category=category)
     if server.status is not ServerStatus.DRAIN:
         yield action(pgettext("server", "Drain…"), f"balancer.drain:{key}", icon="log-out", keywords="drain")
     if server.status is not ServerStatus.MAINT:
@@ -60,7 +60,7 @@ def _vip_items(vip: VirtualIp) -> Iterator[SearchItem]:
     category = _("Virtual IP")
     keywords = f"virtual ip vip keepalived {vip.name}"
     yield SearchItem(title, f"balancer.address:{vip.name}", icon="globe", category=category, keywords=keywords)
-    action = partial(_action, subject=title, category=category)
+    action = partial(_action, parent_name=title, category=category)
     reason = "" if vip.standby_nodes else _("No other node is ready to take over.")
     failover_action = partial(action, unavailable_reason=reason)
     yield failover_action(_("Move VIP…"), f"balancer.move-vip:{vip.name}", icon="arrow-left-right", keywords="move")

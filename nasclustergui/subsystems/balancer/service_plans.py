@@ -11,12 +11,14 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import commands
-from nasclustergui.subsystems.balancer.health import holders, successor_without_haproxy
-from nasclustergui.subsystems.balancer.listeners import is_balanced
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip, successor_if_haproxy_fails
+from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
-from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES, DRIVER, haproxy_runs
+from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES, DRIVER, haproxy_state_is
 
-TOUCHES = (resource_path(DRIVER),)  # What these plans lock while they run: everything about the load balancers.
+AFFECTED_RESOURCES = (
+    resource_path(DRIVER),
+)  # What these plans lock while they run: everything about the load balancers.
 
 
 @replannable
@@ -32,15 +34,22 @@ def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
         commands.start(),
         DRIVER,
         risk=Risk.CAUTION if any(consequence.severity >= Severity.WARN for consequence in consequences) else Risk.SAFE,
-        postconditions=(haproxy_runs(node, running=True),),
+        postconditions=(haproxy_state_is(node, running=True),),
     )
     return Plan(
-        title, cluster, (step,), consequences, undo=_("Stop it again."), touches=TOUCHES, seconds=2.0, icon="play"
+        title,
+        cluster,
+        (step,),
+        consequences,
+        undo_text=_("Stop it again."),
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=2.0,
+        icon="play",
     )
 
 
 def _start_consequences(state: BalancerState, host: HaproxyNode) -> Iterator[Consequence]:
-    if any(other.running and other.text != host.text for other in state.usable_hosts):
+    if any(other.running and other.raw_config != host.raw_config for other in state.usable_hosts):
         title = _("The configuration of {node} differs from that of the running HAProxy nodes").format(node=host.node)
         yield Consequence(
             Severity.WARN, title, _("Clients are served differently depending on which HAProxy node they reach.")
@@ -85,30 +94,41 @@ def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
         DRIVER,
         risk=Risk.CAUTION,
         undo_text=_("Undo: start it"),
-        undo=commands.start(),
-        postconditions=(haproxy_runs(node, running=False),),
-        undo_postconditions=(haproxy_runs(node, running=True),),
+        undo_command=commands.start(),
+        postconditions=(haproxy_state_is(node, running=False),),
+        undo_postconditions=(haproxy_state_is(node, running=True),),
     )
     consequences = tuple(sorted(_stop_consequences(state, node), key=lambda consequence: -consequence.severity))
     undo = _("Start it again. It also starts at the next boot if its systemd unit is enabled.")
-    return Plan(title, cluster, (step,), consequences, undo=undo, touches=TOUCHES, seconds=2.0, icon="circle-stop")
+    return Plan(
+        title,
+        cluster,
+        (step,),
+        consequences,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=2.0,
+        icon="circle-stop",
+    )
 
 
 def _stop_consequences(state: BalancerState, node: str) -> Iterator[Consequence]:
-    if not any(state.runs_on(host.node) for host in state.hosts if host.node != node):
+    if not any(state.haproxy_runs_on(host.node) for host in state.hosts if host.node != node):
         yield Consequence(
             Severity.CRITICAL, _("No HAProxy node remains"), _("Clients of all load balancers get no response.")
         )
     if reason := state.vrrp_errors.get(node):
         yield Consequence(Severity.WARN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
     for vip in state.virtual_ips:
-        if node not in holders(vip) or not is_balanced(state, vip):
+        if node not in nodes_holding_vip(vip) or not haproxy_listens_on_vip(state, vip):
             continue
         ip = ", ".join(vip.addresses)
-        successor = successor_without_haproxy(vip, node)
-        if successor and state.runs_on(successor):
+        successor = successor_if_haproxy_fails(vip, node)
+        if successor and state.haproxy_runs_on(successor):
             title = _("{node} takes over virtual IP {ip}").format(node=successor, ip=ip)
-            yield Consequence(Severity.WARN, title, _("Until then, its clients get no response."))
+            yield Consequence(
+                Severity.WARN, title, _("Clients of the virtual IP get no response until the failover is complete.")
+            )
         else:
             title = _("No HAProxy is running behind virtual IP {ip}").format(ip=ip)
             yield Consequence(

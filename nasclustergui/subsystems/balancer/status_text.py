@@ -7,10 +7,10 @@ from typing import Any
 
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.balancer.model import (
     Balancer,
     BalancerState,
@@ -31,7 +31,7 @@ def status_json(state: BalancerState | None) -> dict[str, Any]:
 
 def to_json(item: Balancer | Certificate | Frontend | HaproxyNode | VirtualIp) -> dict[str, Any]:
     """Convert an object to a dict, without file contents and the fields that only plans need."""
-    return {name: value for name, value in to_plain(item).items() if name not in ("text", "variables", "listening")}
+    return {name: value for name, value in to_json_data(item).items() if name not in ("text", "variables", "listening")}
 
 
 def print_status(state: BalancerState | None, error: NasError | None) -> None:
@@ -47,16 +47,16 @@ def balancers_table(balancers: Sequence[Balancer]) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [headers]
     for balancer in balancers:
         up = f"{len(balancer.serving_servers)}/{len(balancer.servers)}"
-        rate = f"{count(balancer.rate)}/s"
+        rate = f"{format_count(balancer.rate)}/s"
         rows.append(
             (
                 balancer.name,
                 balancer.address or DASH,
                 balancer.mode,
                 up,
-                count(balancer.sessions),
+                format_count(balancer.sessions),
                 rate,
-                count(balancer.errors),
+                format_count(balancer.errors),
             )
         )
     return rows
@@ -67,6 +67,6 @@ def servers_table(balancer: Balancer) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [headers]
     for server in balancer.servers:
         status = ", ".join((server.status, *(f"{node}: {other}" for node, other in server.differing_statuses.items())))
-        numbers = map(count, (server.sessions, server.errors, server.weight))
-        rows.append((server.name, server.address, status, server.check or DASH, *numbers))
+        numbers = map(format_count, (server.sessions, server.errors, server.weight))
+        rows.append((server.name, server.address, status, server.check_status or DASH, *numbers))
     return rows

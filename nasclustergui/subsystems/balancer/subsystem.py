@@ -11,7 +11,7 @@ from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.balancer import events, health
 from nasclustergui.subsystems.balancer.impact import critical_node_sets, impact
@@ -35,12 +35,12 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
 
-    def connect(self, cluster: Cluster) -> BalancerManager:
+    def create_manager(self, cluster: Cluster) -> BalancerManager:
         from nasclustergui.subsystems.balancer.manager import BalancerManager
 
         return BalancerManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.balancers:
             return None
         hint = _("Install HAProxy with “Add service”, or list the nodes that run it in the cluster settings.")
@@ -55,11 +55,11 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         """Ask for confirmation after a plan that loaded a new configuration."""
         # Only plans that change the configuration lock this resource, and only steps that load one can be undone.
-        if "balancer/config" not in plan.touches or not any(step.undo for step in plan.steps):
+        if "balancer/config" not in plan.affected_resources or not any(step.undo_command for step in plan.steps):
             return None
-        from nasclustergui.subsystems.balancer.commands import confirm
+        from nasclustergui.subsystems.balancer.commands import confirm_config
 
-        if confirm() in [step.command for step in plan.steps]:
+        if confirm_config() in [step.command for step in plan.steps]:
             return None
         return _("The new configuration is pending confirmation. Check that everything works"), Action(
             "balancer.confirm", subject="", label=_("Confirm…")
@@ -77,10 +77,12 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
             if server.node
         )
         for vip in state.virtual_ips:
-            for node in health.holders(vip):
+            for node in health.nodes_holding_vip(vip):
                 ip = ", ".join(vip.addresses)
                 row = ("ok", _("Active here"), "")
-                yield NodeComponent(node, name=ip, icon="globe", key=f"vip/{vip.name}", row=row, virtual_ip=True)
+                yield NodeComponent(
+                    node, name=ip, icon="globe", key=f"vip/{vip.name}", row_status=row, is_virtual_ip=True
+                )
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def errors(state: BalancerState) -> dict[str, float]:
@@ -113,7 +115,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     def overview_tiles(self, state: BalancerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         tile = OverviewTile("scale", _("Load balancers"), DASH, stale=error is not None)
         if state is None:
-            return (tile._replace(footer=_("no data yet"), state="unknown"),)
+            return (tile._replace(tooltip_detail=_("no data yet"), display_state="unknown"),)
         healthy = sum(
             balancer.serving_servers == balancer.servers and not state.hosts_without_server(balancer)
             for balancer in state.balancers
@@ -121,12 +123,12 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
         unit = _("of {total} healthy")
         worst = next(iter(health.problems(state)), None)
         footer, tile_state = (worst.title, worst.severity.name.lower()) if worst else (_idle_servers_text(state), "ok")
-        tile = tile._replace(value=str(healthy), unit=unit.format(total=len(state.balancers)), footer=footer)
-        return (tile._replace(state="stale" if error else tile_state),)
+        tile = tile._replace(value=str(healthy), unit=unit.format(total=len(state.balancers)), tooltip_detail=footer)
+        return (tile._replace(display_state="stale" if error else tile_state),)
 
     def health_summary(self, state: BalancerState) -> str:
         text = ngettext("{n} load balancer online", "{n} load balancers online", len(state.balancers))
-        return text.format(n=count(len(state.balancers))) if state.balancers else ""
+        return text.format(n=format_count(len(state.balancers))) if state.balancers else ""
 
     def version(self, state: BalancerState) -> str:
         versions = sorted({host.version for host in state.usable_hosts})
@@ -150,7 +152,9 @@ def _idle_servers_text(state: BalancerState) -> str:
     idle = sum(not server.is_serving for balancer in state.balancers for server in balancer.servers)
     if not idle:
         return _("all servers up")
-    return ngettext("{n} server gets no new clients", "{n} servers get no new clients", idle).format(n=count(idle))
+    return ngettext("{n} server gets no new clients", "{n} servers get no new clients", idle).format(
+        n=format_count(idle)
+    )
 
 
 def _traffic(state: BalancerState, name: str) -> dict[str, float]:
@@ -159,14 +163,22 @@ def _traffic(state: BalancerState, name: str) -> dict[str, float]:
 
 def _host_component(host: HaproxyNode) -> NodeComponent:
     component = NodeComponent(
-        host.node, name="HAProxy", icon="scale", key="balancer/host", row=("ok", _("Running"), ""), vital=True
+        host.node,
+        name="HAProxy",
+        icon="scale",
+        key="balancer/host",
+        row_status=("ok", _("Running"), ""),
+        outage_affects_users=True,
     )
     if host.error:
-        return component._replace(row=("stale", _("Not read"), host.error), stale=True)
+        return component._replace(row_status=("stale", _("Not read"), host.error), stale=True)
     if host.running:
         return component
     return component._replace(
-        state="warn", status_text=_("HAProxy down"), row=("critical", _("Stopped"), ""), unresponsive=True
+        node_severity="warn",
+        status_text=_("HAProxy down"),
+        row_status=("critical", _("Stopped"), ""),
+        unresponsive=True,
     )
 
 
@@ -189,8 +201,8 @@ def _server_component(balancer: Balancer, server: BackendServer) -> NodeComponen
         name=balancer.name,
         icon="arrow-left-right",
         key=f"balancer/{balancer.name}/{server.name}",
-        row=(state, text, server.check),
-        vital=balancer.serving_servers == (server,),
+        row_status=(state, text, server.check_status),
+        outage_affects_users=balancer.serving_servers == (server,),
         unresponsive=server.status is ServerStatus.DOWN,
     )
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, count, day, duration, size
+from nasclustergui.core.units import DASH, format_count, format_date, format_duration, format_size
 from nasclustergui.subsystems.balancer.certificates import expiry_severity
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, ServerStatus
 
@@ -16,14 +16,14 @@ def frontends_table(state: BalancerState) -> TextTable:
     rows: TextTable = [(*headers, _("Denied"), _("Bad requests"), _("Received"), _("Sent"))]
     for frontend in state.frontends:
         values: tuple[str, ...] = (
-            count(frontend.sessions),
+            format_count(frontend.sessions),
             _limit_text(frontend.limit),
-            f"{count(frontend.rate)}/s",
-            count(frontend.requests),
-            count(frontend.denied),
-            count(frontend.request_errors),
-            size(frontend.bytes_in),
-            size(frontend.bytes_out),
+            f"{format_count(frontend.rate)}/s",
+            format_count(frontend.requests),
+            format_count(frontend.denied),
+            format_count(frontend.request_errors),
+            format_size(frontend.bytes_in),
+            format_size(frontend.bytes_out),
         )
         if not frontend.status:
             values = (DASH,) * len(values)
@@ -47,19 +47,19 @@ def queues_table(state: BalancerState) -> TextTable:
 
 def _queue_row(name: str, item: Balancer | BackendServer, *, is_loaded: bool) -> tuple[str, ...]:
     values = (
-        count(item.queued),
-        count(item.queue_peak),
-        count(item.sessions),
+        format_count(item.queued),
+        format_count(item.queue_peak),
+        format_count(item.sessions),
         _limit_text(item.limit) if isinstance(item, BackendServer) else DASH,  # a backend's `fullconn` is not a limit
-        count(item.retries),
-        count(item.redispatches),
-        duration(item.downtime) if item.downtime else DASH,
+        format_count(item.retries),
+        format_count(item.redispatches),
+        format_duration(item.downtime) if item.downtime else DASH,
     )
     return (name, *values) if is_loaded else (name, *[DASH] * len(values))
 
 
 def _limit_text(sessions: int) -> str:
-    return count(sessions) if sessions else DASH
+    return format_count(sessions) if sessions else DASH
 
 
 def certificates_table(state: BalancerState) -> TextTable:
@@ -67,5 +67,7 @@ def certificates_table(state: BalancerState) -> TextTable:
     rows: TextTable = [(_("File"), _("Node"), _("Subject"), _("Status"), _("Expires"))]
     for certificate in sorted(state.certificates, key=lambda certificate: certificate.expires):
         status = labels[expiry_severity(certificate)]
-        rows.append((certificate.path, certificate.node, certificate.subject or DASH, status, day(certificate.expires)))
+        rows.append(
+            (certificate.path, certificate.node, certificate.subject or DASH, status, format_date(certificate.expires))
+        )
     return rows

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.subsystems.balancer.health import holders
-from nasclustergui.subsystems.balancer.listeners import host_part, is_balanced
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
+from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip, host_part
 from nasclustergui.subsystems.balancer.model import (
     BackendServer,
     Balancer,
@@ -26,7 +26,7 @@ def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[T
         yield _virtual_ip_row(state, vip, scenario)
     remaining = [host for host in state.hosts if host.node not in scenario.offline_nodes]
     if state.hosts:
-        yield _haproxy_row(state, running=sum(state.runs_on(host.node) for host in remaining))
+        yield _haproxy_row(state, running=sum(state.haproxy_runs_on(host.node) for host in remaining))
     is_haproxy_down = not any(host.running or host.error for host in remaining)
     for balancer in state.balancers:
         row = _backend_row(state, balancer, scenario, is_haproxy_down=is_haproxy_down)
@@ -34,11 +34,11 @@ def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[T
 
 
 def _virtual_ip_row(state: BalancerState, vip: VirtualIp, scenario: FailureScenario) -> TopologyRow:
-    masters = [node for node in holders(vip) if node not in scenario.offline_nodes]
+    masters = [node for node in nodes_holding_vip(vip) if node not in scenario.offline_nodes]
     priorities = {router.node: router.priority for router in vip.routers}
     standby = [node for node in vip.standby_nodes if node not in scenario.offline_nodes]
     successor = ""
-    if holders(vip) and not masters and standby:
+    if nodes_holding_vip(vip) and not masters and standby:
         successor = max(standby, key=lambda node: priorities[node])
         masters = [successor]
         standby.remove(successor)
@@ -48,11 +48,11 @@ def _virtual_ip_row(state: BalancerState, vip: VirtualIp, scenario: FailureScena
         layer=Layer.CLIENT_ACCESS,
         name=", ".join(vip.ips) or vip.name,
         members=tuple(_router_member(state, router, successor) for router in vip.routers),
-        kind=_("virtual IP"),
+        type_label=_("virtual IP"),
         icon="globe",
         state=row_state,
         status_text=status_text,
-        action=f"balancer.open-vip:{next(iter(vip.ips), vip.name)}",
+        open_action_id=f"balancer.open-vip:{next(iter(vip.ips), vip.name)}",
     )
 
 
@@ -63,13 +63,17 @@ def _virtual_ip_status(
         return "critical", _("Several masters")
     if not masters:
         is_incomplete = state.vrrp_errors or len(state.responding_hosts) < len(state.hosts)
-        return ("unknown", _("Master unknown")) if is_incomplete and not holders(vip) else ("critical", _("No master"))
+        return (
+            ("unknown", _("Master unknown"))
+            if is_incomplete and not nodes_holding_vip(vip)
+            else ("critical", _("No master"))
+        )
     host = state.host(masters[0])
-    if host is not None and not host.error and not host.running and is_balanced(state, vip):
+    if host is not None and not host.error and not host.running and haproxy_listens_on_vip(state, vip):
         return "critical", _("HAProxy down")
     if not has_standby and len(vip.routers) > 1:
         return "warn", _("No backup node")
-    return ("ok", "") if masters[0] in holders(vip) else ("warn", _("Fails over"))
+    return ("ok", "") if masters[0] in nodes_holding_vip(vip) else ("warn", _("Fails over"))
 
 
 def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> TopologyMember:
@@ -78,7 +82,7 @@ def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> 
         return TopologyMember(node, "unknown", _("unknown"), detail=state.vrrp_errors[node])
     if node == successor:
         return TopologyMember(node, label=_("new master"), icon="crown")
-    if router.mismatched:
+    if router.has_config_mismatch:
         return TopologyMember(node, "warn", _("misconfigured"))
     if router.holds_address:
         return TopologyMember(node, label=_("master"), icon="crown")
@@ -102,11 +106,11 @@ def _haproxy_row(state: BalancerState, running: int) -> TopologyRow:
         layer=Layer.CLIENT_ACCESS,
         name="HAProxy",
         members=tuple(map(_host_member, state.hosts)),
-        kind=_("load balancer"),
+        type_label=_("load balancer"),
         icon="scale",
         state=row_state,
         status_text=status_text,
-        action="page:balancer",
+        open_action_id="page:balancer",
     )
 
 
@@ -128,7 +132,7 @@ def _backend_row(
         row_state = "unknown"
         status_text = _("Not loaded") if total else _("No servers")
     elif serving and (hosts := state.hosts_without_server(balancer)):
-        row_state = "critical" if state.fails_clients(balancer) else "warn"
+        row_state = "critical" if state.clients_get_errors(balancer) else "warn"
         status_text = _("No server on {nodes}").format(nodes=", ".join(hosts))
     elif serving < total:
         row_state = "warn" if serving else "critical"
@@ -142,11 +146,11 @@ def _backend_row(
         layer=Layer.CLIENT_ACCESS,
         name=balancer.name,
         members=tuple(map(_server_member, balancer.servers)),
-        kind=f"{_('backend')} {ports}{balancer.path}".strip(),
+        type_label=f"{_('backend')} {ports}{balancer.paths_text}".strip(),
         icon="arrow-left-right",
         state=row_state,
         status_text=status_text,
-        action=f"balancer.open:{balancer.name}",
+        open_action_id=f"balancer.open:{balancer.name}",
     )
 
 
@@ -163,13 +167,13 @@ def _server_member(server: BackendServer) -> TopologyMember:
     if state == "ok" and server.weight == 0:
         state = "drain"
         label = _("weight 0")
-    elif state == "ok" and not all(map(server.is_serving_on, (*server.differing_statuses, *server.zero_weight_on))):
+    elif state == "ok" and not all(map(server.is_serving_on, (*server.differing_statuses, *server.zero_weight_hosts))):
         state = "warn"
         label = _("partly available")
     return TopologyMember(
         server.node or host_part(server.address) or server.name,
         state,
         label,
-        detail=" ".join(filter(None, (server.name, server.address, server.check))),
+        detail=" ".join(filter(None, (server.name, server.address, server.check_status))),
         icon="circle-dot" if server.backup else "",
     )

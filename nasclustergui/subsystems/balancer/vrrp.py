@@ -10,7 +10,7 @@ from functools import lru_cache
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text_file import LineEdits, TextFile
-from nasclustergui.subsystems.balancer.model import FAULT, VirtualIp, VrrpRouter
+from nasclustergui.subsystems.balancer.model import FAULT_PRIORITY_DROP, VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.vrrp_source import effective_lines
 
 TRACK_SCRIPT = "nas_haproxy"  # the track script for new virtual IPs
@@ -122,7 +122,7 @@ def _words(line: str) -> Iterator[str]:
 
 
 @lru_cache(16)
-def instances(raw: bytes) -> tuple[VirtualIp, ...]:
+def parse_instances(raw: bytes) -> tuple[VirtualIp, ...]:
     """Return the virtual IPs in one node's file. Each has a single router, whose node is ""."""
     parts = parse(raw).children
     trackers = {part.words[1]: part for part in parts if part.words[0] in _TRACKER_BLOCKS and len(part.words) > 1}
@@ -142,7 +142,7 @@ def _parse_instance(
         base_priority=block.number("priority", 100),
         instance=name,
         nopreempt=block.child("nopreempt") is not None,
-        failure_drop=_failure_drop(block, trackers, group),
+        priority_drop_on_failure=_failure_drop(block, trackers, group),
     )
     return VirtualIp(
         name=name,
@@ -156,7 +156,7 @@ def _parse_instance(
 def _failure_drop(
     instance: KeepalivedBlock, trackers: Mapping[str, KeepalivedBlock], group: KeepalivedBlock | None
 ) -> int:
-    """Return how far the instance's priority drops when its trackers fail, or `FAULT`.
+    """Return how far the instance's priority drops when its trackers fail, or `FAULT_PRIORITY_DROP`.
 
     A tracker without a weight causes a fault; a sync group ignores weights by default.
     """
@@ -168,9 +168,9 @@ def _failure_drop(
             if tracker is not None:
                 weights.append(abs(inline_options.number("weight", tracker.number("weight"))))
     if 0 in weights:
-        return FAULT
+        return FAULT_PRIORITY_DROP
     ignores_weights = group is not None and group.child("sync_group_tracking_weight") is None
-    return 0 if ignores_weights else min(sum(weights), FAULT - 1)
+    return 0 if ignores_weights else min(sum(weights), FAULT_PRIORITY_DROP - 1)
 
 
 def _sync_groups(raw: bytes) -> dict[str, KeepalivedBlock]:
@@ -224,10 +224,10 @@ def with_priority(raw: bytes, name: str, priority: int) -> bytes:
 
 def _require_only_changed(old: bytes, new: bytes, name: str) -> VirtualIp | None:
     """Return the named instance of the new text. Raise InvalidInput if any other instance has changed."""
-    before, after = ([instance for instance in instances(raw) if instance.name != name] for raw in (old, new))
+    before, after = ([instance for instance in parse_instances(raw) if instance.name != name] for raw in (old, new))
     if before != after:
         raise _manual_edit_error(name)
-    return next((instance for instance in instances(new) if instance.name == name), None)
+    return next((instance for instance in parse_instances(new) if instance.name == name), None)
 
 
 def _manual_edit_error(name: str) -> InvalidInput:
@@ -250,7 +250,7 @@ def _add_instance(raw: bytes, spec: VrrpInstanceSpec) -> bytes:
     if not raw.strip():  # in an existing file, these settings could block some of its scripts
         new.insert(0, _GLOBAL_DEFS)
     draft = LineEdits(TextFile(raw))
-    draft.insert_after(len(draft.file.texts) - 1, *([""] if raw else []), *"\n".join(new).splitlines())
+    draft.insert_after(len(draft.file.raw_lines) - 1, *([""] if raw else []), *"\n".join(new).splitlines())
     return draft.render()
 
 
@@ -324,7 +324,7 @@ def _set_entries(draft: LineEdits[TextFile], block: KeepalivedBlock, desired: Se
 def _replace_word(draft: LineEdits[TextFile], index: int, old: str, new: str, after: str = "") -> None:
     """Replace the first `old` in a line, after the word `after` if given. The rest of the line is preserved."""
     exact = rf"(?<![\w.:/@^-]){re.escape(old)}(?![\w.:/-])"
-    text = draft.text(index)
+    text = draft.line_text(index)
     start = max(text.find(after), 0)
     draft.replace_line(index, text[:start] + re.sub(exact, lambda _found: new, text[start:], count=1))
 
@@ -337,7 +337,9 @@ def _append_lines(draft: LineEdits[TextFile], block: KeepalivedBlock, *new: str)
     ):
         text = _("“{block}” in keepalived.conf has an option on the same line as a brace: put each on its own line.")
         raise InvalidInput(text.format(block=" ".join(block.words)))
-    sample_line = draft.text(block.children[0].first_line) if block.children else f"    {draft.text(block.first_line)}"
+    sample_line = (
+        draft.line_text(block.children[0].first_line) if block.children else f"    {draft.line_text(block.first_line)}"
+    )
     draft.insert_after(
         block.last_line - 1, *(sample_line[: len(sample_line) - len(sample_line.lstrip())] + line for line in new)
     )
@@ -345,7 +347,9 @@ def _append_lines(draft: LineEdits[TextFile], block: KeepalivedBlock, *new: str)
 
 def _delete_lines(draft: LineEdits[TextFile], block: KeepalivedBlock) -> None:
     """Delete the lines of an option or block, and one of the two blank lines around it."""
-    between_blank_lines = draft.text(block.first_line - 1).isspace() and not draft.text(block.last_line + 1).strip()
+    between_blank_lines = (
+        draft.line_text(block.first_line - 1).isspace() and not draft.line_text(block.last_line + 1).strip()
+    )
     first_line = block.first_line - 1 if between_blank_lines else block.first_line
     for index in range(first_line, block.last_line + 1):
         draft.replace_line(index)

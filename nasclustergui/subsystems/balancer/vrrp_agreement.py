@@ -16,7 +16,9 @@ from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
 _PASSWORD_LENGTH = 8  # keepalived ignores the rest
 
 
-def disagreements(state: BalancerState, vip: VirtualIp, node: str, text: bytes) -> Iterator[tuple[str, list[str]]]:
+def peer_config_mismatches(
+    state: BalancerState, vip: VirtualIp, node: str, text: bytes
+) -> Iterator[tuple[str, list[str]]]:
     """Yield each other running router whose file disagrees with `text`, with the differing keywords but never their
     values. `text` is the keepalived.conf of `node`.
     """
@@ -35,7 +37,7 @@ def disagreements(state: BalancerState, vip: VirtualIp, node: str, text: bytes) 
 def _shared_settings(text: bytes, vip: VirtualIp) -> dict[str, object]:
     """Return the shared settings by keyword; empty if the file has no instance for the virtual IP."""
     with suppress(InvalidInput):
-        for instance in vrrp.instances(text):
+        for instance in vrrp.parse_instances(text):
             block = vrrp.instance_block(text, instance.name)
             if block and instance.router_id == vip.router_id and set(instance.ips) & set(vip.ips):
                 return _settings_of(block, vrrp.parse(text).child("global_defs"))

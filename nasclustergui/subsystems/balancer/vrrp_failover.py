@@ -9,22 +9,22 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import observed_by_follow
+from nasclustergui.core.postcondition import verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.balancer import vrrp
-from nasclustergui.subsystems.balancer.health import holders
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
-from nasclustergui.subsystems.balancer.vrrp_plans import TOUCHES, require_vip, strip_prefix_length
+from nasclustergui.subsystems.balancer.vrrp_plans import AFFECTED_RESOURCES, require_vip, strip_prefix_length
 
 # requests are also measured for this long before and after the failure
-LEAD_SECONDS = 2
-TRAIL_SECONDS = 4
+PRE_FAILOVER_SECONDS = 2
+POST_FAILOVER_SECONDS = 4
 # keepalived then notices the missing addresses and reclaims them
 _RESUME_KEEPALIVED = "systemctl kill --signal=CONT keepalived"
 _FAILOVER_TEST_UNIT = "nascluster-drill"
 _FAILURE_SCRIPT = f"""\
-sleep {LEAD_SECONDS}
+sleep {PRE_FAILOVER_SECONDS}
 systemctl kill --signal=STOP keepalived
 printf 'addr del %s\\n' "$@" | ip -force -batch -
 sleep "$0"
@@ -37,15 +37,15 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
 
     Raise InvalidInput if no node would take over, or no load balancer on the virtual IP can be probed.
     """
-    holder_nodes = holders(require_vip(state, name))
+    holder_nodes = nodes_holding_vip(require_vip(state, name))
     if len(holder_nodes) != 1:
         raise InvalidInput(
             _("{name} must be held by exactly one node, but is held by {n}.").format(name=name, n=len(holder_nodes))
         )
     node = holder_nodes[0]
-    moving_vips = [vip for vip in state.virtual_ips if holder_nodes[0] in holders(vip)]
+    moving_vips = [vip for vip in state.virtual_ips if holder_nodes[0] in nodes_holding_vip(vip)]
     if without_standby := [
-        vip.name for vip in moving_vips if not any(state.runs_on(other) for other in vip.standby_nodes)
+        vip.name for vip in moving_vips if not any(state.haproxy_runs_on(other) for other in vip.standby_nodes)
     ]:
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
         raise InvalidInput(_("No other node is ready to take over {name}.").format(name=without_standby[0]), hint=hint)
@@ -77,32 +77,32 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         str(seconds),
     )
     step = Step(
-        title=_("Simulate a failure for {time}").format(time=duration(seconds)),
+        title=_("Simulate a failure for {time}").format(time=format_duration(seconds)),
         node=node,
         command=Command((*fail_argv, *address_specs)),
         driver="balancer",
         risk=Risk.CAUTION,
         undo_text=_("Ends automatically"),
-        undo=Command(("sh", "-c", f"systemctl stop {_FAILOVER_TEST_UNIT} 2>/dev/null; {_RESUME_KEEPALIVED}")),
-        check="reached",  # Beforehand: this workstation must reach the virtual IP.
-        follow="drill",  # Afterwards: probe it and measure the outage.
-        args={"name": name, "address": address, "port": port, "path": path, "seconds": str(seconds)},
-        postconditions=(observed_by_follow(_("Exactly one node holds {address}").format(address=address)),),
+        undo_command=Command(("sh", "-c", f"systemctl stop {_FAILOVER_TEST_UNIT} 2>/dev/null; {_RESUME_KEEPALIVED}")),
+        precondition="reached",  # Beforehand: this workstation must reach the virtual IP.
+        background_task="drill",  # Afterwards: probe it and measure the outage.
+        driver_args={"name": name, "address": address, "port": port, "path": path, "seconds": str(seconds)},
+        postconditions=(verified_by_task_waiter(_("Exactly one node holds {address}").format(address=address)),),
     )
     title = _("Test the failover of {name}").format(name=name)
     undo = _("There is nothing to undo.")
     is_nopreempt = any(block.child("nopreempt") for block in blocks)
     consequences = tuple(_test_consequences(node, ", ".join(ips), f"{address}:{port}", is_nopreempt))
     consequences += tuple(_backend_server_note(state, node))
-    total_seconds = LEAD_SECONDS + seconds + TRAIL_SECONDS
+    total_seconds = PRE_FAILOVER_SECONDS + seconds + POST_FAILOVER_SECONDS
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
-        touches=TOUCHES,  # Locks the virtual IPs against other plans.
-        seconds=total_seconds,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,  # Locks the virtual IPs against other plans.
+        estimated_seconds=total_seconds,
         icon="timer",
     )
 
@@ -116,7 +116,9 @@ def _test_consequences(node: str, ips: str, target: str, is_nopreempt: bool) -> 
         )
     title = _("Clients of {ips} get no response for a few seconds").format(ips=ips)
     yield Consequence(Severity.WARN, title, text.format(node=node))
-    text = _("The node does this by itself, even if the application is closed or loses its connection.")
+    text = _(
+        "The node ends the simulated failure by itself, even if the application is closed or loses its connection."
+    )
     yield Consequence(Severity.INFO, _("{node} then resumes normal operation").format(node=node), text)
     text = _("The result is the longest outage, as seen by a client on this workstation.")
     yield Consequence(

@@ -19,7 +19,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.balancer.commands import checksum, perl_source
 from nasclustergui.subsystems.balancer.listeners import canonical_ip
 from nasclustergui.subsystems.balancer.model import VirtualIp, VrrpRouter
-from nasclustergui.subsystems.balancer.vrrp import instances
+from nasclustergui.subsystems.balancer.vrrp import parse_instances
 from nasclustergui.subsystems.balancer.vrrp_source import with_config_id, without_config_id
 
 _VRRP_STATES = {1: "backup", 2: "master", 3: "fault"}
@@ -27,7 +27,7 @@ _FILE_SCRIPTS = ("service.pl", "keepalived.pl", "keepalived_files.pl")
 
 
 class WriteMode(StrEnum):
-    """What `write_config` does and verifies. The values are arguments of resources/balancer/vrrp_write.sh."""
+    """What `write_config_command` does and verifies. The values are arguments of resources/balancer/vrrp_write.sh."""
 
     CHECK = "check"  # validate the file, but change nothing
     CHECK_ADDRESS_FREE = "free"  # likewise, and make sure that no other host uses the address
@@ -37,32 +37,32 @@ class WriteMode(StrEnum):
     DROP_ADDRESS = "drop"  # the node must release the address
 
 
-def write_config(new: bytes, old: bytes, mode: WriteMode, address: str = "", seconds: int = 0) -> Command:
+def write_config_command(new: bytes, old: bytes, mode: WriteMode, address: str = "", wait_seconds: int = 0) -> Command:
     """Write a node's keepalived configuration, unless it no longer equals `old` or keepalived rejects it.
 
-    The old file is restored unless `address` is in the state that `mode` requires within `seconds`.
+    The old file is restored unless `address` is in the state that `mode` requires within `wait_seconds`.
     """
-    args = (text_checksum(old), text_checksum(new), mode.value, address.partition("/")[0], str(seconds))
+    args = (text_checksum(old), text_checksum(new), mode.value, address.partition("/")[0], str(wait_seconds))
     script = f"perl_files={quote(perl_source(*_FILE_SCRIPTS))}\n{resource_text('balancer', 'vrrp_write.sh')}"
-    return shell(script, *args, timeout=30.0 + seconds, stdin=without_config_id(new))
+    return shell(script, *args, timeout=30.0 + wait_seconds, stdin=without_config_id(new))
 
 
 def text_checksum(raw: bytes) -> str:
     return checksum(without_config_id(raw))
 
 
-def check_boot() -> Command:
-    """Check the files for the next start; see `parse_boot`.
+def boot_config_check_command() -> Command:
+    """Check the files for the next start; see `parse_boot_virtual_ips`.
 
     Exits with `EXIT_INVALID_CONFIG` on errors in files changed since keepalived started.
     """
-    return Command(("perl", "-e", perl_source(*_FILE_SCRIPTS), "boot"), recorded=False, only_reads=True)
+    return Command(("perl", "-e", perl_source(*_FILE_SCRIPTS), "boot"), include_in_recording=False, read_only=True)
 
 
-def parse_boot(output: str) -> tuple[VirtualIp, ...]:
+def parse_boot_virtual_ips(output: str) -> tuple[VirtualIp, ...]:
     """Return the virtual IPs that keepalived would start with. Raise InvalidInput if the files cannot be parsed."""
     config_id, _newline, text = output.partition("\n")
-    return instances(with_config_id(text.encode("utf-8", "surrogateescape"), config_id))
+    return parse_instances(with_config_id(text.encode("utf-8", "surrogateescape"), config_id))
 
 
 @dataclass(frozen=True)
@@ -166,7 +166,7 @@ def _effective_instances(keepalived: KeepalivedReading) -> list[VirtualIp]:
     """
     running = {instance.name: instance for instance in keepalived.running_instances}
     by_name: dict[str, VirtualIp] = {}
-    for instance in instances(keepalived.text):
+    for instance in parse_instances(keepalived.text):
         known = instance if _is_fully_parsed(instance) else running.get(instance.name, instance)
         by_name.setdefault(instance.name, known)  # keepalived skips a second instance of the same name
     return list((by_name | {name: instance for name, instance in running.items() if name not in by_name}).values())
@@ -206,7 +206,7 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
                 state=state,
                 holds_address=holds_address,
                 priority=priority,
-                mismatched=mismatched,
+                has_config_mismatch=mismatched,
             )
             by_name[name] = replace(known, routers=(*known.routers, router))
     return tuple(by_name.values())

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.balancer.vrrp_nodes import WriteMode
 
 # A node takes over after a little more than three missed advertisements.
 WAIT_SECONDS = {WriteMode.TAKE_ADDRESS: 10, WriteMode.STAND_BY: 4}
-TOUCHES = (resource_path("balancer", "address"),)  # What these plans lock while they run: the virtual IPs.
+AFFECTED_RESOURCES = (resource_path("balancer", "address"),)  # What these plans lock while they run: the virtual IPs.
 # priorities of a new virtual IP: 200, 190, 180 …
 TOP_PRIORITY = 200
 PRIORITY_STEP = 10
@@ -47,9 +47,11 @@ def plan_set_vip(state: BalancerState, spec: VirtualIpSpec, cluster: str) -> Pla
         *_sync_group_warnings(state, existing),
     )
     preferred_node = spec.nodes[0]
-    holder = preferred_node if state.runs_on(preferred_node) and not _is_nopreempt(existing, preferred_node) else ""
+    holder = (
+        preferred_node if state.haproxy_runs_on(preferred_node) and not _is_nopreempt(existing, preferred_node) else ""
+    )
     nodes = dict.fromkeys([*spec.nodes, *(router.node for router in (existing.routers if existing else ()))])
-    return plan.verified_by(
+    return plan.with_postconditions(
         postconditions.address_is_held(map(strip_prefix_length, _split_addresses(spec.address)), nodes, holder)
     )
 
@@ -81,10 +83,10 @@ def _sync_group_peers(state: BalancerState, vip: VirtualIp | None) -> list[Virtu
 
 def _sync_group_warnings(state: BalancerState, vip: VirtualIp | None) -> Iterator[Consequence]:
     if grouped := _sync_group_peers(state, vip):
-        title = _("{addresses} moves with it").format(
+        title = _("Other virtual IPs move too: {addresses}").format(
             addresses=", ".join(ip for other_vip in grouped for ip in other_vip.ips)
         )
-        yield Consequence(Severity.WARN, title, _("They are in the same sync group."))
+        yield Consequence(Severity.WARN, title, _("The virtual IPs are in the same VRRP sync group."))
 
 
 def _reject_sync_group_member(state: BalancerState, vip: VirtualIp) -> None:
@@ -106,7 +108,7 @@ def _vip_consequences(spec: VirtualIpSpec) -> Iterator[Consequence]:
     preferred_node, *others = spec.nodes
     failover_text = _("If that node or its HAProxy fails, another node takes over within seconds: {nodes}.")
     failover_text = (
-        failover_text.format(nodes=", ".join(others)) if others else _("No other node takes over if it fails.")
+        failover_text.format(nodes=", ".join(others)) if others else _("If that node fails, no other node takes over.")
     )
     title = _("Clients reach {address} on {node}").format(address=spec.address, node=preferred_node)
     yield Consequence(Severity.INFO if others else Severity.WARN, title, failover_text)
@@ -140,7 +142,7 @@ def plan_delete_vip(state: BalancerState, name: str, cluster: str) -> Plan:
     summary = _("Clients that use {address} no longer get a response").format(address=", ".join(old.addresses))
     title = _("Delete virtual IP {name}").format(name=name)
     plan = _vip_plan(state, title, cluster, steps, Consequence(Severity.WARN, summary))
-    return plan.verified_by(postconditions.address_is_released(old.ips, files))
+    return plan.with_postconditions(postconditions.address_is_released(old.ips, files))
 
 
 @replannable
@@ -153,7 +155,7 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
         raise NotFound(_("{node} is not assigned to {name}.").format(node=node, name=name))
     if router.holds_address:
         raise AlreadyInEffect(_("{node} already holds {name}.").format(node=node, name=name))
-    if router.state != "backup" or not state.runs_on(node):
+    if router.state != "backup" or not state.haproxy_runs_on(node):
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
         raise InvalidInput(_("{node} is not ready to hold the virtual IP.").format(node=node), hint=hint)
     moving = [old, *_sync_group_peers(state, old)]
@@ -176,7 +178,7 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
         state, title, cluster, steps, Consequence(Severity.WARN, summary), *_sync_group_warnings(state, old)
     )
     ips = [ip for vip in moving for ip in vip.ips]
-    return plan.verified_by(postconditions.address_is_held(ips, spec.nodes, node))
+    return plan.with_postconditions(postconditions.address_is_held(ips, spec.nodes, node))
 
 
 def read_vip_spec(state: BalancerState, name: str) -> VirtualIpSpec:
@@ -200,8 +202,8 @@ def _vip_plan(
     state: BalancerState, title: str, cluster: str, steps: Iterable[Step], *consequences: Consequence
 ) -> Plan:
     text = _(
-        "If it has an older configuration of this virtual IP, it may claim the address when it returns. "
-        "Check it at that point."
+        "If the node has an older configuration of this virtual IP, it may claim the address when it is back online. "
+        "Check the node then."
     )
     unavailable = (
         _("{node} is unavailable and is left unchanged").format(node=host.node) for host in state.hosts if host.error
@@ -213,10 +215,10 @@ def _vip_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
-        touches=TOUCHES,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
         icon="route",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -237,10 +239,12 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
         raise AlreadyInEffect(_("{name} already has these settings.").format(name=spec.name))
     new_address = "" if old and addresses[0] in old.addresses else addresses[0]  # a new address must not be in use yet
     for node in changed_nodes:
-        check_command = vrrp_nodes.write_config(
+        check_command = vrrp_nodes.write_config_command(
             files[node], current[node], WriteMode.CHECK_ADDRESS_FREE if new_address else WriteMode.CHECK, new_address
         )
-        yield Step(_("Check the new keepalived.conf on {node}").format(node=node), node, check_command, "balancer")
+        yield Step(
+            _("Check the new keepalived.conf on {node}").format(node=node), node, check_command, driver="balancer"
+        )
     routers = sorted(old.routers, key=attrgetter("holds_address")) if old else []
     holder = next(
         (router.node for router in routers if router.holds_address and router.node in spec.nodes), preferred_node
@@ -262,7 +266,7 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
         if node == holder:
             takes_address = joins or identity_changes
         else:  # Without HAProxy, a node's priority is too low to take over.
-            takes_address = node == preferred_node and state.runs_on(node) and not _is_nopreempt(old, node)
+            takes_address = node == preferred_node and state.haproxy_runs_on(node) and not _is_nopreempt(old, node)
         if takes_address:
             mode = WriteMode.TAKE_ADDRESS
         elif joins:
@@ -286,8 +290,8 @@ def _write_step(node: str, new: bytes, old: bytes, mode: WriteMode, address: str
         WriteMode.DROP_ADDRESS: _("Remove {address} from {node}"),
         WriteMode.UPDATE: _("Update the keepalived configuration on {node}"),
     }[mode].format(node=node, address=strip_prefix_length(address))
-    command = vrrp_nodes.write_config(new, old, mode, address, seconds=WAIT_SECONDS.get(mode, 2))
-    undo = vrrp_nodes.write_config(old, new, mode=WriteMode.UPDATE)
+    command = vrrp_nodes.write_config_command(new, old, mode, address, wait_seconds=WAIT_SECONDS.get(mode, 2))
+    undo = vrrp_nodes.write_config_command(old, new, mode=WriteMode.UPDATE)
     shown = {} if b"auth_pass" in new else SHOW_STDIN  # The plan shows the file unless it contains a password.
     step = Step(
         title=title,
@@ -296,13 +300,13 @@ def _write_step(node: str, new: bytes, old: bytes, mode: WriteMode, address: str
         driver="balancer",
         risk=Risk.CAUTION,
         undo_text=_("Undo: restore the previous file"),
-        undo=undo,
-        args=shown,
+        undo_command=undo,
+        driver_args=shown,
         file_change=FileChange("keepalived.conf", old=old, new=new),
     )
-    return step.verified_by(
+    return step.with_postconditions(
         postconditions.keepalived_runs_config(node, new, strip_prefix_length(address)),
-        undo=[postconditions.keepalived_runs_config(node, old, strip_prefix_length(address))],
+        after_undo=[postconditions.keepalived_runs_config(node, old, strip_prefix_length(address))],
     )
 
 

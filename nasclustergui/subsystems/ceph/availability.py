@@ -20,15 +20,15 @@ class PoolAvailability:
     """Numbers of placement groups.
 
     Attributes:
-        blocked: Would have fewer than `min_size` OSDs, and so serve neither reads nor writes.
-        uncertain: Their OSDs are unknown, or the remaining ones may not have all objects.
-        reduced: Would lose a copy but keep serving.
+        blocked_pgs: Would have fewer than `min_size` OSDs, and so serve neither reads nor writes.
+        uncertain_pgs: Their OSDs are unknown, or the remaining ones may not have all objects.
+        degraded_pgs: Would lose a copy but keep serving.
     """
 
-    total: int = 0
-    blocked: int = 0
-    uncertain: int = 0
-    reduced: int = 0
+    total_pgs: int = 0
+    blocked_pgs: int = 0
+    uncertain_pgs: int = 0
+    degraded_pgs: int = 0
 
 
 def pool_availability(
@@ -40,16 +40,16 @@ def pool_availability(
     remaining = running - lost_osds - already_lost
     reported = state.placement_groups_of(pool)
     if not reported:
-        return PoolAvailability(total=pool.pg_num, uncertain=max(1, pool.pg_num) if stopping else 0)
-    availability = PoolAvailability(total=sum(groups.count for groups in reported))
+        return PoolAvailability(total_pgs=pool.pg_num, uncertain_pgs=max(1, pool.pg_num) if stopping else 0)
+    availability = PoolAvailability(total_pgs=sum(groups.count for groups in reported))
     for groups in reported:
         is_affected = not groups.acting.isdisjoint(stopping)
         if is_affected and len(groups.acting & remaining) < pool.min_size:
-            availability.blocked += groups.count
+            availability.blocked_pgs += groups.count
         elif (is_affected and not has_complete_copies(groups)) or (stopping and _may_depend_on_any_osd(groups)):
-            availability.uncertain += groups.count
+            availability.uncertain_pgs += groups.count
         elif is_affected:
-            availability.reduced += groups.count
+            availability.degraded_pgs += groups.count
     return availability
 
 
@@ -64,11 +64,11 @@ def _may_depend_on_any_osd(groups: PlacementGroups) -> bool:
     return not groups.states.isdisjoint({"unknown", "peering", "activating", "recovering", "recovery_wait"})
 
 
-def osds_on(state: CephState, nodes: frozenset[str]) -> frozenset[int]:
+def osd_ids_on(state: CephState, nodes: frozenset[str]) -> frozenset[int]:
     return frozenset(osd.id for osd in state.osds if osd.node in nodes)
 
 
-def inactive_count(state: CephState, pool: Pool) -> int:
+def inactive_pg_count(state: CephState, pool: Pool) -> int:
     """Count the placement groups that block I/O now. The moments of peering and creation do not count."""
     running = state.running_osd_ids
     return sum(

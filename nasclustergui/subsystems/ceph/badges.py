@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.subsystems.ceph.availability import inactive_count, is_clean
-from nasclustergui.subsystems.ceph.health import check_severity
+from nasclustergui.subsystems.ceph.availability import inactive_pg_count, is_clean
+from nasclustergui.subsystems.ceph.health import health_check_severity
 from nasclustergui.subsystems.ceph.model import (
     CephFileSystem,
     CephState,
@@ -15,16 +15,16 @@ from nasclustergui.subsystems.ceph.model import (
     Pool,
     ServiceDaemon,
 )
-from nasclustergui.ui.theme.states import SEVERITY, DisplayState
+from nasclustergui.ui.theme.states import STATE_SORT_RANK, DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
 _NEARLY_FULL_FLAGS = frozenset({"nearfull", "backfillfull"})
 
 
-def check_badge(check: HealthCheck) -> StatusBadge:
+def health_check_badge(check: HealthCheck) -> StatusBadge:
     if check.muted:
         return StatusBadge(DisplayState.INFO, _("Muted"))
-    if check_severity(check) is Severity.CRITICAL:
+    if health_check_severity(check) is Severity.CRITICAL:
         return StatusBadge(DisplayState.CRITICAL, _("Critical"))
     return StatusBadge(DisplayState.WARNING, _("Warning"))
 
@@ -52,7 +52,7 @@ def usage_bar_state(flags: frozenset[str]) -> str:
 def pool_badge(state: CephState, pool: Pool) -> StatusBadge:
     placement = state.placement_groups_of(pool)
     states = {name for groups in placement for name in groups.states}
-    if state.is_paused or inactive_count(state, pool):
+    if state.is_paused or inactive_pg_count(state, pool):
         return StatusBadge(DisplayState.CRITICAL, _("I/O blocked"))
     if pool.is_full:
         return StatusBadge(DisplayState.CRITICAL, _("Full"))
@@ -98,4 +98,6 @@ def file_system_badge(state: CephState, file_system: CephFileSystem) -> StatusBa
     if not file_system.is_available:
         return StatusBadge(DisplayState.CRITICAL, pgettext("file system", "Unavailable"))
     pool_badges = (pool_badge(state, pool) for pool in state.pools if pool.id in file_system.pool_ids)
-    return min(pool_badges, key=lambda badge: SEVERITY[badge.state], default=StatusBadge(DisplayState.OK, _("Active")))
+    return min(
+        pool_badges, key=lambda badge: STATE_SORT_RANK[badge.state], default=StatusBadge(DisplayState.OK, _("Active"))
+    )

@@ -26,7 +26,7 @@ def _pool_usage(state: CephState) -> dict[str, float]:
 
 
 def _client_operations(state: CephState) -> dict[str, float]:
-    operations = state.client_io.read_operations + state.client_io.write_operations
+    operations = state.client_io.read_iops + state.client_io.write_iops
     return {"Ceph": nan if state.statistics_error else operations}
 
 

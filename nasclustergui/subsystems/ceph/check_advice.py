@@ -10,15 +10,15 @@ from nasclustergui.core.i18n import N_, _
 class CheckAdvice(NamedTuple):
     """`tab` is the tab of the Ceph page that shows the cause."""
 
-    meaning: str
-    next_step: str
+    explanation: str
+    remedy: str
     tab: str = "health"
 
 
 _ADVICE_BY_CODES = {
     ("MON_DOWN",): CheckAdvice(
         N_("A monitor is out of quorum. The cluster stops unless more than half of the monitors work."),
-        N_("Start the monitor, and reboot no other monitor's node until then."),
+        N_("Start the monitor. Until then, do not reboot any other monitor node."),
         tab="daemons",
     ),
     ("MON_CLOCK_SKEW",): CheckAdvice(
@@ -27,7 +27,7 @@ _ADVICE_BY_CODES = {
     ),
     ("MON_DISK_LOW", "MON_DISK_CRIT", "MON_DISK_BIG"): CheckAdvice(
         N_("A monitor's database may run out of space. The monitor would then shut down."),
-        N_("Free space in the file system that holds the monitor's data."),
+        N_("Free up space in the file system that holds the monitor's data."),
     ),
     ("MGR_DOWN",): CheckAdvice(
         N_("Clients are not affected, but usage and placement groups are unknown without a manager."),
@@ -87,7 +87,7 @@ _ADVICE_BY_CODES = {
         tab="osds",
     ),
     ("PG_NOT_SCRUBBED", "PG_NOT_DEEP_SCRUBBED"): CheckAdvice(
-        N_("Some data is overdue for its check, so damage could go unnoticed."),
+        N_("Some placement groups are overdue for a scrub, so damage could go unnoticed."),
         N_("Clear the flags noscrub and nodeep-scrub, or scrub the OSDs."),
         tab="osds",
     ),
@@ -129,7 +129,7 @@ _ADVICE_BY_CODES = {
         N_("Review the reports with “ceph crash ls-new”, then archive them."),
     ),
     ("AUTH_INSECURE_GLOBAL_ID_RECLAIM", "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED"): CheckAdvice(
-        N_("The monitors accept an insecure way of reconnecting that old clients use."),
+        N_("The monitors allow insecure global_id reclaim, which old clients use to reconnect."),
         N_("Update all clients, then turn off auth_allow_insecure_global_id_reclaim."),
     ),
 }
@@ -139,5 +139,5 @@ def advice_for(code: str) -> CheckAdvice:
     """Return the advice for a health check, in the active language."""
     for codes, advice in _ADVICE_BY_CODES.items():
         if code in codes:
-            return advice._replace(meaning=_(advice.meaning), next_step=_(advice.next_step))
+            return advice._replace(explanation=_(advice.explanation), remedy=_(advice.remedy))
     return CheckAdvice("", _("Look up {code} under “Health checks” in Ceph's documentation.").format(code=code))

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.core.threads import AdaptiveSemaphore, WakeupEvent, wake_on_cancel
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.remote.interactive import InteractiveProcess
 from nasclustergui.remote.node import Nodes, run_checked
 from nasclustergui.subsystems.ceph import commands
@@ -53,7 +53,7 @@ class CephClient:
         if not all(query.isprintable() for query in queries):
             raise InvalidInput(_("Names in Ceph must not contain control characters."))
         request = "".join(f"{query}\n" for query in (*queries, _END_QUERY)).encode()
-        with self._request_lock.held(job), wake_on_cancel(job, self._changed.set):
+        with self._request_lock.hold_slot(job), wake_on_cancel(job, self._changed.set):
             try:
                 output = self._exchange(request, job, timeout)
             except BaseException:
@@ -80,7 +80,7 @@ class CephClient:
         next_attempt_at = time.monotonic()
         give_up_at = next_attempt_at + timeout
         while (now := time.monotonic()) < give_up_at:
-            job.check()
+            job.raise_if_cancelled()
             for node, process in tuple(waiting.items()):
                 try:
                     answer = process.take_answer(_is_complete)
@@ -100,7 +100,7 @@ class CephClient:
             if not waiting:
                 raise _connection_error(errors)
             self._changed.wait((min(next_attempt_at, give_up_at) if untried else give_up_at) - now)
-        raise CephTimeout(_("Ceph did not respond within {time}.").format(time=duration(timeout)))
+        raise CephTimeout(_("Ceph did not respond within {time}.").format(time=format_duration(timeout)))
 
     def _nodes_by_preference(self) -> list[str]:
         online = self._nodes.online_names()
@@ -127,5 +127,5 @@ def _connection_error(errors: Sequence[NasError]) -> NasError:
     if errors and not isinstance(errors[0], CommandFailed):
         return errors[0]
     hint = _("Check the admin nodes and the ceph command in the cluster settings. It needs the admin keyring.")
-    text = _("The ceph command works on no admin node. {error}").format(error=next(iter(errors), ""))
+    text = _("The ceph command failed on all admin nodes. {error}").format(error=next(iter(errors), ""))
     return ServiceDown(text, hint=hint, details="\n\n".join(error.details or str(error) for error in errors))

@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.core.units import NBSP, count, decimal, size
+from nasclustergui.core.units import NBSP, format_count, format_decimal, format_size
 from nasclustergui.subsystems.ceph import badges
 from nasclustergui.subsystems.ceph.model import (
     CephFileSystem,
@@ -35,10 +35,10 @@ class DaemonEntry(NamedTuple):
     detail: str
 
 
-def check_columns() -> list[Column[HealthCheck]]:
+def health_check_columns() -> list[Column[HealthCheck]]:
     return [
         Column(_("Health check"), lambda check: check.code, ColumnKind.NAME, width=220, icon="stethoscope"),
-        Column(_("Status"), badges.check_badge, ColumnKind.STATE, width=120),
+        Column(_("Status"), badges.health_check_badge, ColumnKind.STATE, width=120),
         Column(_("Message"), lambda check: check.summary, width=STRETCH),
     ]
 
@@ -47,12 +47,12 @@ def osd_columns() -> list[Column[Osd]]:
     return [
         Column(_("Name"), lambda osd: osd.name, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
         Column(_("Status"), badges.osd_badge, ColumnKind.STATE, width=150),
-        Column(_("Used"), _fill_level, ColumnKind.LEVEL, width=140),
+        Column(_("Used"), _fill_level, ColumnKind.METER, width=140),
         Column(_("Raw size"), lambda osd: osd.size, ColumnKind.SIZE),
         Column("PGs", lambda osd: osd.pg_count, ColumnKind.COUNT, width=64),
         Column(_("Latency"), _latency_text, ColumnKind.NUMBER, sort_by=lambda osd: osd.latency_ms),
         Column(_("Device"), lambda osd: (", ".join(osd.devices), osd.device_class), width=140),
-        Column(_("Weight"), lambda osd: decimal(osd.reweight, 2), ColumnKind.NUMBER, hide_below_width=900),
+        Column(_("Weight"), lambda osd: format_decimal(osd.reweight, 2), ColumnKind.NUMBER, hide_below_width=900),
     ]
 
 
@@ -61,21 +61,24 @@ def _fill_level(item: Osd | Pool) -> tuple[float, str] | None:
 
 
 def _latency_text(osd: Osd) -> str | None:
-    return None if osd.latency_ms is None else f"{count(osd.latency_ms)}{NBSP}ms"
+    return None if osd.latency_ms is None else f"{format_count(osd.latency_ms)}{NBSP}ms"
 
 
 def pool_columns(state: CephState) -> list[Column[Pool]]:
     provisioned = Counter[str]()
     for image in state.images:
         provisioned[image.pool] += image.size or 0
-    available_tip = _("What clients can still store, given the copies, the fullest OSD and the quota. Pools share it.")
+    available_tip = _(
+        "The space that clients can still use, given the redundancy, the fullest OSD and the quota. "
+        "Pools share this space."
+    )
     return [
         Column(_("Pool"), lambda pool: pool.name, ColumnKind.NAME, width=STRETCH, icon="database"),
         Column(_("Status"), partial(badges.pool_badge, state), ColumnKind.STATE, width=130),
         Column(_("Redundancy"), badges.redundancy_text, tip=lambda pool: f"size {pool.size}, min_size {pool.min_size}"),
-        Column(_("Used"), _fill_level, ColumnKind.LEVEL, width=130),
+        Column(_("Used"), _fill_level, ColumnKind.METER, width=130),
         Column(pgettext("pool", "Stored"), lambda pool: pool.stored, ColumnKind.SIZE),
-        Column(_("Available"), lambda pool: pool.available, ColumnKind.SIZE, tip=lambda _pool: available_tip),
+        Column(_("Available"), lambda pool: pool.available_bytes, ColumnKind.SIZE, tip=lambda _pool: available_tip),
         Column(_("Provisioned"), lambda pool: provisioned.get(pool.name), ColumnKind.SIZE, hide_below_width=1000),
         Column(_("Quota"), lambda pool: pool.quota_bytes or None, ColumnKind.SIZE, hide_below_width=900),
         Column("PGs", lambda pool: pool.pg_num, ColumnKind.COUNT, width=64, hide_below_width=800),
@@ -146,7 +149,9 @@ def daemon_entries(state: CephState) -> list[DaemonEntry]:
     # A restarted gateway is listed twice for a while.
     others = {(daemon.full_name, daemon.node): daemon for daemon in state.daemons}
     return monitors + [
-        DaemonEntry(daemon.full_name, roles[daemon.kind], daemon.node, badges.daemon_badge(daemon), daemon.serves)
+        DaemonEntry(
+            daemon.full_name, roles[daemon.kind], daemon.node, badges.daemon_badge(daemon), daemon.file_system_or_zone
+        )
         for daemon in others.values()
     ]
 
@@ -164,12 +169,12 @@ def daemon_columns() -> list[Column[DaemonEntry]]:
 def file_system_columns(state: CephState) -> list[Column[CephFileSystem]]:
     def pools_text(file_system: CephFileSystem) -> str:
         return ", ".join(
-            f"{pool.name} ({size(pool.stored)})" for pool in state.pools if pool.id in file_system.pool_ids
+            f"{pool.name} ({format_size(pool.stored)})" for pool in state.pools if pool.id in file_system.pool_ids
         )
 
     return [
         Column(_("File system"), lambda file_system: file_system.name, ColumnKind.NAME, width=180, icon="folder-tree"),
         Column(_("Status"), partial(badges.file_system_badge, state), ColumnKind.STATE, width=140),
-        Column(_("Active ranks"), lambda file_system: f"{file_system.active_ranks}/{file_system.ranks}"),
+        Column(_("Active ranks"), lambda file_system: f"{file_system.active_rank_count}/{file_system.rank_count}"),
         Column(_("Pools"), pools_text, width=STRETCH),
     ]

@@ -8,7 +8,7 @@ from nasclustergui.core.command import DEFAULT_TIMEOUT, Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import CephProfile
-from nasclustergui.core.resources import compact_script, resource_text
+from nasclustergui.core.resources import load_compact_script, resource_text
 
 JSON_FORMAT = ("--format", "json")
 # The options of ceph, sudo and kubectl whose value is often the word "ceph"
@@ -50,8 +50,14 @@ def interactive_ceph(profile: CephProfile) -> Command:
     if {"shell", "--"} <= set(program) and any(word.endswith("cephadm") for word in program):
         program.insert(program.index("shell") + 1, f"--env={unbuffered}")
         start = program.index("--") + 1
-    program[start:start] = ("sh", "-c", compact_script("ceph", "launch.sh"), "sh", resource_text("ceph", "launch.py"))
-    return Command(("env", unbuffered, *program, *JSON_FORMAT), timeout=None, recorded=False)
+    program[start:start] = (
+        "sh",
+        "-c",
+        load_compact_script("ceph", "launch.sh"),
+        "sh",
+        resource_text("ceph", "launch.py"),
+    )
+    return Command(("env", unbuffered, *program, *JSON_FORMAT), timeout=None, include_in_recording=False)
 
 
 def _ceph_program(profile: CephProfile) -> list[str]:

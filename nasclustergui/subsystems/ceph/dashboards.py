@@ -26,7 +26,7 @@ def dashboards() -> Iterator[GrafanaDashboard]:
         _pool_panel(_("Client writes"), f"rate(ceph_pool_wr_bytes[{RATE_INTERVAL}])", unit="Bps"),
     )
     requirement = _("Needs the manager's Prometheus module: “nasclustergui ceph enable-metrics”.")
-    yield GrafanaDashboard("ceph", "Ceph", panels, requirement=requirement)
+    yield GrafanaDashboard("ceph", "Ceph", panels, requirement_text=requirement)
 
 
 def _daemon_panel(title: str, metric: str, unit: str = "short") -> GrafanaPanel:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.ceph.badges import redundancy_text
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind
 
@@ -49,6 +49,6 @@ def _active_managers(state: CephState) -> set[str]:
 def settings(state: CephState) -> dict[str, str]:
     values = {_("Flags"): ", ".join(sorted(state.flags))}
     for pool in state.pools:
-        pool_values = {_("Redundancy"): redundancy_text(pool), _("Quota"): size(pool.quota_bytes or None)}
+        pool_values = {_("Redundancy"): redundancy_text(pool), _("Quota"): format_size(pool.quota_bytes or None)}
         values |= {f"{pool.name}: {name}": value for name, value in pool_values.items()}
     return values

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.subsystems.ceph.availability import inactive_count
+from nasclustergui.subsystems.ceph.availability import inactive_pg_count
 from nasclustergui.subsystems.ceph.check_advice import advice_for
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, HealthStatus
 
@@ -29,7 +29,7 @@ def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Probl
     return tuple(sorted(found, key=lambda problem: (-problem.severity, -problem.urgency)))
 
 
-def check_severity(check: HealthCheck) -> Severity:
+def health_check_severity(check: HealthCheck) -> Severity:
     if check.muted:
         return Severity.INFO
     return Severity.CRITICAL if check.status is HealthStatus.ERROR or check.code in _OUTAGE_CHECKS else Severity.WARN
@@ -46,14 +46,14 @@ def _check_problem(state: CephState, check: HealthCheck) -> Problem:
     cause = _CAUSE_OF_CHECK.get(check.code)
     return Problem(
         key=f"ceph/check/{check.code}",
-        severity=check_severity(check),
+        severity=health_check_severity(check),
         title=f"Ceph: {check.summary}",
-        text=advice.meaning or join_sentences(*details),
-        todo=(advice.next_step,),
+        text=advice.explanation or join_sentences(*details),
+        advice=(advice.remedy,),
         action=_details_action(advice.tab, check.code if advice.tab == "health" else ""),
         subject="Ceph",
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if check.code in _CAUSE_OF_CHECK.values() else Urgency.NORMAL,
-        nodes=nodes,
+        responsible_nodes=nodes,
         caused_by_nodes=nodes,
         caused_by_problems=(f"ceph/check/{cause}",) if cause else (),
         silence_reason=_("This check is muted in Ceph.") if check.muted else "",
@@ -82,19 +82,19 @@ def _availability_problems(state: CephState) -> Iterator[Problem]:
             severity=Severity.CRITICAL if could_hide_outage else Severity.WARN,
             title=_("Ceph's usage and placement groups are unknown"),
             text=state.statistics_error,
-            todo=(advice.next_step,),
+            advice=(advice.remedy,),
             action=_details_action(advice.tab),
             subject="Ceph",
         )
     # Ceph raises PG_AVAILABILITY only after a minute.
-    if blocked := [pool.name for pool in state.pools if state.is_paused or inactive_count(state, pool)]:
+    if blocked := [pool.name for pool in state.pools if state.is_paused or inactive_pg_count(state, pool)]:
         advice = advice_for("PG_AVAILABILITY")
         yield Problem(
             key="ceph/blocked",
             severity=Severity.CRITICAL,
             title=_("Ceph blocks I/O to {pools}").format(pools=summarize_names(blocked)),
-            text=advice.meaning,
-            todo=(_("Clear the flag “pause”.") if state.is_paused else advice.next_step,),
+            text=advice.explanation,
+            advice=(_("Clear the flag “pause”.") if state.is_paused else advice.remedy,),
             action=_details_action(advice.tab),
             subject="Ceph",
             urgency=Urgency.SERVICE_OUTAGE,
@@ -110,9 +110,9 @@ def _unreported_osd_problems(state: CephState) -> Iterator[Problem]:
     yield Problem(
         key="ceph/unused-osds",
         severity=Severity.WARN if has_failed else Severity.INFO,
-        title=_("Ceph runs without {osds}").format(osds=summarize_names(osd.name for osd in osds)),
+        title=_("Ceph is not using {osds}").format(osds=summarize_names(osd.name for osd in osds)),
         text=_("Ceph's health status ignores OSDs that are down and out, or have never started."),
-        todo=(_("Start, replace or remove these OSDs."),),
+        advice=(_("Start, replace or remove these OSDs."),),
         action=_details_action("osds"),
         subject="Ceph",
         caused_by_nodes=tuple(sorted({osd.node for osd in osds})) if all(osd.node for osd in osds) else (),
@@ -126,7 +126,7 @@ def _image_problems(state: CephState) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("The images of pool {pool} cannot be listed").format(pool=pool),
             text=error,
-            todo=(_("Check Ceph's health."),),
+            advice=(_("Check Ceph's health."),),
             action=_details_action("images"),
             subject=pool,
             caused_by_problems=("ceph/blocked",),
@@ -137,7 +137,7 @@ def _image_problems(state: CephState) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("RBD cannot open {images}").format(images=summarize_names(image.spec for image in unreadable)),
             text=join_sentences(unreadable[0].error),
-            todo=(_("Check whether the image's creation or deletion was interrupted."),),
+            advice=(_("Check whether the image's creation or deletion was interrupted."),),
             action=_details_action("images", unreadable[0].spec),
             subject="Ceph",
         )

@@ -10,27 +10,27 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.addresses import OWN_INTERFACES
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.addresses import NODE_INTERFACES_SCRIPT
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.ceph.model import CephHost, ImageMapping
-from nasclustergui.subsystems.ceph.parse import parsing_answer
+from nasclustergui.subsystems.ceph.parse import translate_parse_errors
 
 HOST_TIMEOUT = 10.0  # Seconds
 
 
 def read_host(node: Node, fsid: str, job: Job) -> CephHost:
     """Read one node. Images of another cluster than `fsid` are left out, unless that is empty."""
-    script = compact_script("ceph", "host.sh").replace("OWN_INTERFACES", OWN_INTERFACES)
-    command = replace(shell(script, timeout=HOST_TIMEOUT), recorded=False)
+    script = load_compact_script("ceph", "host.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
+    command = replace(shell(script, timeout=HOST_TIMEOUT), include_in_recording=False)
     return parse_host(node.name, node.run(command.as_read_only(), job), fsid)
 
 
 def read_hosts(nodes: Nodes, previous: Sequence[CephHost], fsid: str, job: Job) -> tuple[CephHost, ...]:
     """Read all nodes. One that cannot be read keeps its previous values, with the error."""
-    results = gather({name: partial(read_host, nodes[name], fsid) for name in nodes.online_names()}, job)
+    results = gather_outcomes({name: partial(read_host, nodes[name], fsid) for name in nodes.online_names()}, job)
     known = {host.node: host for host in previous}
     hosts = []
     for name in nodes:
@@ -43,13 +43,13 @@ def read_hosts(nodes: Nodes, previous: Sequence[CephHost], fsid: str, job: Job) 
 
 def parse_host(node: str, result: Result, fsid: str) -> CephHost:
     tags = require_tagged_lines(node, result)
-    with parsing_answer():
+    with translate_parse_errors():
         return CephHost(
             node=node,
             hostname=tags["hostname"][0],
             addresses=tuple(tags.get("address", ())),
             mappings=tuple(_mappings(node, tags.get("mapping", ()), fsid)),
-            boot_images=tuple(spec if "/" in spec else f"rbd/{spec}" for spec in tags.get("boot", ())),
+            rbdmap_images=tuple(spec if "/" in spec else f"rbd/{spec}" for spec in tags.get("boot", ())),
         )
 
 
@@ -63,6 +63,6 @@ def _mappings(node: str, lines: Sequence[str], fsid: str) -> Iterator[ImageMappi
 
 def nodes_running_monitor(nodes: Nodes, job: Job) -> list[str]:
     """Return the nodes that report a monitor process at once. This works without a quorum."""
-    command = Command(("pgrep", "-x", "ceph-mon"), timeout=3.0, recorded=False, only_reads=True)
-    results = gather({name: partial(nodes[name].run, command) for name in nodes.online_names()}, job)
+    command = Command(("pgrep", "-x", "ceph-mon"), timeout=3.0, include_in_recording=False, read_only=True)
+    results = gather_outcomes({name: partial(nodes[name].run, command) for name in nodes.online_names()}, job)
     return sorted(name for name, result in results.items() if isinstance(result, Result) and not result.status)

@@ -11,12 +11,12 @@ from nasclustergui.core.errors import CommandTimeout, NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import CephProfile
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.ceph import commands
-from nasclustergui.subsystems.ceph.availability import inactive_count
+from nasclustergui.subsystems.ceph.availability import inactive_pg_count
 from nasclustergui.subsystems.ceph.model import CephState, ImageSnapshot, Pool, RbdImage, TrashedImage
-from nasclustergui.subsystems.ceph.parse import parse_document, parse_documents, parsing_answer
+from nasclustergui.subsystems.ceph.parse import parse_document, parse_documents, translate_parse_errors
 
 RBD_TIMEOUT = 15.0  # Seconds
 SECONDS_PER_IMAGE = 0.05  # The additional time for a listing that opens each image
@@ -46,14 +46,14 @@ class RbdReader:
     def used_bytes(self, spec: str) -> int:
         """Return the space that an image and its snapshots occupy, without replicas."""
         usage = self.query("du", "--", spec, timeout=USAGE_TIMEOUT)
-        with parsing_answer():
+        with translate_parse_errors():
             return sum(int(entry["used_size"]) for entry in usage["images"])
 
     def list_all(self, state: CephState, previous: ImageListing) -> ImageListing:
         images: list[RbdImage] = []
         trash: list[TrashedImage] = []
         errors = {}
-        for pool in (pool for pool in state.pools if pool.holds_images):
+        for pool in (pool for pool in state.pools if pool.can_hold_images):
             try:
                 _require_available(state, pool)
                 pool_images = self._list_images(pool.name)
@@ -77,25 +77,27 @@ class RbdReader:
         split = arguments.index("--") if "--" in arguments else len(arguments)
         with_format = (*arguments[:split], *commands.JSON_FORMAT, *arguments[split:])
         is_usage = arguments[0] == "du"  # The listings are recorded as part of the state.
-        command = replace(commands.rbd(self.profile, *with_format, timeout=timeout), recorded=is_usage)
+        command = replace(commands.rbd(self.profile, *with_format, timeout=timeout), include_in_recording=is_usage)
         try:
             result = self.node.run(command, self.job)
         except CommandTimeout as error:
-            text = _("rbd on {node} did not respond within {time}.").format(node=self.node.name, time=duration(timeout))
+            text = _("rbd on {node} did not respond within {time}.").format(
+                node=self.node.name, time=format_duration(timeout)
+            )
             raise ServiceDown(text, hint=_("Check Ceph's health."), details=str(command)) from error
         return check_result(self.node.name, command, result) if check else result
 
 
 def _require_available(state: CephState, pool: Pool) -> None:
     """Refuse at once where `rbd` is likely to hang."""
-    if state.is_paused or inactive_count(state, pool):
+    if state.is_paused or inactive_pg_count(state, pool):
         raise ServiceDown(_("I/O to the pool is blocked."))
 
 
 def parse_images(pool: str, names: Sequence[str], long_listing: Result) -> list[RbdImage]:
     """Combine `rbd ls` with `rbd ls --long`, which leaves out the images that it cannot open."""
     images: dict[str, RbdImage] = {}
-    with parsing_answer():
+    with translate_parse_errors():
         for entry in next(iter(parse_documents(long_listing.stdout)), ()):
             name = entry["image"]
             if "snapshot" in entry:
@@ -119,5 +121,5 @@ def parse_images(pool: str, names: Sequence[str], long_listing: Result) -> list[
 
 
 def parse_trash(pool: str, entries: Sequence[Any]) -> list[TrashedImage]:
-    with parsing_answer():
+    with translate_parse_errors():
         return [TrashedImage(pool, entry["name"], entry["id"], entry.get("deleted_at", "")) for entry in entries]

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from itertools import combinations
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm, quorum_breaking_sets
-from nasclustergui.subsystems.ceph.availability import osds_on, pool_availability
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, quorum_breaking_sets
+from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Osd, Pool
 
 
-def impact(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def impact(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     yield from _unlocated_daemon_effects(state, scenario)
     yield from _monitor_effects(state, scenario)
     yield from _pool_effects(state, scenario)
@@ -32,18 +32,20 @@ def critical_node_sets(state: CephState, losses: int) -> Iterator[frozenset[str]
             quorums.add((tuple(nodes), pool.min_size))
     for members, required in quorums:
         # A node can hold several members, so the limit applies to the nodes of a set and not to its members.
-        breaking = quorum_breaking_sets(members, spare=len(members) - required, losses=len(members))
+        breaking = quorum_breaking_sets(members, tolerated_failures=len(members) - required, max_failures=len(members))
         yield from (failed for failed in breaking if len(failed) <= losses and "" not in failed)
     service_nodes = {daemon.node for daemon in state.daemons if daemon.node and daemon.kind is not DaemonKind.MANAGER}
     for size in range(1, losses + 1):
         for scenario in (FailureScenario(frozenset(failed)) for failed in combinations(service_nodes, size)):
             effects = (*_file_system_effects(state, scenario), *_gateway_effects(state, scenario))
             if any(effect.harm is Harm.OUTAGE for effect in effects):
-                yield scenario.nodes
+                yield scenario.failed_nodes
 
 
 def osds_on_failed_disks(state: CephState, scenario: FailureScenario) -> frozenset[int]:
-    return frozenset(osd.id for node, device in scenario.disks for osd in state.osds if _uses_disk(osd, node, device))
+    return frozenset(
+        osd.id for node, device in scenario.failed_disks for osd in state.osds if _uses_disk(osd, node, device)
+    )
 
 
 def _uses_disk(osd: Osd, node: str, device: str) -> bool:
@@ -52,125 +54,133 @@ def _uses_disk(osd: Osd, node: str, device: str) -> bool:
     return osd.node == node and any(re.fullmatch(pattern, device) for pattern in patterns)
 
 
-def _unlocated_daemon_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _unlocated_daemon_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     """Report daemons that match no node, if they could be on an offline node whose addresses are unknown."""
     identified = {host.node for host in state.hosts if host.hostname}
     names = [osd.name for osd in state.osds if osd.is_up and not osd.node]
     names += [f"mon.{monitor.name}" for monitor in state.monitors if monitor.in_quorum and not monitor.node]
     if names and not scenario.offline_nodes <= identified:
         title = _("It is unknown which nodes run {daemons}").format(daemons=summarize_names(names))
-        yield Effect(Harm.UNKNOWN, title, _("Not all nodes have reported their addresses."))
+        yield FailureEffect(Harm.UNKNOWN, title, _("Not all nodes have reported their addresses."))
 
 
-def _monitor_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _monitor_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     voting = [monitor.node for monitor in state.monitors if monitor.in_quorum]
-    if scenario.nodes.isdisjoint(voting):
+    if scenario.failed_nodes.isdisjoint(voting):
         return
     remaining = [node for node in voting if node not in scenario.offline_nodes]
     related = frozenset(remaining) - {""}
     text = _("Monitors that would remain: {remaining} of {total}. A quorum needs {required}.")
     text = text.format(remaining=len(remaining), total=len(state.monitors), required=state.quorum_size)
     if len(remaining) < state.quorum_size:
-        todo = _("Start or add other monitors first.")
-        yield Effect(Harm.OUTAGE, _("Ceph's monitors would lose quorum"), text, todo, related_nodes=related)
+        advice = _("Start or add other monitors first.")
+        yield FailureEffect(Harm.OUTAGE, _("Ceph's monitors would lose quorum"), text, advice, surviving_nodes=related)
     else:
-        yield Effect(Harm.REDUCED_REDUNDANCY, _("Ceph's monitors would keep quorum"), text, related_nodes=related)
+        yield FailureEffect(
+            Harm.REDUCED_REDUNDANCY, _("Ceph's monitors would keep quorum"), text, surviving_nodes=related
+        )
 
 
-def _pool_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _pool_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     destroyed = osds_on_failed_disks(state, scenario)
-    lost = osds_on(state, scenario.nodes) | destroyed
+    lost = osd_ids_on(state, scenario.failed_nodes) | destroyed
     if lost.isdisjoint(state.running_osd_ids):
         return
     if state.statistics_error:
         title = _("It is unknown whether Ceph's pools would stay available")
-        yield Effect(Harm.UNKNOWN, title, state.statistics_error, _("Start or restart ceph-mgr."))
+        yield FailureEffect(Harm.UNKNOWN, title, state.statistics_error, _("Start or restart ceph-mgr."))
         return
     for pool in state.pools:
         placement = state.placement_groups_of(pool)
         if any(groups.acting & destroyed and len(groups.acting - destroyed) < pool.data_chunks for groups in placement):
             title = _("Pool {pool} would lose data").format(pool=pool.name)
-            yield Effect(Harm.DATA_LOSS, title, _("Too few current copies of some objects are on other disks."))
+            yield FailureEffect(Harm.DATA_LOSS, title, _("Too few current copies of some objects are on other disks."))
         else:
             yield from _availability_effects(state, pool, lost, scenario)
 
 
 def _availability_effects(
     state: CephState, pool: Pool, lost: frozenset[int], scenario: FailureScenario
-) -> Iterator[Effect]:
-    availability = pool_availability(state, pool, lost, already_lost=osds_on(state, scenario.unreachable))
+) -> Iterator[FailureEffect]:
+    availability = pool_availability(
+        state, pool, lost, already_lost=osd_ids_on(state, scenario.already_unreachable_nodes)
+    )
     affected = [groups for groups in state.placement_groups_of(pool) if not groups.acting.isdisjoint(lost)]
     partners = {osd_id for groups in affected for osd_id in groups.acting} - lost
     related = frozenset(osd.node for osd in state.osds if osd.id in partners and osd.node) - scenario.offline_nodes
-    estimate = state.recovery.estimate
-    if availability.blocked:
+    estimate = state.recovery.seconds_left_estimates
+    if availability.blocked_pgs:
         text = _("{blocked} of {total} placement groups would have fewer OSDs than min_size ({min_size}).")
         is_recovering = any(groups.is_recovering for groups in affected)
-        todo = _("Bring all other OSDs up first, or give the pool more copies than its min_size.")
-        yield Effect(
+        advice = _("Bring all other OSDs up first, or give the pool more copies than its min_size.")
+        yield FailureEffect(
             Harm.OUTAGE,
             _("Pool {pool} would block reads and writes").format(pool=pool.name),
-            text.format(blocked=availability.blocked, total=availability.total, min_size=pool.min_size),
-            todo=_("Wait until the placement groups are clean.") if is_recovering else todo,
+            text.format(blocked=availability.blocked_pgs, total=availability.total_pgs, min_size=pool.min_size),
+            advice=_("Wait until the placement groups are clean.") if is_recovering else advice,
             temporary=is_recovering,
-            seconds_left=estimate if is_recovering else None,
-            related_nodes=related,
+            seconds_left_range=estimate if is_recovering else None,
+            surviving_nodes=related,
         )
-    elif availability.uncertain:
+    elif availability.uncertain_pgs:
         is_stuck = any(groups.is_stuck for groups in affected)
-        yield Effect(
+        yield FailureEffect(
             Harm.UNKNOWN,
             _("It is unknown whether pool {pool} would stay available").format(pool=pool.name),
             _("The remaining OSDs may not have all of its objects."),
-            todo=_("Check Ceph's health.") if is_stuck else _("Wait until the placement groups are clean."),
+            advice=_("Check Ceph's health.") if is_stuck else _("Wait until the placement groups are clean."),
             temporary=not is_stuck,
-            seconds_left=estimate,
+            seconds_left_range=estimate,
         )
-    elif availability.reduced and not pool.is_internal:
+    elif availability.degraded_pgs and not pool.is_internal:
         title = _("Pool {pool} would stay available with fewer copies").format(pool=pool.name)
-        yield Effect(Harm.REDUCED_REDUNDANCY, title, related_nodes=related)
+        yield FailureEffect(Harm.REDUCED_REDUNDANCY, title, surviving_nodes=related)
 
 
-def _manager_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _manager_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     nodes = {manager.node for manager in state.daemons_of(DaemonKind.MANAGER)}
-    if nodes & scenario.nodes and nodes <= scenario.offline_nodes:
+    if nodes & scenario.failed_nodes and nodes <= scenario.offline_nodes:
         text = _("Clients are not affected, but usage and placement groups are unknown without a manager.")
-        yield Effect(Harm.DEGRADED, _("Ceph would have no manager"), text)
+        yield FailureEffect(Harm.DEGRADED, _("Ceph would have no manager"), text)
 
 
-def _file_system_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _file_system_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     servers = [server for server in state.daemons_of(DaemonKind.METADATA_SERVER) if server.status != "laggy"]
     failed = [server for server in servers if not server.is_standby and server.node in scenario.offline_nodes]
     standbys = [server for server in servers if server.is_standby and server.node not in scenario.offline_nodes]
-    if scenario.nodes.isdisjoint(server.node for server in servers):
+    if scenario.failed_nodes.isdisjoint(server.node for server in servers):
         return
-    single_rank = {file_system.name for file_system in state.file_systems if file_system.ranks == 1}
-    for name in sorted({server.serves for server in failed}):
+    single_rank = {file_system.name for file_system in state.file_systems if file_system.rank_count == 1}
+    for name in sorted({server.file_system_or_zone for server in failed}):
         # A standby-replay daemon takes over only the rank that it follows.
-        has_follower = name in single_rank and any(server.serves == name for server in standbys)
-        if has_follower or sum(not server.serves for server in standbys) >= len(failed):
+        has_follower = name in single_rank and any(server.file_system_or_zone == name for server in standbys)
+        if has_follower or sum(not server.file_system_or_zone for server in standbys) >= len(failed):
             title = _("CephFS {name} would pause until a standby takes over").format(name=name)
-            yield Effect(Harm.DEGRADED, title, related_nodes=frozenset(server.node for server in standbys) - {""})
+            yield FailureEffect(
+                Harm.DEGRADED, title, surviving_nodes=frozenset(server.node for server in standbys) - {""}
+            )
         else:
             title = _("CephFS {name} would lack a metadata server").format(name=name)
-            yield Effect(Harm.OUTAGE, title, todo=_("Start another metadata server."))
+            yield FailureEffect(Harm.OUTAGE, title, advice=_("Start another metadata server."))
 
 
-def _gateway_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _gateway_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     gateways = state.daemons_of(DaemonKind.GATEWAY)
-    for zone in sorted({gateway.serves for gateway in gateways if gateway.node in scenario.nodes}):
-        zone_nodes = frozenset(gateway.node for gateway in gateways if gateway.serves == zone)
+    for zone in sorted({gateway.file_system_or_zone for gateway in gateways if gateway.node in scenario.failed_nodes}):
+        zone_nodes = frozenset(gateway.node for gateway in gateways if gateway.file_system_or_zone == zone)
         if remaining := zone_nodes - scenario.offline_nodes:
             title = _("Zone {zone} would have fewer object gateways").format(zone=zone)
-            yield Effect(Harm.DEGRADED, title, related_nodes=remaining - {""})
+            yield FailureEffect(Harm.DEGRADED, title, surviving_nodes=remaining - {""})
         else:
             title = _("Zone {zone} would have no object gateway").format(zone=zone)
-            yield Effect(Harm.OUTAGE, title, todo=_("Start a gateway on another node first."))
+            yield FailureEffect(Harm.OUTAGE, title, advice=_("Start a gateway on another node first."))
 
 
-def _mapping_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
+def _mapping_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     for host in state.hosts:
-        specs = sorted({mapping.spec for mapping in host.mappings} - set(host.boot_images))
-        if specs and host.node in scenario.nodes:
-            title = _("{node} would not map {images} again").format(node=host.node, images=summarize_names(specs))
-            yield Effect(Harm.DEGRADED, title, _("Only the images in /etc/ceph/rbdmap are mapped at boot."))
+        specs = sorted({mapping.spec for mapping in host.mappings} - set(host.rbdmap_images))
+        if specs and host.node in scenario.failed_nodes:
+            title = _("{node} would not map {images} again after a reboot").format(
+                node=host.node, images=summarize_names(specs)
+            )
+            yield FailureEffect(Harm.DEGRADED, title, _("Only the images in /etc/ceph/rbdmap are mapped at boot."))

@@ -38,7 +38,7 @@ class ImageInventory:
             self._hosts = read_hosts(self._nodes, previous=(), fsid="", job=job)
         return self._hosts
 
-    def add_to(self, state: CephState) -> CephState:
+    def state_with_images(self, state: CephState) -> CephState:
         if (listing := self._listing) is None:
             return state
         return replace(
@@ -57,7 +57,7 @@ class ImageInventory:
         reader = RbdReader(self._nodes[state.admin_node], state.profile, job)
         listing = reader.list_all(state, self._listing or ImageListing())
         with self._lock:
-            job.check()
+            job.raise_if_cancelled()
             if started_at < self._listed_at:
                 return False
             now = time.monotonic()
@@ -75,7 +75,7 @@ class ImageInventory:
         with self._lock:
             if self._background_job is not None or time.monotonic() < self._due_at:
                 return
-            job = self._background_job = Job("list RBD images", quiet=True)
+            job = self._background_job = Job("list RBD images", unlisted=True)
         threading.Thread(target=self._refresh_and_notify, args=(state, job), name="RBD images", daemon=True).start()
 
     def expire(self) -> None:

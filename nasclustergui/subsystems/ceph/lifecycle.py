@@ -38,15 +38,15 @@ def _drain(state: CephState, node: str, osds: Sequence[Osd]) -> LifecycleSteps:
     existing = tuple(_noout_setting(osd) for osd in osds if "noout" in osd.flags)
     unflagged = [osd.name for osd in osds if "noout" not in osd.flags]
     if not unflagged:
-        return LifecycleSteps(existing_settings=existing)
+        return LifecycleSteps(settings_set_before_drain=existing)
     title = _("Ceph does not rebuild the data of {node} elsewhere while it is down").format(node=node)
     step = _noout_step(state, node, unflagged, enable=True)
-    return LifecycleSteps((step,), (Consequence(Severity.INFO, title),), existing_settings=existing)
+    return LifecycleSteps((step,), (Consequence(Severity.INFO, title),), settings_set_before_drain=existing)
 
 
 def _undrain_step(state: CephState, osd: Osd) -> Step:
     """Each OSD has its own step, so that the plan can omit those that had the flag before the drain."""
-    return replace(_noout_step(state, osd.node, [osd.name], enable=False), args={"clears": _noout_setting(osd)})
+    return replace(_noout_step(state, osd.node, [osd.name], enable=False), driver_args={"clears": _noout_setting(osd)})
 
 
 def _noout_setting(osd: Osd) -> str:
@@ -62,10 +62,12 @@ def _noout_step(state: CephState, node: str, osds: Sequence[str], *, enable: boo
         node=_admin_node_other_than(state, node),
         command=set_flag if enable else clear_flag,
         driver=DRIVER,
-        undo=clear_flag if enable else set_flag,
+        undo_command=clear_flag if enable else set_flag,
         undo_text=_("Can be undone"),
     )
-    return step.verified_by(_noout_condition(osds, is_set=enable), undo=[_noout_condition(osds, is_set=not enable)])
+    return step.with_postconditions(
+        _noout_condition(osds, is_set=enable), after_undo=[_noout_condition(osds, is_set=not enable)]
+    )
 
 
 def _admin_node_other_than(state: CephState, node: str) -> str:

@@ -13,7 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import CephProfile, Profile
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
@@ -32,7 +32,7 @@ class CephManager(Manager[CephState]):
         self._cluster = cluster
         self._fsid = ""
         self._last_admin_node = ""
-        self._inventory = ImageInventory(cluster.nodes, on_change=lambda: cluster.changed(DRIVER))
+        self._inventory = ImageInventory(cluster.nodes, on_change=lambda: cluster.request_refresh(DRIVER))
         self._connect(cluster.profile.ceph)
 
     def _connect(self, profile: CephProfile) -> None:
@@ -57,9 +57,9 @@ class CephManager(Manager[CephState]):
         self._last_admin_node = state.admin_node
         if fresh_images:
             self._inventory.refresh(state, job)
-        elif self._cluster.live:
+        elif self._cluster.is_polling:
             self._inventory.refresh_in_background(state)
-        return self._inventory.add_to(state)
+        return self._inventory.state_with_images(state)
 
     def read_once(self, job: Job) -> CephState:
         return self.read(job, fresh_images=True)
@@ -97,27 +97,27 @@ class CephManager(Manager[CephState]):
 
     # ---- Plans
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition:
+            DRIVERS.preconditions[step.precondition](self, step, job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         return run_checked(self.nodes[node], command, job)
 
-    def follow(self, step: Step, job: Job) -> None:
-        if step.follow:
-            DRIVERS.follows[step.follow](self, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        if step.background_task:
+            DRIVERS.task_waiters[step.background_task](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         difference: str = DRIVERS.verifiers[condition.verifier](self, condition.args, job)
         return difference
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {CephState: lambda _old, replanner: replanner.read_once(CephState, self.read_once)}
 
     # ---- The session
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         self._inventory.expire()
 
     def allow_retry(self) -> None:

@@ -11,6 +11,7 @@ from enum import StrEnum
 from functools import cached_property
 
 from nasclustergui.core.profile import CephProfile
+from nasclustergui.core.stored import stored_as
 
 DRIVER = "ceph"  # The `Step.driver` of Ceph's plan steps
 _RECOVERING_STATES = frozenset({"peering", "activating", "recovering", "recovery_wait", "backfilling", "backfill_wait"})
@@ -59,20 +60,21 @@ class DaemonKind(StrEnum):
     GATEWAY = "rgw"
 
 
+@stored_as(file_system_or_zone="serves")
 @dataclass(frozen=True)
 class ServiceDaemon:
     """A running manager, metadata server or object gateway. Ceph does not list stopped ones.
 
     Attributes:
         status: "active", "standby", or another state of a metadata server, such as "replay".
-        serves: The file system of a metadata server, or the zone of a gateway.
+        file_system_or_zone: The file system of a metadata server, or the zone of a gateway.
     """
 
     kind: DaemonKind
     name: str
     node: str = ""
     status: str = "active"
-    serves: str = ""
+    file_system_or_zone: str = ""
 
     @property
     def is_standby(self) -> bool:
@@ -83,18 +85,19 @@ class ServiceDaemon:
         return f"{self.kind}.{self.name}"
 
 
+@stored_as(active_rank_count="active_ranks", rank_count="ranks")
 @dataclass(frozen=True)
 class CephFileSystem:
     """A CephFS file system. It is available while each of its ranks has an active metadata server."""
 
     name: str
     pool_ids: tuple[int, ...] = ()
-    ranks: int = 1
-    active_ranks: int = 1
+    rank_count: int = 1
+    active_rank_count: int = 1
 
     @property
     def is_available(self) -> bool:
-        return 0 < self.ranks <= self.active_ranks
+        return 0 < self.rank_count <= self.active_rank_count
 
 
 @dataclass(frozen=True)
@@ -173,7 +176,7 @@ class Pool:
         return "full" in self.flags
 
     @property
-    def available(self) -> int | None:
+    def available_bytes(self) -> int | None:
         """How much clients can still store, given the replicas, the fullest OSD and the quota."""
         if self.is_full:
             return 0
@@ -183,14 +186,14 @@ class Pool:
 
     @property
     def capacity(self) -> int | None:
-        return None if self.stored is None or self.available is None else self.stored + self.available
+        return None if self.stored is None or self.available_bytes is None else self.stored + self.available_bytes
 
     @property
     def used_fraction(self) -> float | None:
         return self.stored / self.capacity if self.stored is not None and self.capacity else None
 
     @property
-    def holds_images(self) -> bool:
+    def can_hold_images(self) -> bool:
         """Whether RBD images can be created in it. An erasure-coded pool can only be their data pool."""
         return "rbd" in self.applications and not self.is_erasure_coded
 
@@ -259,7 +262,7 @@ class Recovery:
         return 1 - self.pending_objects / max(self.peak_objects, self.pending_objects, 1)
 
     @property
-    def estimate(self) -> tuple[float, float, float] | None:
+    def seconds_left_estimates(self) -> tuple[float, float, float] | None:
         """The remaining seconds at twice, exactly and half the current rate, or None while nothing is recovered."""
         if not self.objects_per_second or not self.pending_objects:
             return None
@@ -267,14 +270,20 @@ class Recovery:
         return seconds / 2, seconds, seconds * 2
 
 
+@stored_as(
+    write_iops="write_operations",
+    read_iops="read_operations",
+    write_bytes_per_second="write_bytes",
+    read_bytes_per_second="read_bytes",
+)
 @dataclass(frozen=True)
 class ClientIo:
     """The clients' throughput per second."""
 
-    read_bytes: int = 0
-    write_bytes: int = 0
-    read_operations: int = 0
-    write_operations: int = 0
+    read_bytes_per_second: int = 0
+    write_bytes_per_second: int = 0
+    read_iops: int = 0
+    write_iops: int = 0
 
 
 @dataclass(frozen=True)
@@ -326,12 +335,13 @@ class ImageMapping:
     snapshot: str = ""
 
 
+@stored_as(rbdmap_images="boot_images")
 @dataclass(frozen=True)
 class CephHost:
     """What a node of the profile reports about itself.
 
     Attributes:
-        boot_images: The "POOL/IMAGE" entries of /etc/ceph/rbdmap.
+        rbdmap_images: The "POOL/IMAGE" entries of /etc/ceph/rbdmap.
         error: Why the node could not be read. The other fields are then from the last time it could.
     """
 
@@ -339,7 +349,7 @@ class CephHost:
     hostname: str = ""
     addresses: tuple[str, ...] = ()
     mappings: tuple[ImageMapping, ...] = ()
-    boot_images: tuple[str, ...] = ()
+    rbdmap_images: tuple[str, ...] = ()
     error: str = ""
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.state_cache import cached_while_unchanged
-from nasclustergui.core.units import percent
+from nasclustergui.core.units import format_percent
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.ceph.badges import osd_badge
 from nasclustergui.subsystems.ceph.columns import daemon_entries
@@ -25,20 +25,20 @@ def node_components(state: CephState, _profile: Profile) -> Iterator[NodeCompone
         if osd.node:
             yield _component(osd.node, osd.name, osd_badge(osd), icon="hard-drive")._replace(
                 device=next(iter(osd.devices), ""),
-                usage_text="" if osd.used_fraction is None else percent(100 * osd.used_fraction),
-                vital=osd.is_in,
+                usage_text="" if osd.used_fraction is None else format_percent(100 * osd.used_fraction),
+                outage_affects_users=osd.is_in,
                 unresponsive=not osd.is_up,
             )
     # A maintenance waits for all components, so images that do not come back after a reboot are left out.
     for host in state.hosts:
-        devices = {mapping.spec: mapping.device for mapping in host.mappings if mapping.spec in host.boot_images}
+        devices = {mapping.spec: mapping.device for mapping in host.mappings if mapping.spec in host.rbdmap_images}
         for spec, device in devices.items():
             badge = StatusBadge(DisplayState.OK, _("Mapped"), device)
             yield _component(host.node, spec, badge, icon="disc")._replace(stale=bool(host.error))
 
 
 def _component(node: str, name: str, badge: StatusBadge, icon: str) -> NodeComponent:
-    component = NodeComponent(node, name=name, icon=icon, key=f"ceph/{name}", row=badge, belongs_to="Ceph")
+    component = NodeComponent(node, name=name, icon=icon, key=f"ceph/{name}", row_status=badge, belongs_to="Ceph")
     if badge.state == DisplayState.CRITICAL:
-        return component._replace(state=DisplayState.WARNING, status_text=_("Ceph fault"), status_detail=name)
+        return component._replace(node_severity=DisplayState.WARNING, status_text=_("Ceph fault"), status_detail=name)
     return component

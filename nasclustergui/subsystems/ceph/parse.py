@@ -27,7 +27,7 @@ from nasclustergui.subsystems.ceph.model import (
     ServiceDaemon,
 )
 
-Answers = Mapping[str, Any]  # The parsed answer to each query, such as "osd tree"
+QueryResults = Mapping[str, Any]  # The parsed answer to each query, such as "osd tree"
 
 # A wrapper's messages can start with a bracket too, as in "[INFO]" or "[2026-01-31 12:00]".
 _DOCUMENT_START = re.compile(r'^(?:\{|\[\s*[\[\]{"]|\[[-\d,\s]*\]\s*$)', re.MULTILINE)
@@ -39,7 +39,7 @@ _KIB = 1024
 
 
 @contextmanager
-def parsing_answer() -> Iterator[None]:
+def translate_parse_errors() -> Iterator[None]:
     """Raise UnexpectedOutput if the block finds that an answer does not have the expected form."""
     try:
         yield
@@ -53,7 +53,7 @@ def parse_documents(output: str) -> list[Any]:
     text = _BARE_NON_NUMBER.sub("null", output) if "read_balance" in output else output
     documents = []
     position = 0
-    with parsing_answer():
+    with translate_parse_errors():
         while start := _DOCUMENT_START.search(text, position):
             document, position = json.JSONDecoder().raw_decode(text, start.start())
             documents.append(document)
@@ -61,7 +61,7 @@ def parse_documents(output: str) -> list[Any]:
 
 
 def parse_document(output: str) -> Any:
-    with parsing_answer():
+    with translate_parse_errors():
         return parse_documents(output)[0]
 
 
@@ -90,10 +90,10 @@ class NodeLocator:
         return ""
 
 
-def parse_state(answers: Answers, hosts: tuple[CephHost, ...]) -> CephState:
+def parse_state(answers: QueryResults, hosts: tuple[CephHost, ...]) -> CephState:
     """Build the state without images. Without the manager's answers, all statistics are left unknown."""
     locator = NodeLocator(hosts)
-    with parsing_answer():
+    with translate_parse_errors():
         status = answers["status"]
         osd_map = answers["osd dump"]
         # The monitors keep repeating the last figures of a manager that is gone.
@@ -122,10 +122,10 @@ def parse_state(answers: Answers, hosts: tuple[CephHost, ...]) -> CephState:
                 bytes_per_second=int(totals.get("recovering_bytes_per_sec", 0)),
             ),
             client_io=ClientIo(
-                read_bytes=int(totals.get("read_bytes_sec", 0)),
-                write_bytes=int(totals.get("write_bytes_sec", 0)),
-                read_operations=int(totals.get("read_op_per_sec", 0)),
-                write_operations=int(totals.get("write_op_per_sec", 0)),
+                read_bytes_per_second=int(totals.get("read_bytes_sec", 0)),
+                write_bytes_per_second=int(totals.get("write_bytes_sec", 0)),
+                read_iops=int(totals.get("read_op_per_sec", 0)),
+                write_iops=int(totals.get("write_op_per_sec", 0)),
             ),
             hosts=hosts,
         )
@@ -156,7 +156,7 @@ def _monitors(quorum: Any, locator: NodeLocator) -> Iterator[Monitor]:
         )
 
 
-def _managers(answers: Answers, locator: NodeLocator) -> Iterator[ServiceDaemon]:
+def _managers(answers: QueryResults, locator: NodeLocator) -> Iterator[ServiceDaemon]:
     manager_map = answers["mgr dump"]
     statuses = {standby["name"]: "standby" for standby in manager_map["standbys"]}
     if manager_map["active_name"]:
@@ -168,14 +168,16 @@ def _managers(answers: Answers, locator: NodeLocator) -> Iterator[ServiceDaemon]
         yield ServiceDaemon(DaemonKind.MANAGER, name, node=node, status=status)
 
 
-def _metadata_servers(answers: Answers, locator: NodeLocator) -> Iterator[ServiceDaemon]:
+def _metadata_servers(answers: QueryResults, locator: NodeLocator) -> Iterator[ServiceDaemon]:
     maps = (entry["mdsmap"] for entry in answers["fs dump"]["filesystems"])
     servers = [(mds_map["fs_name"], server) for mds_map in maps for server in mds_map["info"].values()]
     servers += [("", server) for server in answers["fs dump"]["standbys"]]
     for file_system, server in servers:
         node = locator.node_of(server["addr"])
         status = _metadata_server_status(server)
-        yield ServiceDaemon(DaemonKind.METADATA_SERVER, server["name"], node=node, status=status, serves=file_system)
+        yield ServiceDaemon(
+            DaemonKind.METADATA_SERVER, server["name"], node=node, status=status, file_system_or_zone=file_system
+        )
 
 
 def _metadata_server_status(server: Any) -> str:
@@ -187,8 +189,8 @@ def _file_system(mds_map: Any) -> CephFileSystem:
     return CephFileSystem(
         name=mds_map["fs_name"],
         pool_ids=(mds_map["metadata_pool"], *mds_map["data_pools"]),
-        ranks=max(1, len(mds_map["in"])),
-        active_ranks=sum(_metadata_server_status(server) == "active" for server in mds_map["info"].values()),
+        rank_count=max(1, len(mds_map["in"])),
+        active_rank_count=sum(_metadata_server_status(server) == "active" for server in mds_map["info"].values()),
     )
 
 
@@ -198,10 +200,10 @@ def _gateways(status: Any, locator: NodeLocator) -> Iterator[ServiceDaemon]:
             metadata = gateway["metadata"]
             node = locator.node_of(gateway["addr"], metadata.get("hostname", ""))
             zone = metadata.get("zone_name", "")
-            yield ServiceDaemon(DaemonKind.GATEWAY, metadata.get("id", key), node=node, serves=zone)
+            yield ServiceDaemon(DaemonKind.GATEWAY, metadata.get("id", key), node=node, file_system_or_zone=zone)
 
 
-def _osds(answers: Answers, locator: NodeLocator) -> Iterator[Osd]:
+def _osds(answers: QueryResults, locator: NodeLocator) -> Iterator[Osd]:
     crush_items = {item["id"]: item for item in answers["osd tree"]["nodes"]}
     parents = {child: item for item in crush_items.values() for child in item.get("children", ())}
     metadata_by_id = {entry["id"]: entry for entry in answers["osd metadata"]}

@@ -8,12 +8,12 @@ from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import CephProfile, Profile
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import LinesEdit
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
-class CephProfileForm(ProfilePart):
+class CephProfileForm(ProfileFormSection):
     def __init__(self) -> None:
         super().__init__()
         self.nodes = LinesEdit(3)

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.ceph.client import QUERY_TIMEOUT, CephClient
 from nasclustergui.subsystems.ceph.model import CephHost, CephState
-from nasclustergui.subsystems.ceph.parse import Answers, parse_state, parsing_answer
+from nasclustergui.subsystems.ceph.parse import QueryResults, parse_state, translate_parse_errors
 
 MONITOR_QUERIES = ("status", "health detail", "df", "mgr stat")
 MANAGER_QUERIES = ("osd df", "osd perf", "pg dump pgs_brief")
@@ -30,7 +30,7 @@ class ClusterReader:
 
     def read(self, hosts: tuple[CephHost, ...], job: Job) -> CephState:
         answers = self._client.query(MONITOR_QUERIES, job)
-        with parsing_answer():
+        with translate_parse_errors():
             map_versions = _map_versions(answers)
             has_manager = answers["mgr stat"]["available"]
             settled_epoch = self._settled_epoch(answers["status"])
@@ -78,7 +78,7 @@ class ClusterReader:
         return epoch if time.monotonic() - self._clean_since > SETTLE_SECONDS else None
 
 
-def _map_versions(answers: Answers) -> dict[str, object]:
+def _map_versions(answers: QueryResults) -> dict[str, object]:
     """Return, for each query of a map, a value that changes whenever its answer does."""
     status = answers["status"]
     osd_map = status["osdmap"]

@@ -8,12 +8,12 @@ from functools import partial
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph import commands
-from nasclustergui.subsystems.ceph.availability import is_clean, osds_on
+from nasclustergui.subsystems.ceph.availability import is_clean, osd_ids_on
 from nasclustergui.subsystems.ceph.model import CephState
 
 LIVENESS_TIMEOUT = 15.0  # Seconds
@@ -22,31 +22,33 @@ _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
 
 def check_reboot(
     state: CephState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Check that the daemons which have to take over respond. Ceph lists a frozen one as up for a while."""
-    has_osds = bool(osds_on(state, nodes) & state.running_osd_ids)
+    has_osds = bool(osd_ids_on(state, nodes) & state.running_osd_ids)
     if has_osds and _has_flag(state, nodes, "noup"):
-        yield Effect(Harm.UNKNOWN, _("The OSDs would stay down after the reboot"), todo=_("Clear the flag “noup”."))
+        yield FailureEffect(
+            Harm.UNKNOWN, _("The OSDs would stay down after the reboot"), advice=_("Clear the flag “noup”.")
+        )
     if has_osds and _has_flag(state, nodes, "nodown"):
         title = _("Clients would keep waiting for the stopped OSDs")
-        yield Effect(Harm.OUTAGE, title, todo=_("Clear the flag “nodown”."))
+        yield FailureEffect(Harm.OUTAGE, title, advice=_("Clear the flag “nodown”."))
     if has_osds and _has_flag(state, nodes, "norecover"):
         title = _("The OSDs would not catch up after the reboot")
-        yield Effect(Harm.DEGRADED, title, _("Recovery stays suspended until you clear the flag “norecover”."))
+        yield FailureEffect(Harm.DEGRADED, title, _("Recovery stays suspended until you clear the flag “norecover”."))
     targets = ["osd.*"] if has_osds else []
     voting = [monitor for monitor in state.monitors if monitor.in_quorum]
     if any(monitor.node in nodes for monitor in voting):
         targets += [f"mon.{monitor.name}" for monitor in voting if monitor.node not in nodes]
     if unresponsive := _unresponsive_targets(state, cluster, targets, job):
         title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(unresponsive))
-        yield Effect(Harm.UNKNOWN, title, _("Ceph has not marked them down yet."), temporary=True)
+        yield FailureEffect(Harm.UNKNOWN, title, _("Ceph has not marked them down yet."), temporary=True)
 
 
 def pending_recovery(
     before: CephState | None, state: CephState, _manager: object, _cluster: Cluster, node: str, _job: Job
 ) -> Iterator[str]:
     """Wait for clean placement groups, except for as many as were not clean before and are not recovering."""
-    if not osds_on(state, frozenset({node})):
+    if not osd_ids_on(state, frozenset({node})):
         return
     if state.statistics_error or (state.pools and not state.placement_groups):
         yield "ceph-mgr"
@@ -75,7 +77,9 @@ def _unresponsive_targets(state: CephState, cluster: Cluster, targets: list[str]
     run = cluster.nodes[state.admin_node].run
     tell = partial(commands.ceph, state.profile, "tell", timeout=LIVENESS_TIMEOUT)
     unresponsive = []
-    for target, result in gather({target: partial(run, tell(target, "version")) for target in targets}, job).items():
+    for target, result in gather_outcomes(
+        {target: partial(run, tell(target, "version")) for target in targets}, job
+    ).items():
         if isinstance(result, Result) and target == "osd.*" and len(state.osds) > 1:
             answering = set(_ANSWERING_OSD.findall(result.stdout))
             unresponsive += [osd.name for osd in state.osds if osd.is_up and osd.name not in answering]

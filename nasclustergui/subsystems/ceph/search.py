@@ -25,8 +25,8 @@ def tab_titles() -> dict[str, str]:
 def search_items(state: CephState) -> Iterator[SearchItem]:
     for tab, title in tab_titles().items():
         if tab != "cephfs" or state.file_systems:
-            yield SearchItem(title, f"ceph.{tab}", SearchKind.PAGE, icon="disc", subject="Ceph", keywords=tab)
-    action = partial(SearchItem, kind=SearchKind.ACTION, icon="plus", subject="Ceph")
+            yield SearchItem(title, f"ceph.{tab}", SearchKind.PAGE, icon="disc", parent_name="Ceph", keywords=tab)
+    action = partial(SearchItem, kind=SearchKind.ACTION, icon="plus", parent_name="Ceph")
     yield action(_("Create pool…"), "ceph.pools.create", keywords="create new pool")
     yield action(_("Create image…"), "ceph.images.create", keywords="create new rbd image")
     for osd in state.osds:

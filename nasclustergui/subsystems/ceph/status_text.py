@@ -6,7 +6,7 @@ from typing import Any
 
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.ceph import columns, summary
@@ -17,16 +17,16 @@ from nasclustergui.ui.tables.columns import build_text_rows
 def cluster_json(state: CephState) -> dict[str, Any]:
     statistics = {
         "placement_groups": summary.placement_counts(state),
-        "recovery": to_plain(state.recovery),
-        "client_io": to_plain(state.client_io),
+        "recovery": to_json_data(state.recovery),
+        "client_io": to_json_data(state.client_io),
     }
     return {
         "fsid": state.fsid,
         "versions": list(state.versions),
         "health": state.health.value,
-        "checks": to_plain(state.checks),
+        "checks": to_json_data(state.checks),
         "flags": sorted(state.flags),
-        "monitors": to_plain(state.monitors),
+        "monitors": to_json_data(state.monitors),
         "osds": {
             "total": len(state.osds),
             "up": len(state.running_osd_ids),
@@ -39,7 +39,7 @@ def cluster_json(state: CephState) -> dict[str, Any]:
 
 
 def pool_json(pool: Pool) -> dict[str, Any]:
-    return {**to_plain(pool), "available": pool.available}
+    return {**to_json_data(pool), "available": pool.available_bytes}
 
 
 def print_status(state: CephState | None, error: NasError | None) -> None:

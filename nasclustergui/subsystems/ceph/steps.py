@@ -37,4 +37,6 @@ def _step(state: CephState, title: str, command: Command, *, risk: Risk, undo: C
     undo_text = _("Can be undone") if undo else ""
     if risk is Risk.DESTRUCTIVE:
         undo_text = _("Cannot be undone")
-    return Step(title, node=state.admin_node, command=command, driver=DRIVER, risk=risk, undo=undo, undo_text=undo_text)
+    return Step(
+        title, node=state.admin_node, command=command, driver=DRIVER, risk=risk, undo_command=undo, undo_text=undo_text
+    )

@@ -35,12 +35,12 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     search_items = lazy_hook("search")
     print_status = lazy_hook("status_text")
 
-    def connect(self, cluster: Cluster) -> CephManager:
+    def create_manager(self, cluster: Cluster) -> CephManager:
         from nasclustergui.subsystems.ceph.manager import CephManager
 
         return CephManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.ceph.nodes:
             return None
         hint = _("Set up Ceph with “Add service”, or list its admin nodes in the cluster settings.")

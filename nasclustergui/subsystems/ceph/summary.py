@@ -6,7 +6,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count, estimate_text, percent, rate
+from nasclustergui.core.units import estimate_text, format_byte_rate, format_count, format_percent
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, HealthStatus, Recovery
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -14,11 +14,11 @@ _HEALTH_STATES = {HealthStatus.WARNING: DisplayState.WARNING, HealthStatus.ERROR
 
 
 class Figure(NamedTuple):
-    """A named value. `state` is a `DisplayState` if it needs attention."""
+    """A named value. `display_state` is a `DisplayState` if it needs attention."""
 
     name: str
     value: str
-    state: str = ""
+    display_state: str = ""
 
 
 def _warn_if(condition: object) -> str:
@@ -26,7 +26,7 @@ def _warn_if(condition: object) -> str:
 
 
 def osds_up_text(up: int, total: int) -> str:
-    return _("{up} of {total} up").format(up=count(up), total=count(total))
+    return _("{up} of {total} up").format(up=format_count(up), total=format_count(total))
 
 
 def cluster_figures(state: CephState) -> list[Figure]:
@@ -58,8 +58,8 @@ def placement_figures(state: CephState) -> list[Figure]:
         return [Figure("PGs", _("Unknown"), DisplayState.WARNING)]
     clean = {groups.state_name for groups in state.placement_groups if groups.is_clean and not groups.is_stuck}
     counts = placement_counts(state)
-    figures = [Figure(name, count(number), _warn_if(name not in clean)) for name, number in counts.items()]
-    return figures or [Figure("PGs", count(0))]
+    figures = [Figure(name, format_count(number), _warn_if(name not in clean)) for name, number in counts.items()]
+    return figures or [Figure("PGs", format_count(0))]
 
 
 def activity_figures(state: CephState) -> list[Figure]:
@@ -67,8 +67,14 @@ def activity_figures(state: CephState) -> list[Figure]:
         return [Figure(_("Throughput"), _("Unknown"), DisplayState.WARNING)]
     clients = state.client_io
     figures = [
-        Figure(_("Client reads"), f"{rate(clients.read_bytes)} · {count(clients.read_operations)} IOPS"),
-        Figure(_("Client writes"), f"{rate(clients.write_bytes)} · {count(clients.write_operations)} IOPS"),
+        Figure(
+            _("Client reads"),
+            f"{format_byte_rate(clients.read_bytes_per_second)} · {format_count(clients.read_iops)} IOPS",
+        ),
+        Figure(
+            _("Client writes"),
+            f"{format_byte_rate(clients.write_bytes_per_second)} · {format_count(clients.write_iops)} IOPS",
+        ),
     ]
     return figures + _recovery_figures(state.recovery)
 
@@ -76,10 +82,14 @@ def activity_figures(state: CephState) -> list[Figure]:
 def _recovery_figures(recovery: Recovery) -> list[Figure]:
     if not recovery.pending_objects:
         return []
-    pending = Figure(_("Objects to recover"), count(recovery.pending_objects))
-    if recovery.estimate is None:
+    pending = Figure(_("Objects to recover"), format_count(recovery.pending_objects))
+    if recovery.seconds_left_estimates is None:
         return [pending, Figure(_("Recovery"), _("not progressing"), DisplayState.WARNING)]
-    progress = rate(recovery.bytes_per_second)
+    progress = format_byte_rate(recovery.bytes_per_second)
     if recovery.progress:
-        progress = f"{percent(100 * recovery.progress)} · {progress}"
-    return [pending, Figure(_("Progress"), progress), Figure(_("Time left"), estimate_text(*recovery.estimate))]
+        progress = f"{format_percent(100 * recovery.progress)} · {progress}"
+    return [
+        pending,
+        Figure(_("Progress"), progress),
+        Figure(_("Time left"), estimate_text(*recovery.seconds_left_estimates)),
+    ]

@@ -8,10 +8,10 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystem import Capacity, OverviewTile
 from nasclustergui.subsystems.ceph import badges, health
-from nasclustergui.subsystems.ceph.availability import osds_on, pool_availability
+from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
 from nasclustergui.subsystems.ceph.impact import osds_on_failed_disks
 from nasclustergui.subsystems.ceph.model import CephState, Monitor, Osd, Pool
 from nasclustergui.ui.theme.states import DisplayState
@@ -19,7 +19,7 @@ from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 def topology_rows(state: CephState, scenario: FailureScenario) -> Iterator[TopologyRow]:
-    lost = osds_on(state, scenario.offline_nodes) | osds_on_failed_disks(state, scenario)
+    lost = osd_ids_on(state, scenario.offline_nodes) | osds_on_failed_disks(state, scenario)
     members = {osd.id: _osd_member(osd) for osd in state.osds}
     yield from (_pool_row(state, pool, members, lost) for pool in state.pools if not pool.is_internal)
     yield _monitor_row(state, scenario)
@@ -32,22 +32,22 @@ def _pool_row(state: CephState, pool: Pool, members: dict[int, TopologyMember], 
         osd_ids.update(osd.id for osd in state.osds if osd.is_in and not osd.is_up)
     if lost and badge.state != DisplayState.CRITICAL:
         availability = pool_availability(state, pool, lost)
-        if availability.blocked:
+        if availability.blocked_pgs:
             badge = StatusBadge(DisplayState.CRITICAL, _("I/O blocked"))
-        elif availability.uncertain:
+        elif availability.uncertain_pgs:
             badge = StatusBadge(DisplayState.UNKNOWN, _("Unknown"))
-        elif availability.reduced:
+        elif availability.degraded_pgs:
             badge = StatusBadge(DisplayState.WARNING, _("Degraded"))
     return TopologyRow(
         key=f"ceph/pool/{pool.name}",
         layer=Layer.STORAGE,
         name=pool.name,
         members=tuple(member for osd_id, member in members.items() if osd_id in osd_ids),
-        kind=f"Ceph, {badges.redundancy_text(pool)}",
+        type_label=f"Ceph, {badges.redundancy_text(pool)}",
         icon="disc",
         state=badge.state,
         status_text="" if badge.state == DisplayState.OK else badge.label,
-        action=f"ceph.pools:{pool.name}",
+        open_action_id=f"ceph.pools:{pool.name}",
     )
 
 
@@ -59,7 +59,7 @@ def _osd_member(osd: Osd) -> TopologyMember:
 
 def _monitor_row(state: CephState, scenario: FailureScenario) -> TopologyRow:
     online = sum(monitor.in_quorum and monitor.node not in scenario.offline_nodes for monitor in state.monitors)
-    badge = StatusBadge(DisplayState.OK, "")
+    badge = StatusBadge(DisplayState.OK, label="")
     if online < state.quorum_size:
         badge = StatusBadge(DisplayState.CRITICAL, _("No quorum"))
     elif online < len(state.monitors):
@@ -69,11 +69,11 @@ def _monitor_row(state: CephState, scenario: FailureScenario) -> TopologyRow:
         layer=Layer.COORDINATION,
         name="Ceph",
         members=tuple(map(_monitor_member, state.monitors)),
-        kind=_("Monitors"),
+        type_label=_("Monitors"),
         icon="disc",
         state=badge.state,
         status_text=badge.label,
-        action="ceph.daemons",
+        open_action_id="ceph.daemons",
     )
 
 
@@ -86,18 +86,18 @@ def _monitor_member(monitor: Monitor) -> TopologyMember:
 def capacities(state: CephState) -> Iterator[Capacity]:
     for pool in state.pools:
         if not pool.is_internal:
-            yield Capacity(pool.name, pool.stored, pool.capacity, f"ceph.pools:{pool.name}", usage_chart="ceph.used")
+            yield Capacity(pool.name, pool.stored, pool.capacity, f"ceph.pools:{pool.name}", usage_chart_id="ceph.used")
 
 
 def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
     tile = OverviewTile("disc", "OSDs", DASH, stale=error is not None)
     if state is None:
-        return (tile._replace(footer=_("no data yet"), state=DisplayState.UNKNOWN),)
+        return (tile._replace(tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN),)
     worst = next((problem for problem in health.problems(state) if not problem.silence_reason), None)
     tile = tile._replace(
-        value=count(len(state.running_osd_ids)),
-        unit=_("of {total} up").format(total=count(len(state.osds))),
-        footer=worst.title if worst else state.health.value,
-        state=worst.severity.name.lower() if worst else DisplayState.OK,
+        value=format_count(len(state.running_osd_ids)),
+        unit=_("of {total} up").format(total=format_count(len(state.osds))),
+        tooltip_detail=worst.title if worst else state.health.value,
+        display_state=worst.severity.name.lower() if worst else DisplayState.OK,
     )
-    return (tile._replace(state=DisplayState.STALE) if error else tile,)
+    return (tile._replace(display_state=DisplayState.STALE) if error else tile,)

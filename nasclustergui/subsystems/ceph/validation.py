@@ -40,7 +40,7 @@ def parse_quota(text: str) -> int:
     return 0 if text.strip() in ("", "0") else parse_bytes(text, field="quota")
 
 
-def exact_size(size: int) -> str:
+def format_exact_size(size: int) -> str:
     """Format bytes without rounding, such as "10G". Both rbd and `parse_bytes` accept the result."""
     for unit, factor in (("T", 1 << 40), ("G", 1 << 30), ("M", MEBIBYTE)):
         if size % factor == 0:
@@ -60,7 +60,8 @@ def require_pool(state: CephState, name: str) -> Pool:
         raise NotFound(_("There is no pool “{pool}”.").format(pool=name), field="pool")
     if name.startswith("-"):
         raise InvalidInput(
-            _("Ceph's tools would take the name “{pool}” for an option.").format(pool=name), field="pool"
+            _("Ceph's tools would interpret the name “{pool}” as a command-line option.").format(pool=name),
+            field="pool",
         )
     return pool
 

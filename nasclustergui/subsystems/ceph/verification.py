@@ -13,9 +13,9 @@ def describe_differences(expected: Mapping[str, str], observed: Mapping[str, obj
     return _("Ceph reports {values}.").format(values=", ".join(differences)) if differences else ""
 
 
-def still_exists(name: str) -> str:
+def still_exists_text(name: str) -> str:
     return _("{name} still exists.").format(name=name)
 
 
-def does_not_exist(name: str) -> str:
+def does_not_exist_text(name: str) -> str:
     return _("{name} does not exist.").format(name=name)

@@ -9,7 +9,7 @@ from functools import partial
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.subsystems.consul.model import CheckStatus, ConsulCheck, ConsulState, combined_status
 from nasclustergui.subsystems.consul.read import read_agent_checks
@@ -29,14 +29,16 @@ class AgentComparison:
     def expire(self) -> None:
         self._next_comparison = 0.0
 
-    def apply(self, state: ConsulState, nodes: Collection[str], job: Job) -> ConsulState:
+    def cross_check_with_agents(self, state: ConsulState, nodes: Collection[str], job: Job) -> ConsulState:
         """Return the state corrected by the agents on these nodes of the profile."""
         if state.leader is None:
             return state
         is_due = time.monotonic() >= self._next_comparison
         asked = set(nodes if is_due else self._disagreeing)
         split_agents = self._find_split_agents(state, state.leader.address, asked, job)
-        state = replace(with_agent_checks(state, self._failing_checks(state, asked, job)), split_agents=split_agents)
+        state = replace(
+            with_agent_checks(state, self._failing_checks(state, asked, job)), split_brain_agents=split_agents
+        )
         self._disagreeing = (*split_agents, *state.unsynced_agents)
         if is_due:
             self._next_comparison = time.monotonic() + COMPARISON_INTERVAL
@@ -44,23 +46,28 @@ class AgentComparison:
 
     def _find_split_agents(self, state: ConsulState, leader: str, asked: set[str], job: Job) -> tuple[str, ...]:
         def is_in_other_cluster(node: str, job: Job) -> bool:
-            agent = self._client.on(node)
+            agent = self._client.for_node(node)
             # After an election, an agent can still name the former leader, but has the new one as a peer.
-            return agent.leader(job) not in ("", leader) and leader not in read_peers(agent, job)
+            return agent.read_leader_address(job) not in ("", leader) and leader not in read_peers(agent, job)
 
         suspects = {server.profile_node for server in state.servers if not server.is_healthy_voter}
         suspects.update(state.absent_agents)
-        answers = gather({node: partial(is_in_other_cluster, node) for node in sorted(suspects & asked)}, job)
+        answers = gather_outcomes({node: partial(is_in_other_cluster, node) for node in sorted(suspects & asked)}, job)
         return tuple(node for node, answer in answers.items() if answer is True)
 
     def _failing_checks(self, state: ConsulState, asked: set[str], job: Job) -> list[ConsulCheck]:
         with_checks = {check.node for check in state.checks if check.is_run_by_agent}
         tasks = {
-            node.name: partial(read_agent_checks, self._client.on(node.profile_node), only_failing=True)
+            node.name: partial(read_agent_checks, self._client.for_node(node.profile_node), only_failing=True)
             for node in state.nodes
             if node.is_alive and node.profile_node in asked and node.name in with_checks
         }
-        return [check for checks in gather(tasks, job).values() if not isinstance(checks, NasError) for check in checks]
+        return [
+            check
+            for checks in gather_outcomes(tasks, job).values()
+            if not isinstance(checks, NasError)
+            for check in checks
+        ]
 
 
 def with_agent_checks(state: ConsulState, agent_checks: Sequence[ConsulCheck]) -> ConsulState:

@@ -41,7 +41,7 @@ _VALID_VALUES = {"http": r"-?\d+", "https": r"-?\d+", "server": "true|false"}
 
 def read_agent_settings(node: Node, pid: int, job: Job) -> dict[str, str] | None:
     """Return a running agent's settings, or None if the process is not an agent."""
-    argv = node.run(Command(("cat", f"/proc/{pid}/cmdline"), recorded=False), job).stdout.split("\0")
+    argv = node.run(Command(("cat", f"/proc/{pid}/cmdline"), include_in_recording=False), job).stdout.split("\0")
     return read_settings(node, pid, argv, job) if "agent" in argv else None
 
 
@@ -52,7 +52,9 @@ def config_paths(argv: Sequence[str]) -> list[str]:
 def read_settings(node: Node, pid: int, argv: Sequence[str], job: Job) -> dict[str, str]:
     """Return the settings that result from `argv`, whose paths are resolved as the process `pid` would."""
     flags = parse_flags(argv)
-    command = Command(("sh", "-c", _PRINT_SETTINGS, "sh", f"/proc/{pid}", *config_paths(argv)), recorded=False)
+    command = Command(
+        ("sh", "-c", _PRINT_SETTINGS, "sh", f"/proc/{pid}", *config_paths(argv)), include_in_recording=False
+    )
     settings = _SETTING.findall(node.run(command, job).stdout)
     settings += [(_SETTING_OF_FLAG[name], value) for name, value in flags if name in _SETTING_OF_FLAG]
     settings += [("join", "true") for name, _value in flags if name in ("join", "retry-join")]

@@ -7,31 +7,31 @@ from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.scripts import require_tagged_lines, shell
-from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start
+from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start_config
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.consul.agent_config import config_paths, parse_flags, read_settings
 
 
-def check_next_start(node: Node, job: Job, *, must_join: bool) -> Iterator[Effect]:
+def check_next_start(node: Node, job: Job, *, must_join: bool) -> Iterator[FailureEffect]:
     """Check the agent that a systemd unit starts directly. `must_join` is False for the only server."""
     for daemon in read_daemons(node, job).daemons_of("consul"):
         if not daemon.unit or daemon.in_container:
             continue
-        start = read_service_start(node, daemon.unit, job)
+        start = read_service_start_config(node, daemon.unit, job)
         if start.argv[1:2] != ["agent"] or PurePosixPath(start.argv[0]).name != "consul":
             continue
         settings = read_settings(node, daemon.pid, start.argv, job)
         faults = list(_file_faults(node, daemon.pid, start, settings, job))
         if must_join and not faults and not would_rejoin(start, settings):
-            faults.append(_("It leaves the cluster when it stops, and has no retry_join."))
+            faults.append(_("The agent leaves the cluster when it stops, and has no retry_join."))
         title = _("Consul on {node} would not rejoin its cluster").format(node=node.name)
-        yield from (Effect(Harm.OUTAGE, title, fault, _("Fix this before the reboot.")) for fault in faults)
+        yield from (FailureEffect(Harm.OUTAGE, title, fault, _("Fix this before the reboot.")) for fault in faults)
 
 
 def would_rejoin(start: ServiceStartConfig, settings: Mapping[str, str]) -> bool:
@@ -65,12 +65,12 @@ def _file_faults(
         yield _("{program} cannot be run.").format(program=program)
     # "consul validate" cannot be given the other flags, which may supply what the files lack.
     if "unreadable" in tags or ("invalid" in tags and all(name.startswith("config-") for name in flags)):
-        text = _("It would reject its configuration. For the reason, run “{command}” as its user.")
+        text = _("The agent would reject its configuration. To see why, run “{command}” as the agent's user.")
         yield text.format(command=shlex.join(("consul", "validate", *arguments)))
     if "peers" in tags:
-        yield _("{file} would replace its Raft configuration.").format(file=tags["peers"][0])
+        yield _("{file} would replace the server's Raft configuration.").format(file=tags["peers"][0])
     if "volatile" in tags or flags.get("dev") == "true":
-        yield _("It keeps its data only in memory.")
+        yield _("The agent keeps its data only in memory.")
     certificate = settings.get("cert_file", "")
     key = settings.get("key_file", "")
     has_absolute_paths = certificate.startswith("/") and key.startswith("/")

@@ -27,7 +27,7 @@ class CachedCatalog(NamedTuple):
     version: object
     fetched_at: float
     catalog: Catalog
-    is_filtered: bool
+    is_filtered_by_acls: bool
 
 
 class CatalogReader:

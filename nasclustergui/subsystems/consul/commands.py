@@ -13,18 +13,18 @@ from dataclasses import dataclass, field
 from nasclustergui.core.command import Command
 
 DRIVER = "consul"
-REQUEST = ("nasclustergui", "consul", "request")
-LIST_FAILING_CHECKS = ("nasclustergui", "consul", "checks", "--failing")
+REQUEST_ARGV = ("nasclustergui", "consul", "request")
+LIST_FAILING_CHECKS_ARGV = ("nasclustergui", "consul", "checks", "--failing")
 
 
-def own_command(*words: str, **options: str) -> Command:
+def app_cli_command(*words: str, **options: str) -> Command:
     """Return a command with `--name=value` for each option that is not empty."""
     flags = (f"--{name}={value}" for name, value in options.items() if value)
-    return Command((*words, *flags, "--yes"), root=False)
+    return Command((*words, *flags, "--yes"), needs_root=False)
 
 
 def options_of(command: Command) -> dict[str, str]:
-    """Return the options of an `own_command`."""
+    """Return the options of an `app_cli_command`."""
     return parse_parameters(word.removeprefix("--") for word in command.argv if word.startswith("--"))
 
 
@@ -33,7 +33,7 @@ def parse_parameters(words: Iterable[str]) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class ApiChange:
+class ApiWriteRequest:
     """A request that changes something. `agent` is the profile node whose agent must receive it, or "" for any."""
 
     path: str
@@ -46,11 +46,11 @@ class ApiChange:
     def command(self) -> Command:
         parameters = (f"{name}={value}" for name, value in self.query.items() if value)
         data = "" if self.body is None else json.dumps(self.body, ensure_ascii=False)
-        return own_command(*REQUEST, self.method, self.path, *parameters, agent=self.agent, data=data)
+        return app_cli_command(*REQUEST_ARGV, self.method, self.path, *parameters, agent=self.agent, data=data)
 
     @classmethod
-    def from_command(cls, command: Command) -> ApiChange:
-        method, path, *parameters = (word for word in command.argv[len(REQUEST) :] if not word.startswith("--"))
+    def from_command(cls, command: Command) -> ApiWriteRequest:
+        method, path, *parameters = (word for word in command.argv[len(REQUEST_ARGV) :] if not word.startswith("--"))
         options = options_of(command)
         body = json.loads(options.get("data", "null"))
         return cls(path, parse_parameters(parameters), body=body, agent=options.get("agent", ""), method=method)

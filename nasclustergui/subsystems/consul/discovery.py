@@ -10,8 +10,13 @@ from nasclustergui.core.errors import StoreError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.machines.daemons.catalog import CONSUL
-from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, missing_node_gap, unchecked_service_gap
-from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer
+from nasclustergui.machines.daemons.coverage import (
+    CoverageGap,
+    DaemonInventory,
+    missing_node_gap,
+    unchecked_service_gap,
+)
+from nasclustergui.machines.daemons.detection import DetectedPeer, ProfileProposal, ServiceDetection
 from nasclustergui.machines.daemons.model import NodeDaemons
 
 if TYPE_CHECKING:
@@ -21,14 +26,19 @@ if TYPE_CHECKING:
 SERVICES = (CONSUL,)
 
 
-def find_gaps(state: ConsulState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+def find_gaps(state: ConsulState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     listed = inventory.profile.consul.nodes
     for node, _daemons in inventory.nodes_running(CONSUL):
         if not listed:
             reason = _("The cluster profile lists no Consul agents.")
             yield unchecked_service_gap(CONSUL, node, reason, _("Add Consul to the profile."), profile_can_fix=True)
-        elif state is not None and state.sees_all_nodes and node not in listed and state.node_on(node) is None:
-            reason = _("It is not a member of the profile's Consul datacenter.")
+        elif (
+            state is not None
+            and state.can_read_all_nodes
+            and node not in listed
+            and state.node_by_profile_name(node) is None
+        ):
+            reason = _("The agent is not a member of the profile's Consul datacenter.")
             yield unchecked_service_gap(CONSUL, node, reason, _("Check it with its own tools before a reboot."))
     if state is None or inventory.could_be_offline_nodes([server.profile_node for server in state.servers]):
         return
@@ -38,26 +48,26 @@ def find_gaps(state: ConsulState | None, inventory: DaemonInventory) -> Iterator
             yield missing_node_gap(CONSUL, server.name, reason)
 
 
-def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
+def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Needs no token. Only servers are neighbours, since a datacenter's clients may be any machines."""
     from nasclustergui.remote.consul.connect import anonymous_client
     from nasclustergui.subsystems.consul.agent_config import connection_profile, read_agent_settings
-    from nasclustergui.subsystems.consul.parse import host_of, parsing
+    from nasclustergui.subsystems.consul.parse import host_of, translate_parse_errors
 
     found = (read_agent_settings(node, daemon.pid, job) for daemon in scan.daemons_of(CONSUL.id))
     if (configured := next((settings for settings in found if settings is not None), None)) is None:
-        return Detection()
+        return ServiceDetection()
     settings = {"datacenter": "dc1"} | configured
     try:
-        with parsing():
+        with translate_parse_errors():
             peers = anonymous_client(node, connection_profile(settings)).get("/v1/status/peers", job)
-            neighbours = tuple(Neighbour((host_of(peer),)) for peer in peers or ())
+            neighbours = tuple(DetectedPeer((host_of(peer),)) for peer in peers or ())
     except (StoreError, UnexpectedOutput) as error:
-        return Detection(settings=settings | {"error": error.with_hint})
-    return Detection(neighbours, settings)
+        return ServiceDetection(settings=settings | {"error": error.message_with_hint})
+    return ServiceDetection(neighbours, settings)
 
 
-def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detection]) -> ProfileOffer:
+def extend_profile(inventory: DaemonInventory, detections: Mapping[str, ServiceDetection]) -> ProfileProposal:
     """Offer the servers of one datacenter, or its clients if the servers run elsewhere."""
     from nasclustergui.subsystems.consul.agent_config import connection_profile
 
@@ -66,8 +76,8 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detectio
     agents = {node: detection for node, detection in detections.items() if detection.settings}
     references = [agents[node] for node in known or agents if node in agents]
     if not references:
-        return ProfileOffer(profile)
-    reference = max(references, key=lambda agent: (bool(agent.neighbours), _is_server(agent)))
+        return ProfileProposal(profile)
+    reference = max(references, key=lambda agent: (bool(agent.peers), _is_server(agent)))
     members = [node for node, agent in agents.items() if _in_same_datacenter(agent, reference)]
     chosen = [node for node in members if _is_server(agents[node])] or members
     new = [node for node in chosen if node not in known]
@@ -77,15 +87,15 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detectio
         notes.append(note.format(nodes=", ".join(others)))
     section = replace(profile.consul if known else connection_profile(reference.settings), nodes=(*known, *new))
     additions = (_("Consul agents: {nodes}").format(nodes=", ".join(new)),) if new else ()
-    return ProfileOffer(replace(profile, consul=section), additions, tuple(notes))
+    return ProfileProposal(replace(profile, consul=section), additions, tuple(notes))
 
 
-def _is_server(agent: Detection) -> bool:
+def _is_server(agent: ServiceDetection) -> bool:
     return agent.settings.get("server") == "true"
 
 
-def _in_same_datacenter(agent: Detection, other: Detection) -> bool:
+def _in_same_datacenter(agent: ServiceDetection, other: ServiceDetection) -> bool:
     """Compare the servers if they are known, because unrelated datacenters are often both called dc1."""
-    if agent.neighbours and other.neighbours:
-        return not set(agent.neighbours).isdisjoint(other.neighbours)
+    if agent.peers and other.peers:
+        return not set(agent.peers).isdisjoint(other.peers)
     return agent.settings["datacenter"].lower() == other.settings["datacenter"].lower()

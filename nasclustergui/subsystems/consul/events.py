@@ -12,7 +12,7 @@ from nasclustergui.subsystems.consul.model import SERVER_SERVICE, ConsulState
 
 
 def events(before: ConsulState, state: ConsulState) -> tuple[Event, ...]:
-    if before.access != state.access:  # Another token shows other entries, although nothing has happened.
+    if before.token_access != state.token_access:  # Another token shows other entries, although nothing has happened.
         return ()
     return (
         *_leader_events(before, state),
@@ -72,6 +72,8 @@ def _services_by_node(state: ConsulState) -> dict[str, set[str]]:
 
 def _lost_lock_events(before: ConsulState, state: ConsulState) -> Iterator[Event]:
     ended = {session.id for session in before.sessions} - {session.id for session in state.sessions}
-    for session in sorted(ended.intersection(state.own_sessions)):
-        title = _("This window no longer holds {name}").format(name=state.own_sessions[session])
+    for session in sorted(ended.intersection(state.own_lock_keys_by_session)):
+        title = _("This window has lost the lock or leadership {name}").format(
+            name=state.own_lock_keys_by_session[session]
+        )
         yield Event(state.read_at, Severity.WARN, title, _("Stop any work that relied on it."))

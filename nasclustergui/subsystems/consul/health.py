@@ -19,7 +19,7 @@ from nasclustergui.subsystems.consul.model import (
     ConsulService,
     ConsulState,
     MemberStatus,
-    maintenance_check,
+    find_maintenance_check,
 )
 
 MAX_SERVICE_PROBLEMS = 10  # More failing services are reported as one problem.
@@ -37,7 +37,7 @@ def error_action(error: Exception) -> Action | None:
 
 
 def partial_read_error(state: ConsulState) -> ConsulError | None:
-    text = wording.missing_rights_text(state.access, (AclResource.NODE, AclResource.SERVICE))
+    text = wording.missing_rights_text(state.token_access, (AclResource.NODE, AclResource.SERVICE))
     return ConsulError(text, hint=wording.rights_advice(), permission_denied=True) if text else None
 
 
@@ -45,7 +45,7 @@ def partial_read_error(state: ConsulState) -> ConsulError | None:
 def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
     if not state.has_leader:
         yield _no_leader_problem(state)
-    if state.split_agents:
+    if state.split_brain_agents:
         yield _split_problem(state)
     yield from _access_problems(state)
     yield from _server_problems(state)
@@ -60,14 +60,14 @@ def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
 
 def _no_leader_problem(state: ConsulState) -> Problem:
     down = tuple(voter.display_name for voter in state.voters if not voter.is_healthy_voter)
-    has_lost_quorum = state.knows_servers and len(state.healthy_voters()) < state.majority
+    has_lost_quorum = state.all_voter_statuses_known and len(state.healthy_voters()) < state.quorum_size
     recover = Action("consul.recover", subject="", label=_("Recover from lost quorum…"))
     return Problem(
         key="consul/leader",
         severity=Severity.CRITICAL,
         title=_("Consul has lost quorum") if has_lost_quorum else _("Consul has no leader"),
         text=wording.no_leader_text(),
-        todo=(_("Start the missing servers. Use the recovery only if they are lost for good."),),
+        advice=(_("Start the missing servers. Use the recovery only if they are lost for good."),),
         action=recover if has_lost_quorum else _show_servers(),
         subject=state.datacenter,
         urgency=Urgency.SERVICE_OUTAGE,
@@ -80,8 +80,8 @@ def _split_problem(state: ConsulState) -> Problem:
         key="consul/split",
         severity=Severity.CRITICAL,
         title=_("Consul is split into separate clusters"),
-        text=wording.split_text(state),
-        todo=(wording.split_advice(),),
+        text=wording.split_brain_text(state),
+        advice=(wording.split_brain_advice(),),
         action=_show_servers(),
         subject=state.datacenter,
         urgency=Urgency.SERVICE_OUTAGE,
@@ -94,23 +94,23 @@ def _unsynced_problem(node: str) -> Problem:
         severity=Severity.WARN,
         title=_("Consul's catalog is out of date for {node}").format(node=node),
         text=_("A check fails there, but clients are still sent to the instance."),
-        todo=(_("Read the agent's log. If the service's ACL token has expired or was deleted, register it again."),),
+        advice=(_("Read the agent's log. If the service's ACL token has expired or was deleted, register it again."),),
         action=Action("consul.show", "nodes", _("Show nodes")),
         subject=node,
-        nodes=(node,),
+        responsible_nodes=(node,),
     )
 
 
 def _access_problems(state: ConsulState) -> Iterator[Problem]:
     """Missing rights are as severe as the worst fault that they could hide."""
     catalog = (AclResource.NODE, AclResource.SERVICE)
-    if text := wording.missing_rights_text(state.access, (*catalog, AclResource.OPERATOR)):
+    if text := wording.missing_rights_text(state.token_access, (*catalog, AclResource.OPERATOR)):
         yield Problem(
             key="consul/token",
-            severity=Severity.WARN if state.access.sees_all(*catalog) else Severity.CRITICAL,
+            severity=Severity.WARN if state.token_access.can_read_all(*catalog) else Severity.CRITICAL,
             title=_("Consul cannot be checked completely"),
             text=text,
-            todo=(wording.rights_advice(),),
+            advice=(wording.rights_advice(),),
             action=_enter_token(),
             subject=state.datacenter,
         )
@@ -118,35 +118,35 @@ def _access_problems(state: ConsulState) -> Iterator[Problem]:
 
 def _server_problems(state: ConsulState) -> Iterator[Problem]:
     is_at_risk = state.has_leader and state.failure_tolerance == 0
-    risk = _("No other server may fail until it is back.") if is_at_risk else ""
+    risk = _("Until this server is back, the cluster cannot tolerate another server failure.") if is_at_risk else ""
     for server in state.servers:
         if not (explanation := wording.server_explanation(server)):
             continue
         name = server.display_name
         _display_state, status = wording.server_badge(server)
-        todo = [_agent_advice()]
+        advice = [_agent_advice()]
         if server.status is MemberStatus.LEFT:
-            todo.append(_("Autopilot's min_quorum setting keeps a failed server in the Raft configuration."))
+            advice.append(_("Autopilot's min_quorum setting keeps a failed server in the Raft configuration."))
         yield Problem(
             key=f"consul/server/{name}",
             severity=Severity.WARN,
             title=_("Consul server {node}: {status}").format(node=name, status=status),
             text=join_sentences(explanation, risk),
-            todo=tuple(todo),
+            advice=tuple(advice),
             action=_show_servers(),
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            hidden_if_unreachable=server.profile_node,
-            nodes=(name,),
+            hidden_by_outage_of=server.profile_node,
+            responsible_nodes=(name,),
         )
-    if len(state.servers) < state.expected_servers:
+    if len(state.servers) < state.expected_server_count:
         title = _("Consul has only {count} of {expected} servers")
         yield Problem(
             key="consul/servers",
             severity=Severity.WARN,
-            title=title.format(count=len(state.servers), expected=state.expected_servers),
-            text=join_sentences(wording.tolerance_text(state)),
-            todo=(_("Add a server, or lower bootstrap_expect if this is intended."),),
+            title=title.format(count=len(state.servers), expected=state.expected_server_count),
+            text=join_sentences(wording.failure_tolerance_text(state)),
+            advice=(_("Add a server, or lower bootstrap_expect if this is intended."),),
             action=_show_servers(),
             subject=state.datacenter,
         )
@@ -160,35 +160,35 @@ def _agent_problems(state: ConsulState) -> Iterator[Problem]:
         if node.is_down and not node.is_server and (node.profile_node or node.status is MemberStatus.FAILED)
     ]
     for name in (*stopped, *state.absent_agents):
-        if name in state.split_agents:
+        if name in state.split_brain_agents:
             continue
         yield Problem(
             key=f"consul/node/{name}",
             severity=Severity.WARN,
             title=_("The Consul agent on {node} is not connected").format(node=name),
             text=_("The services on that node cannot be discovered."),
-            todo=(_agent_advice(),),
+            advice=(_agent_advice(),),
             action=Action("consul.show", "nodes", _("Show nodes")),
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            hidden_if_unreachable=name,
-            nodes=(name,),
+            hidden_by_outage_of=name,
+            responsible_nodes=(name,),
         )
 
 
 def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
     name = node.display_name
     action = Action("consul.show", f"nodes/{node.name}", _("Show node"))
-    if maintenance := maintenance_check(node.checks):
+    if maintenance := find_maintenance_check(node.checks):
         yield Problem(
             key=f"consul/check/{name}",
             severity=Severity.INFO,
             title=_("{node} is in Consul's maintenance mode").format(node=name),
             text=join_sentences(_("The services on that node cannot be discovered."), maintenance.notes),
-            todo=(_("End the maintenance mode when the work is done."),),
+            advice=(_("End the maintenance mode when the work is done."),),
             action=action,
             subject=name,
-            nodes=(name,),
+            responsible_nodes=(name,),
         )
     elif failing := [check for check in node.checks if check.status.is_failing and check.id != SERF_CHECK]:
         yield Problem(
@@ -196,11 +196,11 @@ def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("A Consul health check of {node} is failing").format(node=name),
             text=_first_failure(failing),
-            todo=(_output_advice(),),
+            advice=(_output_advice(),),
             action=action,
             subject=name,
-            hidden_if_unreachable=node.profile_node,
-            nodes=(name,),
+            hidden_by_outage_of=node.profile_node,
+            responsible_nodes=(name,),
         )
 
 
@@ -216,7 +216,7 @@ def _service_problems(state: ConsulState) -> Iterator[Problem]:
         title=_("{count} Consul services have failing instances").format(count=len(found)),
         text=summarize_names(problem.subject for problem in found),
         subject=state.datacenter,
-        nodes=(),
+        responsible_nodes=(),
         caused_by_nodes=(),
     )
 
@@ -224,38 +224,38 @@ def _service_problems(state: ConsulState) -> Iterator[Problem]:
 def _service_problem(state: ConsulState, service: ConsulService) -> Problem:
     failing = [instance for instance in service.instances if instance.status.is_failing]
     nodes = tuple(sorted({state.display_name(instance.node) for instance in failing}))
-    is_outage = not service.available
+    is_outage = not service.available_instances
     title = _("Service {name} has no healthy instance") if is_outage else _("Service {name} is failing on {nodes}")
     return Problem(
         key=f"consul/service/{service.name}",
         severity=Severity.CRITICAL if is_outage else Severity.WARN,
         title=title.format(name=service.name, nodes=summarize_names(nodes)),
         text=_first_failure(state.checks_affecting(failing)),
-        todo=(_output_advice(),),
+        advice=(_output_advice(),),
         action=Action("consul.show", f"services/{service.name}", _("Show service")),
         subject=service.name,
         urgency=Urgency.SERVICE_OUTAGE if is_outage else Urgency.NORMAL,
-        nodes=() if is_outage else nodes,
+        responsible_nodes=() if is_outage else nodes,
         caused_by_nodes=nodes,
     )
 
 
 def _remote_datacenter_problems(state: ConsulState) -> Iterator[Problem]:
     for datacenter in state.datacenters:
-        if datacenter.name != state.datacenter and datacenter.servers and not datacenter.alive_servers:
+        if datacenter.name != state.datacenter and datacenter.server_count and not datacenter.alive_server_count:
             yield Problem(
                 key=f"consul/datacenter/{datacenter.name}",
                 severity=Severity.WARN,
                 title=_("Consul datacenter {name} is unreachable").format(name=datacenter.name),
                 text=_("Its services and keys cannot be queried from this cluster."),
-                todo=(_("Check its servers, and the connection to their ports 8300 and 8302."),),
+                advice=(_("Check its servers, and the connection to their ports 8300 and 8302."),),
                 action=Action("consul.datacenter", datacenter.name, _("Show details")),
                 subject=datacenter.name,
             )
 
 
 def _first_failure(checks: Sequence[ConsulCheck]) -> str:
-    texts = (f"{check.name}: {wording.check_output(check)}" for check in checks if check.status.is_failing)
+    texts = (f"{check.name}: {wording.health_check_output(check)}" for check in checks if check.status.is_failing)
     return next(texts, "").partition("\n")[0][:MAX_OUTPUT_LENGTH].removesuffix(": ")
 
 

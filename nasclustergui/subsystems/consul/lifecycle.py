@@ -10,8 +10,8 @@ from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.consul.maintenance.plans import maintenance_step
 from nasclustergui.subsystems.consul.members.plans import force_leave_step
-from nasclustergui.subsystems.consul.model import AclResource, ConsulNode, ConsulState, maintenance_check
-from nasclustergui.subsystems.consul.planning import instances_on, withdrawal_consequences
+from nasclustergui.subsystems.consul.model import AclResource, ConsulNode, ConsulState, find_maintenance_check
+from nasclustergui.subsystems.consul.planning import instance_loss_consequences, instances_on
 from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT
 
 # Stored in Consul, so never translated. An undrain ends only the maintenance mode that a drain has started.
@@ -19,7 +19,7 @@ DRAIN_REASON = "Drained by nasclustergui"
 
 
 def lifecycle_steps(state: ConsulState, node: str, event: LifecycleEvent) -> LifecycleSteps:
-    member = state.node_on(node)
+    member = state.node_by_profile_name(node)
     if member is None or event == LifecycleEvent.JOIN:
         return LifecycleSteps()
     if event == LifecycleEvent.LEAVE:
@@ -29,17 +29,17 @@ def lifecycle_steps(state: ConsulState, node: str, event: LifecycleEvent) -> Lif
 
 def _drain(state: ConsulState, node: ConsulNode) -> LifecycleSteps:
     instances = instances_on(state, node.name)
-    may_have_instances = bool(instances) or not state.access.sees_all(AclResource.SERVICE)
-    if not may_have_instances or maintenance_check(node.checks):
+    may_have_instances = bool(instances) or not state.token_access.can_read_all(AclResource.SERVICE)
+    if not may_have_instances or find_maintenance_check(node.checks):
         return LifecycleSteps()
     if not (node.is_alive and state.has_leader):
         return _mode_unchanged(node)
     step = maintenance_step(node, enable=True, reason=DRAIN_REASON)
-    return LifecycleSteps((step,), tuple(withdrawal_consequences(state, instances)))
+    return LifecycleSteps((step,), tuple(instance_loss_consequences(state, instances)))
 
 
 def _undrain(state: ConsulState, node: ConsulNode) -> LifecycleSteps:
-    check = maintenance_check(node.checks)
+    check = find_maintenance_check(node.checks)
     if check is not None and check.notes != DRAIN_REASON:
         title = _("{node} stays in maintenance mode").format(node=node.display_name)
         return LifecycleSteps(consequences=(Consequence(Severity.INFO, title, check.notes),))
@@ -67,8 +67,8 @@ def _leave(state: ConsulState, node: ConsulNode) -> LifecycleSteps:
         driver="nodes",
         risk=Risk.CAUTION,
     )
-    steps = [stop.verified_by(unit_is_stopped(DEFAULT_UNIT))] if node.is_alive else []
-    consequences = withdrawal_consequences(state, instances_on(state, node.name))
+    steps = [stop.with_postconditions(unit_is_stopped(DEFAULT_UNIT))] if node.is_alive else []
+    consequences = instance_loss_consequences(state, instances_on(state, node.name))
     return LifecycleSteps((*steps, force_leave_step(state, node)), tuple(consequences))
 
 
@@ -76,5 +76,8 @@ def _why_it_cannot_leave(state: ConsulState, node: ConsulNode) -> str:
     if not state.has_leader:
         return _("Consul has no leader.")
     if node.is_server and node.is_alive:
-        return _("It is a server. Add a replacement, then run “consul leave” on it and disable its unit.")
+        return _(
+            "This node is a Consul server. "
+            "Add a replacement, then run “consul leave” on this node and disable its Consul unit."
+        )
     return ""

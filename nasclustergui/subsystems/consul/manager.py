@@ -9,24 +9,24 @@ from functools import partial
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError, NotRecorded
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import cluster_client
 from nasclustergui.remote.consul.kv import ConsulStore
-from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN, datacenter_of
+from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN_VERIFIER, datacenter_of
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.consul.access import read_access
+from nasclustergui.subsystems.consul.access import read_token_access
 from nasclustergui.subsystems.consul.agent_comparison import AgentComparison
 from nasclustergui.subsystems.consul.coordination.stores import ConsulStores
 from nasclustergui.subsystems.consul.drivers import DRIVERS
@@ -38,7 +38,9 @@ from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.read import survey_quorum
 
 MAX_AGENT_QUERIES = 3
-_ADDRESSES = Command(("sh", "-c", OWN_ADDRESSES), timeout=3.0, root=False, recorded=False, only_reads=True)
+_ADDRESSES = Command(
+    ("sh", "-c", NODE_ADDRESSES_SCRIPT), timeout=3.0, needs_root=False, include_in_recording=False, read_only=True
+)
 
 
 class ConsulManager(Manager[ConsulState]):
@@ -73,7 +75,7 @@ class ConsulManager(Manager[ConsulState]):
         try:
             state = self._read(job)
         except NasError as error:
-            self.stores.guard.mark_unavailable(str(error))
+            self.stores.cluster_lock_guard.mark_unavailable(str(error))
             raise
         self.stores.refresh_cluster_lock(job, has_leader=state.has_leader)
         return state
@@ -81,15 +83,15 @@ class ConsulManager(Manager[ConsulState]):
     @record_and_replay
     def _read(self, job: Job) -> ConsulState:
         state = self.read_datacenter("", job)
-        state = self._comparison.apply(state, self.cluster.nodes.online_names(), job)
+        state = self._comparison.cross_check_with_agents(state, self.cluster.nodes.online_names(), job)
         records = read_node_records(self._node_records, state, self.cluster.profile, self.key_value_store(), job)
         self._node_records = records
-        return replace(state, node_records=records, own_sessions=self.stores.own_sessions())
+        return replace(state, node_records=records, own_lock_keys_by_session=self.stores.own_lock_keys_by_session())
 
     def read_datacenter(self, name: str, job: Job) -> ConsulState:
         """Read any datacenter, or the profile's own for "". The result is not recorded."""
         state = self._readers.setdefault(name, DatacenterReader(self.client, name)).read(job)
-        if state.is_remote:
+        if state.is_remote_datacenter:
             return state
         hosts = {node.address for node in state.nodes}
         online = self.cluster.nodes.online_names()
@@ -98,13 +100,15 @@ class ConsulManager(Manager[ConsulState]):
             for node in self.cluster.profile.nodes
             if node.host not in hosts and node.name in online and node.name not in self._node_addresses
         ]
-        gather({node: partial(self._read_addresses, node) for node in unasked}, job)
+        gather_outcomes({node: partial(self._read_addresses, node) for node in unasked}, job)
         return with_profile_nodes(state, self.cluster.profile, self._node_addresses)
 
     def _read_addresses(self, node: str, job: Job) -> None:
         self._node_addresses[node] = self.cluster.nodes[node].run(_ADDRESSES, job).stdout.split()
 
-    def with_latest_output(self, state: ConsulState, checks: Sequence[ConsulCheck], job: Job) -> list[ConsulCheck]:
+    def read_latest_check_output(
+        self, state: ConsulState, checks: Sequence[ConsulCheck], job: Job
+    ) -> list[ConsulCheck]:
         """Ask each check's own agent, because the catalog gets new output only with a new status or after 5 minutes."""
         if self.cluster.playback is not None:
             return list(checks)
@@ -116,7 +120,7 @@ class ConsulManager(Manager[ConsulState]):
         }
         outputs = {
             (check.node, check.id, check.status): check.output
-            for latest in gather(tasks, job).values()
+            for latest in gather_outcomes(tasks, job).values()
             if not isinstance(latest, NasError)
             for check in latest
         }
@@ -125,14 +129,14 @@ class ConsulManager(Manager[ConsulState]):
         ]
 
     def _read_agent_checks(self, node: str, job: Job) -> list[ConsulCheck]:
-        with self._agent_queries.held(job):
-            return read_agent_checks(self.client.on(node), job)
+        with self._agent_queries.hold_slot(job):
+            return read_agent_checks(self.client.for_node(node), job)
 
-    def sessions_with_locks(self, state: ConsulState, job: Job) -> Sequence[ConsulSession]:
+    def read_sessions_with_locks(self, state: ConsulState, job: Job) -> Sequence[ConsulSession]:
         if not state.sessions or self.cluster.playback is not None:
             return state.sessions
-        locks = read_locks(self.client, job, state.datacenter if state.is_remote else "")
-        no_locks = () if state.access.sees_all(AclResource.KEY) else None
+        locks = read_locks(self.client, job, state.datacenter if state.is_remote_datacenter else "")
+        no_locks = () if state.token_access.can_read_all(AclResource.KEY) else None
         return [replace(session, locks=tuple(locks.get(session.id, ())) or no_locks) for session in state.sessions]
 
     def survey_quorum(self, job: Job) -> QuorumSurvey:
@@ -142,34 +146,34 @@ class ConsulManager(Manager[ConsulState]):
         """Ask for a token and use it from now on. One that Consul does not know leaves the old one in place."""
         client = self.client
         token = (credentials or Credentials()).replace_consul_token(
-            self.cluster.profile.name, verify=lambda token: read_access(client.with_token(token), job)
+            self.cluster.profile.name, verify=lambda token: read_token_access(client.with_token(token), job)
         )
         if token is None:
             raise Cancelled
-        client.tokens.fixed = token
-        self.expire()
-        return read_access(client, job)
+        client.token_source.fixed_token = token
+        self.invalidate_cache()
+        return read_token_access(client, job)
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         self._readers.clear()
         self._comparison.expire()
 
     def allow_retry(self) -> None:
-        self.expire()
+        self.invalidate_cache()
 
     # ---- Plan steps
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {ConsulState: self._read_again, QuorumSurvey: lambda _old, replanner: self.survey_quorum(replanner.job)}
 
     def _read_again(self, old: ConsulState, replanner: Replanner) -> ConsulState:
-        if old.is_remote:
+        if old.is_remote_datacenter:
             return self.read_datacenter(old.datacenter, replanner.job)
         return replanner.read_once(ConsulState, self.read_once)
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition:
+            DRIVERS.preconditions[step.precondition](self, step, job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command with the driver for its first arguments, or else over SSH."""
@@ -177,12 +181,12 @@ class ConsulManager(Manager[ConsulState]):
             return run_checked(self.cluster.nodes[node], command, job)
         return run(self, node, command, job)
 
-    def follow(self, step: Step, job: Job) -> None:
-        if step.follow:
-            DRIVERS.follows[step.follow](self, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        if step.background_task:
+            DRIVERS.task_waiters[step.background_task](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        if condition.verifier == KEYS_WRITTEN:
+        if condition.verifier == KEYS_WRITTEN_VERIFIER:
             return verify_txn(self.key_value_store(datacenter_of(step.command)), step, job)
         difference: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
         return difference

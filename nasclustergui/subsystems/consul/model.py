@@ -8,6 +8,7 @@ from enum import StrEnum
 from functools import cached_property
 
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.core.stored import stored_as
 from nasclustergui.keyvalue.nodes.model import NodeRecords
 
 SERF_CHECK = "serfHealth"
@@ -48,20 +49,21 @@ class AclResource(StrEnum):
     OPERATOR = "operator"
 
 
+@stored_as(restricted_resources="restricted")
 @dataclass(frozen=True)
 class TokenAccess:
-    """What the token may read. Consul silently omits entries from lists of the `restricted` resources.
+    """What the token may read. Consul silently omits entries from lists of the `restricted_resources` resources.
 
     With `rights_unknown`, Consul cannot be asked, and all resources count as restricted.
     """
 
     acls_enabled: bool = False
     has_token: bool = False
-    restricted: tuple[AclResource, ...] = ()
+    restricted_resources: tuple[AclResource, ...] = ()
     rights_unknown: bool = False
 
-    def sees_all(self, *resources: AclResource) -> bool:
-        return not any(resource in self.restricted for resource in resources)
+    def can_read_all(self, *resources: AclResource) -> bool:
+        return not any(resource in self.restricted_resources for resource in resources)
 
 
 @dataclass(frozen=True)
@@ -87,7 +89,7 @@ def combined_status(checks: Iterable[ConsulCheck]) -> CheckStatus:
     return max((check.status for check in checks), key=list(CheckStatus).index, default=CheckStatus.PASSING)
 
 
-def maintenance_check(checks: Iterable[ConsulCheck]) -> ConsulCheck | None:
+def find_maintenance_check(checks: Iterable[ConsulCheck]) -> ConsulCheck | None:
     """Return the check that stands for maintenance mode. Its `notes` are the reason."""
     return next((check for check in checks if check.status is CheckStatus.MAINTENANCE), None)
 
@@ -121,7 +123,7 @@ class ConsulService:
         return tuple(sorted({tag for instance in self.instances for tag in instance.tags}))
 
     @property
-    def available(self) -> tuple[ConsulInstance, ...]:
+    def available_instances(self) -> tuple[ConsulInstance, ...]:
         return tuple(instance for instance in self.instances if instance.is_available)
 
     @property
@@ -213,46 +215,53 @@ class ConsulSession:
     locks: tuple[str, ...] | None = None
 
 
+@stored_as(alive_server_count="alive_servers", server_count="servers")
 @dataclass(frozen=True)
 class Datacenter:
-    """A datacenter and its servers in the WAN gossip pool. There are 0 `servers` if that pool cannot be read."""
+    """A datacenter and its servers in the WAN gossip pool. There are 0 `server_count` if that pool cannot be read."""
 
     name: str
-    servers: int = 0
-    alive_servers: int = 0
+    server_count: int = 0
+    alive_server_count: int = 0
 
 
+@stored_as(
+    own_lock_keys_by_session="own_sessions",
+    split_brain_agents="split_agents",
+    is_remote_datacenter="is_remote",
+    token_access="access",
+)
 @dataclass(frozen=True)
 class ConsulState:
     """One reading of a datacenter.
 
     Attributes:
         queried_agent: The profile node whose agent responded.
-        is_remote: Whether the requests were forwarded to another datacenter than the profile's.
+        is_remote_datacenter: Whether the requests were forwarded to another datacenter than the profile's.
         has_leader: If not, the instances, checks and sessions are the last that a server knew.
         bootstrap_expect: The number of servers with which the datacenter was set up, or 0.
         absent_agents: Nodes of the profile's Consul section that Consul does not know.
-        split_agents: Nodes of the profile that belong to a second cluster with a leader of its own.
+        split_brain_agents: Nodes of the profile that belong to a second cluster with a leader of its own.
         unsynced_agents: Nodes of the profile with failures that the catalog lacks. Those checks are the agent's.
-        own_sessions: The key of each lock or leadership that this process has acquired, by session ID.
+        own_lock_keys_by_session: The key of each lock or leadership that this process has acquired, by session ID.
         node_records: The heartbeats, drains and maintenance of the cluster's nodes.
     """
 
     datacenter: str = ""
     queried_agent: str = ""
-    is_remote: bool = False
+    is_remote_datacenter: bool = False
     has_leader: bool = False
     bootstrap_expect: int = 0
-    access: TokenAccess = TokenAccess()
+    token_access: TokenAccess = TokenAccess()
     datacenters: tuple[Datacenter, ...] = ()
     servers: tuple[ConsulServer, ...] = ()
     nodes: tuple[ConsulNode, ...] = ()
     absent_agents: tuple[str, ...] = ()
-    split_agents: tuple[str, ...] = ()
+    split_brain_agents: tuple[str, ...] = ()
     unsynced_agents: tuple[str, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
     sessions: tuple[ConsulSession, ...] = ()
-    own_sessions: Mapping[str, str] = field(default_factory=dict)
+    own_lock_keys_by_session: Mapping[str, str] = field(default_factory=dict)
     node_records: NodeRecords = field(default_factory=lambda: NodeRecords(StoreKind.CONSUL))
     read_at: float = 0.0
 
@@ -273,10 +282,10 @@ class ConsulState:
         return {node.name: node for node in self.nodes}
 
     @property
-    def sees_all_nodes(self) -> bool:
-        return self.access.sees_all(AclResource.NODE)
+    def can_read_all_nodes(self) -> bool:
+        return self.token_access.can_read_all(AclResource.NODE)
 
-    def node_on(self, profile_node: str) -> ConsulNode | None:
+    def node_by_profile_name(self, profile_node: str) -> ConsulNode | None:
         return next((node for node in self.nodes if profile_node and node.profile_node == profile_node), None)
 
     def display_name(self, node: str) -> str:
@@ -303,15 +312,15 @@ class ConsulState:
         return [server for server in self.servers if server.is_voter]
 
     @property
-    def majority(self) -> int:
+    def quorum_size(self) -> int:
         return len(self.voters) // 2 + 1
 
     @property
-    def expected_servers(self) -> int:
+    def expected_server_count(self) -> int:
         return max(self.bootstrap_expect, len(self.servers))
 
     @property
-    def knows_servers(self) -> bool:
+    def all_voter_statuses_known(self) -> bool:
         """Whether the token may see the status of every voter."""
         return bool(self.voters) and all(voter.status is not MemberStatus.UNKNOWN for voter in self.voters)
 
@@ -324,4 +333,4 @@ class ConsulState:
         """How many more servers may fail, or None if that is unknown."""
         if not self.has_leader:
             return 0
-        return max(0, len(self.healthy_voters()) - self.majority) if self.knows_servers else None
+        return max(0, len(self.healthy_voters()) - self.quorum_size) if self.all_voter_statuses_known else None

@@ -25,7 +25,7 @@ def with_profile_nodes(state: ConsulState, profile: Profile, addresses: Mapping[
         state,
         nodes=tuple(replace(node, profile_node=matches.get(node.name, "")) for node in state.nodes),
         servers=tuple(servers),
-        absent_agents=absent if state.sees_all_nodes else (),
+        absent_agents=absent if state.can_read_all_nodes else (),
     )
 
 

@@ -34,14 +34,14 @@ def node_components(state: ConsulState, _profile: Profile) -> Iterator[NodeCompo
             name="Consul",
             icon="waypoints",
             key="consul",
-            row=(display_state, status, wording.server_role(server) if server else wording.agent_role(node)),
-            vital=node.is_server or node.name in with_services,
+            row_status=(display_state, status, wording.server_role(server) if server else wording.agent_role(node)),
+            outage_affects_users=node.is_server or node.name in with_services,
             unresponsive=node.is_down,
         )
         if node.is_down or is_faulty_server:
-            component = component._replace(state="warn", status_text=f"Consul: {status}")
+            component = component._replace(node_severity="warn", status_text=f"Consul: {status}")
         if server is not None and server.in_raft:
-            blocker = _("{node} is a Consul server: remove it there first.").format(node=node.profile_node)
+            blocker = _("{node} is a Consul server: remove it from Consul first.").format(node=node.profile_node)
             component = component._replace(removal_blocker=blocker)
         yield component
     yield from drain_components(state.node_records)
@@ -70,13 +70,13 @@ def online_nodes(state: ConsulState) -> frozenset[str]:
 
 
 def is_serving(state: ConsulState, node: NodeState) -> bool:
-    is_past_detection = state.read_at > (node.seen_at or 0.0) + FAILURE_DETECTION_SECONDS
+    is_past_detection = state.read_at > (node.last_seen_at or 0.0) + FAILURE_DETECTION_SECONDS
     return is_past_detection and node.name in online_nodes(state)
 
 
 def outage_text(state: ConsulState | None, node: NodeState, unreachable: Collection[str]) -> str:
     if state is None or not state.has_leader or all(server.profile_node != node.name for server in state.servers):
         return ""
-    if len(state.healthy_voters(unreachable)) != state.majority:
+    if len(state.healthy_voters(unreachable)) != state.quorum_size:
         return ""
     return _("Consul loses quorum if another server fails.")

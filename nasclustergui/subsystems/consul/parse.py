@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from nasclustergui.remote.consul.agent import unexpected_response
+from nasclustergui.remote.consul.agent import unexpected_response_error
 from nasclustergui.subsystems.consul.model import (
     NODE_MAINTENANCE_CHECK,
     SERF_CHECK,
@@ -37,12 +37,12 @@ class Catalog(NamedTuple):
 
 
 @contextmanager
-def parsing() -> Iterator[None]:
+def translate_parse_errors() -> Iterator[None]:
     """Report a response of the wrong shape as UnexpectedOutput."""
     try:
         yield
     except (LookupError, TypeError, ValueError, AttributeError) as error:
-        raise unexpected_response(error) from error
+        raise unexpected_response_error(error) from error
 
 
 def host_and_port(host: str, port: int | str) -> str:
@@ -129,7 +129,7 @@ def members_of_datacenter(wan_members: Sequence[JsonObject], datacenter: str) ->
 def parse_datacenter(name: str, wan_members: Sequence[JsonObject]) -> Datacenter:
     servers = [parse_member(member) for member in members_of_datacenter(wan_members, name)]
     servers = [server for server in servers if server.status is not MemberStatus.LEFT]
-    return Datacenter(name, servers=len(servers), alive_servers=sum(server.is_alive for server in servers))
+    return Datacenter(name, server_count=len(servers), alive_server_count=sum(server.is_alive for server in servers))
 
 
 def parse_bootstrap_expect(members: Sequence[JsonObject]) -> int:

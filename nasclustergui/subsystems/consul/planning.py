@@ -10,26 +10,28 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.remote.consul.errors import token_hint
-from nasclustergui.subsystems.consul.commands import DRIVER, ApiChange
+from nasclustergui.subsystems.consul.commands import DRIVER, ApiWriteRequest
 from nasclustergui.subsystems.consul.model import SERVER_SERVICE, AclResource, ConsulInstance, ConsulNode, ConsulState
-from nasclustergui.subsystems.consul.wording import split_advice, split_text
+from nasclustergui.subsystems.consul.wording import split_brain_advice, split_brain_text
 
 
-def api_step(title: str, change: ApiChange, *, risk: Risk = Risk.SAFE, undo: ApiChange | None = None) -> Step:
+def api_step(
+    title: str, change: ApiWriteRequest, *, risk: Risk = Risk.SAFE, undo: ApiWriteRequest | None = None
+) -> Step:
     return Step(
         title=title,
         node="",
         command=change.command,
         driver=DRIVER,
         risk=risk,
-        undo=undo.command if undo else None,
+        undo_command=undo.command if undo else None,
         undo_text=_("Can be undone") if undo else "",
     )
 
 
 def remote_datacenter(state: ConsulState) -> str:
     """Return the datacenter to which requests must be forwarded, or "" for the agents' own."""
-    return state.datacenter if state.is_remote else ""
+    return state.datacenter if state.is_remote_datacenter else ""
 
 
 def require_state(state: ConsulState | None) -> ConsulState:
@@ -42,28 +44,32 @@ def require_leader(state: ConsulState) -> None:
     if not state.has_leader:
         hint = _("Check that a majority of the Consul servers is running and connected.")
         raise InvalidInput(_("Consul has no leader."), hint=hint)
-    if state.split_agents:
-        raise InvalidInput(split_text(state), hint=split_advice())
+    if state.split_brain_agents:
+        raise InvalidInput(split_brain_text(state), hint=split_brain_advice())
 
 
 def require_own_datacenter(state: ConsulState) -> None:
     """Raise InvalidInput unless the agents can be reached and can update the catalog."""
-    if state.is_remote:
+    if state.is_remote_datacenter:
         text = _("This needs an agent in the datacenter {name}.").format(name=state.datacenter)
-        raise InvalidInput(text, hint=_("Open the cluster that has its nodes."))
+        raise InvalidInput(text, hint=_("Open the cluster that contains the nodes of that datacenter."))
     require_leader(state)
 
 
 def not_found_error(state: ConsulState, message: str, *resources: AclResource) -> InvalidInput:
     """Return NotFound only if the token would see the object, since `--ensure` takes that as proof of its absence."""
-    if state.access.sees_all(*resources):
+    if state.token_access.can_read_all(*resources):
         return NotFound(message)
-    return InvalidInput(_("It does not exist, or the ACL token may not read it."), hint=token_hint(), details=message)
+    return InvalidInput(
+        _("The requested object does not exist, or the ACL token lacks permission to read it."),
+        hint=token_hint(),
+        details=message,
+    )
 
 
 def consul_node_name(state: ConsulState, name: str) -> str:
     """Return Consul's name for a node of the profile. Any other name is returned as it is."""
-    node = state.node_on(name)
+    node = state.node_by_profile_name(name)
     return node.name if node else name
 
 
@@ -83,7 +89,7 @@ def require_agent(node: ConsulNode) -> str:
     return node.profile_node
 
 
-def instance_path(action: str, instance_id: str) -> str:
+def instance_api_path(action: str, instance_id: str) -> str:
     """Return the agent's endpoint for an instance. Consul accepts IDs that it then redirects to another path."""
     path = f"/v1/agent/service/{action}/{instance_id}"
     if posixpath.normpath(path) != path.removesuffix("/"):
@@ -126,15 +132,15 @@ def instances_on(state: ConsulState, node: str) -> list[ConsulInstance]:
     return [instance for instance in state.instances if instance.node == node and instance.name != SERVER_SERVICE]
 
 
-def withdrawal_consequences(state: ConsulState, instances: Collection[ConsulInstance]) -> Iterator[Consequence]:
+def instance_loss_consequences(state: ConsulState, instances: Collection[ConsulInstance]) -> Iterator[Consequence]:
     """Describe what clients find once these instances are no longer offered."""
     withdrawn = set(instances)
     affected = sorted({instance.name for instance in instances if instance.is_available})
-    if lost := [name for name in affected if withdrawn.issuperset(state.services[name].available)]:
+    if lost := [name for name in affected if withdrawn.issuperset(state.services[name].available_instances)]:
         title = _("No healthy instance is left of: {services}").format(services=summarize_names(lost))
         yield Consequence(Severity.WARN, title, _("Clients that ask Consul get no address."))
     if kept := sorted(set(affected).difference(lost)):
         title = _("Consul directs clients to other instances of: {services}").format(services=summarize_names(kept))
         yield Consequence(Severity.INFO, title, _("Nothing is stopped, and open connections continue."))
-    if not state.access.sees_all(AclResource.NODE, AclResource.SERVICE):
+    if not state.token_access.can_read_all(AclResource.NODE, AclResource.SERVICE):
         yield Consequence(Severity.WARN, _("The ACL token does not see all instances"))

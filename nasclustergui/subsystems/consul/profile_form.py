@@ -9,12 +9,12 @@ from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import ConsulProfile, Profile
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import LinesEdit
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col
 
 
-class ConsulProfileForm(ProfilePart):
+class ConsulProfileForm(ProfileFormSection):
     """`switches` and `tls_edits` hold the controls by the name of their profile key."""
 
     def __init__(self) -> None:
@@ -46,7 +46,7 @@ class ConsulProfileForm(ProfilePart):
             "consul.port": Field(_("Port"), self.port),
         }
         self.fields = main_fields | tls_fields
-        tls_box = box(col(*tls_fields.values(), gap=12))
+        tls_box = as_widget(col(*tls_fields.values(), gap=12))
         tls_box.hide()
         self.setLayout(
             col(

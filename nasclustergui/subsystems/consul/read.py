@@ -14,7 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.consul.client import PROBE_TIMEOUT, ConsulClient, QueryParameters, combined_error
 from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader
 from nasclustergui.subsystems.consul import parse
-from nasclustergui.subsystems.consul.access import read_access
+from nasclustergui.subsystems.consul.access import read_token_access
 from nasclustergui.subsystems.consul.catalog import CatalogReader
 from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulState, MemberStatus
 from nasclustergui.subsystems.consul.parse import JsonObject
@@ -30,7 +30,7 @@ class DatacenterReader:
 
     def read(self, job: Job) -> ConsulState:
         """Raises NasError or Cancelled. A datacenter without a leader still has a state."""
-        with parse.parsing():
+        with parse.translate_parse_errors():
             agent_name, leader = select_agent(self._client, job)
             try:
                 return self._read(agent_name, leader, job)
@@ -39,7 +39,7 @@ class DatacenterReader:
                 return self._read(agent_name, leader, job)
 
     def _read(self, agent_name: str, leader: str, job: Job) -> ConsulState:
-        agent = self._client.on(agent_name)
+        agent = self._client.for_node(agent_name)
         members = agent.get("/v1/agent/members", job) or []
         wan_members = agent.get("/v1/agent/members", job, {"wan": 1}) or []
         names = agent.get("/v1/catalog/datacenters", job)  # Nearest first.
@@ -50,18 +50,20 @@ class DatacenterReader:
             members = parse.members_of_datacenter(wan_members, remote_name)
             leader = agent.get("/v1/status/leader", job, {"dc": remote_name})
         query = {"dc": remote_name, "stale": not leader}
-        access = read_access(agent, job, remote_name)
+        access = read_token_access(agent, job, remote_name)
         cached = self._catalog.read(agent, job, query, access)
-        if cached.is_filtered and access.sees_all(AclResource.NODE, AclResource.SERVICE):
-            access = replace(access, restricted=(AclResource.NODE, AclResource.SERVICE, *access.restricted))
-        is_operator = access.sees_all(AclResource.OPERATOR)
+        if cached.is_filtered_by_acls and access.can_read_all(AclResource.NODE, AclResource.SERVICE):
+            access = replace(
+                access, restricted_resources=(AclResource.NODE, AclResource.SERVICE, *access.restricted_resources)
+            )
+        is_operator = access.can_read_all(AclResource.OPERATOR)
         servers = parse.parse_servers(
             members=members,
             raft_peers=_read_raft_peers(agent, job, query, is_operator=is_operator),
             autopilot=_read_autopilot(agent, job, query) if leader and is_operator else (),
             leader=leader,
         )
-        if members and access.sees_all(AclResource.NODE):  # A restarted agent has never heard of a dead peer.
+        if members and access.can_read_all(AclResource.NODE):  # A restarted agent has never heard of a dead peer.
             servers = [
                 replace(server, status=MemberStatus.FAILED) if server.status is MemberStatus.UNKNOWN else server
                 for server in servers
@@ -69,10 +71,10 @@ class DatacenterReader:
         return ConsulState(
             datacenter=remote_name or local_name,
             queried_agent=agent_name,
-            is_remote=bool(remote_name),
+            is_remote_datacenter=bool(remote_name),
             has_leader=bool(leader),
             bootstrap_expect=parse.parse_bootstrap_expect(members),
-            access=access,
+            token_access=access,
             datacenters=tuple(parse.parse_datacenter(name, wan_members) for name in sorted({local_name, *names})),
             servers=tuple(servers),
             nodes=parse.merge_nodes(members, cached.catalog),
@@ -88,7 +90,7 @@ def select_agent(client: ConsulClient, job: Job) -> tuple[str, str]:
     leaderless = []
     for name in client.agent_names():
         try:
-            leader = client.on(name).leader(job)
+            leader = client.for_node(name).read_leader_address(job)
         except AgentUnavailable as error:
             errors.append(error)
             continue
@@ -104,10 +106,10 @@ def select_agent(client: ConsulClient, job: Job) -> tuple[str, str]:
 
 def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[str, Sequence[str]]:
     """Return the locked keys by session ID. Consul cannot select them, so this transfers all keys."""
-    query = {"dc": datacenter, "recurse": True, "stale": not client.leader(job)}
-    response = client.request("GET", "/v1/kv/", job, query=query, accept=(HTTPStatus.NOT_FOUND,))
+    query = {"dc": datacenter, "recurse": True, "stale": not client.read_leader_address(job)}
+    response = client.request("GET", "/v1/kv/", job, query=query, allowed_statuses=(HTTPStatus.NOT_FOUND,))
     locks: dict[str, list[str]] = {}
-    with parse.parsing():
+    with parse.translate_parse_errors():
         for entry in response.json() if response.status == HTTPStatus.OK else ():
             if session_id := entry.get("Session"):
                 locks.setdefault(session_id, []).append(entry["Key"])
@@ -117,8 +119,8 @@ def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[
 def read_agent_checks(agent: ConsulClient, job: Job, *, only_failing: bool = False) -> list[ConsulCheck]:
     """Return an agent's own checks, whose output is newer than the catalog's."""
     query = {"filter": 'Status != "passing"'} if only_failing else None
-    with parse.parsing():
-        entries = agent.request("GET", "/v1/agent/checks", job, query=query, seconds=PROBE_TIMEOUT).json()
+    with parse.translate_parse_errors():
+        entries = agent.request("GET", "/v1/agent/checks", job, query=query, timeout_seconds=PROBE_TIMEOUT).json()
         return [parse.parse_check(entry) for entry in entries.values()]
 
 
@@ -137,5 +139,5 @@ def _read_raft_peers(agent: ConsulClient, job: Job, query: QueryParameters, *, i
 def _read_autopilot(agent: ConsulClient, job: Job, query: QueryParameters) -> list[JsonObject]:
     """The status is 429 if a server is unhealthy."""
     path = "/v1/operator/autopilot/health"
-    response = agent.request("GET", path, job, query=query, accept=(HTTPStatus.TOO_MANY_REQUESTS,))
+    response = agent.request("GET", path, job, query=query, allowed_statuses=(HTTPStatus.TOO_MANY_REQUESTS,))
     return list(response.json()["Servers"] or ())

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.consul.keys.search import key_search_items
 from nasclustergui.subsystems.consul.model import ConsulState
 from nasclustergui.subsystems.consul.tables import tab_titles
 
-_item = partial(SearchItem, icon="waypoints", subject="Consul")
+_item = partial(SearchItem, icon="waypoints", parent_name="Consul")
 _action = partial(_item, kind=SearchKind.ACTION)
 _object = partial(_item, kind=SearchKind.OBJECT)
 

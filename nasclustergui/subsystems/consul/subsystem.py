@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.execution.guard import Guard, NoGuard
+from nasclustergui.execution.guard import ClusterLockGuard, NullLockGuard
 from nasclustergui.subsystem import Cluster, Subsystem, lazy_hook
 
 if TYPE_CHECKING:
@@ -41,12 +41,12 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     search_sources = lazy_hook("keys.search")
     print_status = lazy_hook("status_text")
 
-    def connect(self, cluster: Cluster) -> ConsulManager:
+    def create_manager(self, cluster: Cluster) -> ConsulManager:
         from nasclustergui.subsystems.consul.manager import ConsulManager
 
         return ConsulManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.consul.nodes:
             return None
         hint = _("List the nodes that run a Consul server in the cluster settings.")
@@ -59,8 +59,12 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
 
         return {"consul": state_json(state)}
 
-    def guard(self, cluster: Cluster, manager: ConsulManager | None) -> Guard:
-        return manager.stores.guard if manager is not None else NoGuard(str(self.absence_error(cluster.profile)))
+    def create_cluster_lock(self, cluster: Cluster, manager: ConsulManager | None) -> ClusterLockGuard:
+        return (
+            manager.stores.cluster_lock_guard
+            if manager is not None
+            else NullLockGuard(str(self.not_configured_error(cluster.profile)))
+        )
 
     def version(self, state: ConsulState) -> str:
         versions = sorted({node.version for node in state.nodes if node.is_alive and node.version})

@@ -51,7 +51,7 @@ def service_columns() -> list[Column[Any]]:
     """Return the columns for both services and their instances."""
     return [
         Column(_("Service"), _service_name, ColumnKind.NAME, width=220, icon="waypoints"),
-        Column(_("Status"), lambda item: wording.check_badge(item.status), ColumnKind.STATE, width=130),
+        Column(_("Status"), lambda item: wording.health_check_badge(item.status), ColumnKind.STATE, width=130),
         Column(_("Node"), lambda item: item.node if isinstance(item, ConsulInstance) else "", width=110),
         Column(_("Address"), _service_address, ColumnKind.MONO, width=170, hide_below_width=760),
         Column(_("Health"), _service_health, width=190),
@@ -74,7 +74,7 @@ def server_columns() -> list[Column[ConsulServer]]:
     return [
         Column(_("Server"), _node_name, ColumnKind.NAME, width=200, icon="server"),
         Column(_("Status"), wording.server_badge, ColumnKind.STATE, width=160, tip=wording.server_explanation),
-        Column(_("Role"), wording.server_role, width=150, strong=lambda server: server.is_leader),
+        Column(_("Role"), wording.server_role, width=150, bold=lambda server: server.is_leader),
         Column(_("Address"), lambda server: server.address, ColumnKind.MONO, width=170),
         Column(_("Version"), lambda server: server.version or None, width=STRETCH),
     ]
@@ -91,22 +91,24 @@ def session_columns() -> list[Column[ConsulSession]]:
     ]
 
 
-def check_columns() -> list[Column[ConsulCheck]]:
+def health_check_columns() -> list[Column[ConsulCheck]]:
     return [
         Column(_("Node"), lambda check: check.node),
         Column(_("Service"), lambda check: check.service_id or None),
         Column(_("Name"), lambda check: check.name),
-        Column(_("Status"), lambda check: wording.check_badge(check.status), ColumnKind.STATE),
-        Column(_("Output"), lambda check: wording.check_output(check).partition("\n")[0]),
+        Column(_("Status"), lambda check: wording.health_check_badge(check.status), ColumnKind.STATE),
+        Column(_("Output"), lambda check: wording.health_check_output(check).partition("\n")[0]),
     ]
 
 
 def datacenter_columns() -> list[Column[Datacenter]]:
     return [
         Column(_("Datacenter"), lambda datacenter: datacenter.name),
-        Column(_("Servers"), lambda datacenter: datacenter.servers or None, ColumnKind.COUNT),
+        Column(_("Servers"), lambda datacenter: datacenter.server_count or None, ColumnKind.COUNT),
         Column(
-            _("Alive"), lambda datacenter: datacenter.alive_servers if datacenter.servers else None, ColumnKind.COUNT
+            _("Alive"),
+            lambda datacenter: datacenter.alive_server_count if datacenter.server_count else None,
+            ColumnKind.COUNT,
         ),
     ]
 
@@ -126,7 +128,9 @@ def _service_health(item: ConsulService | ConsulInstance) -> str | None:
         return _passing_text(item.checks)
     if any(instance.status is CheckStatus.UNKNOWN for instance in item.instances):
         return None
-    return _("{available} of {total} available").format(available=len(item.available), total=len(item.instances))
+    return _("{available} of {total} available").format(
+        available=len(item.available_instances), total=len(item.instances)
+    )
 
 
 def _passing_text(checks: Sequence[ConsulCheck]) -> str | None:

@@ -20,24 +20,24 @@ def topology_rows(state: ConsulState, scenario: FailureScenario) -> Iterator[Top
         layer=Layer.COORDINATION,
         name="Consul",
         members=(*map(_server_member, state.servers), *map(_client_member, clients)),
-        kind=state.datacenter,
+        type_label=state.datacenter,
         icon="waypoints",
         state=row_state,
         status_text=status_text,
-        action="consul.show:servers",
+        open_action_id="consul.show:servers",
     )
 
 
 def _row_status(state: ConsulState, scenario: FailureScenario) -> tuple[str, str]:
     if not state.has_leader:
         return "critical", _("No leader")
-    if not state.knows_servers:
+    if not state.all_voter_statuses_known:
         return "unknown", _("Members unknown")
     healthy = len(state.healthy_voters(scenario.offline_nodes))
-    if scenario.nodes and healthy < state.majority:
+    if scenario.failed_nodes and healthy < state.quorum_size:
         return "critical", _("No quorum")
-    if healthy < state.expected_servers:
-        return "warn", online_count_text(healthy, state.expected_servers)
+    if healthy < state.expected_server_count:
+        return "warn", online_count_text(healthy, state.expected_server_count)
     return "ok", ""
 
 

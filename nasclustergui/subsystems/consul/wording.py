@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable_lines
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.consul.model import (
     AclResource,
     CheckStatus,
@@ -23,7 +23,7 @@ from nasclustergui.ui.theme.states import DisplayState
 Badge = tuple[DisplayState, str]
 
 
-def check_badge(status: CheckStatus) -> Badge:
+def health_check_badge(status: CheckStatus) -> Badge:
     return {
         CheckStatus.PASSING: (DisplayState.OK, _("Passing")),
         CheckStatus.UNKNOWN: (DisplayState.UNKNOWN, _("Unknown")),
@@ -46,7 +46,9 @@ def member_badge(status: MemberStatus) -> Badge:
 def node_badge(node: ConsulNode) -> Badge:
     status = combined_status(node.checks)
     is_plainly_alive = node.is_alive and status in (CheckStatus.PASSING, CheckStatus.UNKNOWN)
-    return member_badge(node.status) if node.is_down or is_plainly_alive or not node.checks else check_badge(status)
+    return (
+        member_badge(node.status) if node.is_down or is_plainly_alive or not node.checks else health_check_badge(status)
+    )
 
 
 def server_badge(server: ConsulServer) -> Badge:
@@ -63,12 +65,12 @@ def server_explanation(server: ConsulServer) -> str:
     if server.is_healthy_voter or server.status is MemberStatus.UNKNOWN:
         return ""
     if server.status is MemberStatus.LEFT:
-        return _("It has left, or autopilot removed it after it failed.")
+        return _("The server has left, or autopilot removed it after it failed.")
     if server.status is not MemberStatus.ALIVE:
-        return _("The other agents cannot reach it.")
+        return _("The other agents cannot reach this server.")
     if not server.is_voter:
-        return _("Autopilot makes it a voter once it has been stable for a while.")
-    return _("It has no contact with the leader, or its log is too far behind.")
+        return _("Autopilot promotes the server to a voter once it has been stable for a while.")
+    return _("The server has no contact with the leader, or its Raft log is too far behind.")
 
 
 def server_role(server: ConsulServer) -> str:
@@ -84,29 +86,29 @@ def agent_role(node: ConsulNode) -> str:
 def health_summary(state: ConsulState) -> str:
     if not state.has_leader:
         return _("Consul has no leader")
-    if state.split_agents:
+    if state.split_brain_agents:
         return _("Consul is split into separate clusters")
-    if not state.knows_servers:
+    if not state.all_voter_statuses_known:
         return _("Consul has a leader")
     text = _("{healthy} of {total} Consul servers healthy")
-    return text.format(healthy=len(state.healthy_voters()), total=state.expected_servers)
+    return text.format(healthy=len(state.healthy_voters()), total=state.expected_server_count)
 
 
-def tolerance_text(state: ConsulState) -> str:
+def failure_tolerance_text(state: ConsulState) -> str:
     tolerance = state.failure_tolerance
     return _("Failure tolerance: {n}").format(n=_("unknown") if tolerance is None else tolerance)
 
 
 def service_count_text(state: ConsulState) -> str:
-    if not state.access.sees_all(AclResource.NODE, AclResource.SERVICE):
-        return _("limited view")
+    if not state.token_access.can_read_all(AclResource.NODE, AclResource.SERVICE):
+        return _("limited by ACLs")
     total = len(state.services)
-    return ngettext("{n} service", "{n} services", total).format(n=count(total))
+    return ngettext("{n} service", "{n} services", total).format(n=format_count(total))
 
 
 def missing_rights_text(access: TokenAccess, resources: Iterable[AclResource]) -> str:
     """Say why a list of these resources may be incomplete, or return "" if it is complete."""
-    missing = [f"{resource}:read" for resource in resources if resource in access.restricted]
+    missing = [f"{resource}:read" for resource in resources if resource in access.restricted_resources]
     if not missing:
         return ""
     if not access.has_token:
@@ -121,18 +123,18 @@ def no_leader_text() -> str:
     return _("Nothing can be written, and the services and checks shown may be out of date.")
 
 
-def split_text(state: ConsulState) -> str:
-    text = _("The leader for {node} is not the one for {others}. Each cluster has its own keys, locks and services.")
-    return text.format(node=state.queried_agent, others=summarize_names(state.split_agents))
+def split_brain_text(state: ConsulState) -> str:
+    text = _("{node} reports a different leader than {others}. Each cluster has its own keys, locks and services.")
+    return text.format(node=state.queried_agent, others=summarize_names(state.split_brain_agents))
 
 
-def split_advice() -> str:
+def split_brain_advice() -> str:
     return _(
         "Decide whose data to keep. Stop the other servers, move their data away, and join them without bootstrap."
     )
 
 
-def check_output(check: ConsulCheck) -> str:
+def health_check_output(check: ConsulCheck) -> str:
     """Return the output, or for maintenance mode the reason."""
     return printable_lines(check.output or check.notes)
 

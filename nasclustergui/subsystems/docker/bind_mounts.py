@@ -15,7 +15,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.docker.model import BindMount, Container, DockerState
 
-SHARED_TYPES = frozenset(
+SHARED_FILESYSTEM_TYPES = frozenset(
     {
         *("nfs", "nfs4", "cifs", "smb3", "glusterfs", "fuse.glusterfs", "ceph", "fuse.ceph", "fuse.ceph-fuse"),
         *("gfs2", "ocfs2", "lustre", "virtiofs"),
@@ -56,7 +56,7 @@ def mount_table_command(pid: int | None = None) -> Command:
     No mount is accessed, so a hung one cannot block the command.
     """
     path = f"/proc/{pid or 'self'}/mountinfo"
-    return Command(("cat", path), timeout=10.0, root=False, recorded=False, only_reads=True)
+    return Command(("cat", path), timeout=10.0, needs_root=False, include_in_recording=False, read_only=True)
 
 
 def parse_mounts(mountinfo: str) -> list[MountInfo]:
@@ -105,7 +105,7 @@ def find_bind_mounts(
                 mount_point=node_mount.mount_point,
                 filesystem=node_mount.filesystem,
                 device=node_mount.device,
-                sees_hidden_directory=container_mount is not None
+                sees_directory_under_mount=container_mount is not None
                 and container_mount.device != node_mount.device
                 and container_mount.device in underlying_devices,
             )
@@ -126,14 +126,16 @@ def bind_mount_problems(state: DockerState) -> Iterator[Problem]:
     binds = [(engine.node, bind) for engine in state.engines if engine.is_usable for bind in engine.bind_mounts]
     shared_on: dict[tuple[str, str], dict[str, BindMount]] = {}
     for node, bind in binds:
-        if bind.service and bind.filesystem in SHARED_TYPES:
+        if bind.service and bind.filesystem in SHARED_FILESYSTEM_TYPES:
             shared_on.setdefault((bind.service, bind.source), {})[node] = bind
     reported = set()
     for node, bind in binds:
         name = bind.service or bind.container
         shared_binds = shared_on.get((bind.service, bind.source), {})
-        if bind.sees_hidden_directory:
-            text = _("It was started before {path} was mounted, and is using the directory beneath the mount point.")
+        if bind.sees_directory_under_mount:
+            text = _(
+                "The container was started before {path} was mounted, and is using the directory hidden by the mount."
+            )
             text = text.format(path=bind.mount_point)
             advice = _("Back up what it has written there, then restart it.")
         elif (
@@ -158,7 +160,7 @@ def bind_mount_problems(state: DockerState) -> Iterator[Problem]:
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=(advice,),
+                advice=(advice,),
                 action=terminal,
                 subject=bind.service or f"{node}/{name}",
             )

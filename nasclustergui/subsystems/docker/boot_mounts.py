@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.docker.bind_mounts import SHARED_TYPES, data_binds
+from nasclustergui.subsystems.docker.bind_mounts import SHARED_FILESYSTEM_TYPES, data_binds
 from nasclustergui.subsystems.docker.model import BindMount, DockerEngine, DockerState
 
 if TYPE_CHECKING:
@@ -24,19 +24,21 @@ _ORDERING_OPTIONS = frozenset({"x-systemd.automount", "x-systemd.before=docker.s
 
 def check_boot_mounts(
     state: DockerState, engine: DockerEngine, manager: DockerManager, cluster: Cluster, job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Check the containers that restart on this node: standalone containers and tasks of global services."""
     global_services = {service.name for service in state.services if service.spec.is_global}
     by_mount_point: dict[str, list[BindMount]] = {}
     containers = [container for container in engine.containers if data_binds(container)]
     for bind in manager.read_bind_mounts(engine.node, containers, job) if containers else ():
-        needs_entry = bind.mount_point != "/" and (bind.filesystem in SHARED_TYPES or bind.device.startswith("/dev/"))
+        needs_entry = bind.mount_point != "/" and (
+            bind.filesystem in SHARED_FILESYSTEM_TYPES or bind.device.startswith("/dev/")
+        )
         if needs_entry and (not bind.service or bind.service in global_services):
             by_mount_point.setdefault(bind.mount_point, []).append(bind)
     if not by_mount_point:
         return
     argv = ("sh", "-c", resource_text("docker", "boot_mounts.sh"), "sh", *by_mount_point)
-    command = Command(argv, root=False, recorded=False, only_reads=True)
+    command = Command(argv, needs_root=False, include_in_recording=False, read_only=True)
     lines = run_checked(cluster.nodes[engine.node], command, job).stdout.splitlines()
     if len(lines) != len(by_mount_point) + 1 or any(len(line.split()) != 4 for line in lines[1:]):
         raise UnexpectedOutput(_("{node} returned unexpected output.").format(node=engine.node))
@@ -46,7 +48,7 @@ def check_boot_mounts(
 
 def evaluate_boot_mount(
     node: str, binds: Sequence[BindMount], line: str, docker_after: Collection[str]
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Evaluate one mount point, given its line from boot_mounts.sh and the units that Docker starts after."""
     unit, unit_state, automount_state, fstab_options = line.split()
     options = set(fstab_options.split(","))
@@ -56,14 +58,14 @@ def evaluate_boot_mount(
     in_fstab = fstab_options != "-" and "noauto" not in options
     has_own_unit = unit_state == "enabled" or (unit_state in ("static", "disabled") and unit in docker_after)
     if not in_fstab and not has_own_unit:
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _missing_data_title(node, binds),
             _("{target} is neither in /etc/fstab nor mounted by an enabled mount unit.").format(target=path),
             _("Add it to /etc/fstab with the option x-systemd.before=docker.service."),
         )
         return
-    is_remote = binds[0].filesystem in SHARED_TYPES or "_netdev" in options
+    is_remote = binds[0].filesystem in SHARED_FILESYSTEM_TYPES or "_netdev" in options
     waited_for = "nofail" not in options and (not is_remote or "remote-fs.target" in docker_after)
     if waited_for or unit in docker_after or not options.isdisjoint(_ORDERING_OPTIONS):
         return
@@ -71,7 +73,7 @@ def evaluate_boot_mount(
     # directory.
     early = [bind for bind in binds if not bind.service or bind.source == path]
     if early:
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _missing_data_title(node, early),
             _(
@@ -83,4 +85,6 @@ def evaluate_boot_mount(
 
 def _missing_data_title(node: str, binds: Sequence[BindMount]) -> str:
     names = sorted({bind.service or bind.container for bind in binds})
-    return _("{names} could start on {node} without the data").format(names=summarize_names(names), node=node)
+    return _("{names} could start on {node} without the bind-mounted data").format(
+        names=summarize_names(names), node=node
+    )

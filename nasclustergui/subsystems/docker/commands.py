@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Sequence
 
 from nasclustergui.core.command import DEFAULT_TIMEOUT, Command, Secret
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_arguments, mask_secrets, mask_word
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_argument, mask_arguments, mask_secrets
 
 # exports the variables read from stdin; uses cat because /dev/stdin may be a socket
 _WITH_ENV_FROM_STDIN = 'set -a; eval "$(cat)"; exec "$@"'
@@ -36,10 +36,10 @@ def docker(*words: str, timeout: float = DEFAULT_TIMEOUT, stdin: bytes = b"", se
     if assignments:
         argv = ["sh", "-c", _WITH_ENV_FROM_STDIN, "sh", *argv]
         secret = Secret("\n".join(assignments))
-    return Command(tuple(argv), timeout=timeout, stdin=stdin, secret=secret, recorded=not stdin)
+    return Command(tuple(argv), timeout=timeout, stdin=stdin, stdin_secret=secret, include_in_recording=not stdin)
 
 
-def join_swarm(address: str, role: str) -> Command:
+def join_swarm_command(address: str, role: str) -> Command:
     """Build the join command with a placeholder token.
 
     The real join token for the role is fetched and substituted only when the step runs.
@@ -48,7 +48,7 @@ def join_swarm(address: str, role: str) -> Command:
     return docker("swarm", "join", "--token", Secret(f"token of a {role}"), f"{address}:{SWARM_PORT}", timeout=60)
 
 
-def container_shell(container_id: str, *, terminal: bool = True) -> tuple[str, ...]:
+def container_shell_argv(container_id: str, *, terminal: bool = True) -> tuple[str, ...]:
     """Return the command line that opens a shell in a container, using sudo if the user may not access Docker."""
     mode = "-it" if terminal else "-i"
     return ("sh", "-c", _WITH_SOCKET_ACCESS, "sh", "docker", "exec", mode, container_id, "sh", "-c", _BEST_SHELL)
@@ -63,8 +63,8 @@ def masked_value(entry: str, flag: str = "") -> str:
         return mask_secrets(_masked_command_line(entry))
     name, _equals, value = entry.partition("=")
     if value and " " not in name and is_secret_name(name):
-        return f"{name}={HIDDEN}"
-    return mask_secrets(mask_word(entry))
+        return f"{name}={SECRET_MASK}"
+    return mask_secrets(mask_argument(entry))
 
 
 def _masked_arguments(words: Sequence[str]) -> tuple[str, ...]:
@@ -72,7 +72,7 @@ def _masked_arguments(words: Sequence[str]) -> tuple[str, ...]:
     return mask_arguments(("docker", *words))[1:]
 
 
-def protect_arguments(words: Sequence[str]) -> list[str]:
+def wrap_secret_arguments(words: Sequence[str]) -> list[str]:
     """Return a container's arguments, wrapping each one that contains a secret in `Secret`."""
     pairs = zip(words, _masked_arguments(words), strict=True)
     return [word if word == masked else Secret(word) for word, masked in pairs]
@@ -86,9 +86,9 @@ def _masked_command_line(line: str) -> str:
     masked = _masked_arguments(words)
     if masked == words:
         return line
-    return " ".join(word if word == HIDDEN else shlex.quote(word) for word in masked)
+    return " ".join(word if word == SECRET_MASK else shlex.quote(word) for word in masked)
 
 
-def protect_secret(word: str, flag: str = "") -> str:
+def wrap_if_secret(word: str, flag: str = "") -> str:
     """Wrap the word in `Secret` if it contains a secret, so that it prints as ***."""
     return word if masked_value(word, flag) == word else Secret(word)

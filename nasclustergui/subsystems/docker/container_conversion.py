@@ -9,23 +9,23 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.docker.flags import (
-    FLAGS,
+    SERVICE_FLAGS,
     VALUE_KINDS,
     PublishedPort,
     extract_settings,
-    format_duration,
+    format_go_duration,
     format_mount,
     format_values,
-    get_path,
+    get_by_dotted_path,
 )
 from nasclustergui.subsystems.docker.model import ServiceSpec
 
 InspectData = Mapping[str, Any]
 
-# Keys of HostConfig that are translated, or that Docker fills in by itself. `FLAGS` lists the options of
+# Keys of HostConfig that are translated, or that Docker fills in by itself. `SERVICE_FLAGS` lists the options of
 # `docker service create`; `flag.container` is the path of the same setting in a container's inspect data.
 _HANDLED = {
-    *(flag.container.split(".")[1] for flag in FLAGS.values() if flag.container.startswith("HostConfig.")),
+    *(flag.container.split(".")[1] for flag in SERVICE_FLAGS.values() if flag.container.startswith("HostConfig.")),
     *("AutoRemove", "Binds", "Mounts", "Tmpfs", "MemoryReservation", "NetworkMode", "PortBindings", "RestartPolicy"),
     *("CgroupnsMode", "ConsoleSize", "ContainerIDFile", "Isolation", "MaskedPaths", "ReadonlyPaths", "MemorySwap"),
 }
@@ -106,21 +106,25 @@ def spec_from_container(raw: InspectData, image: InspectData | None = None) -> t
     }
     stop_timeout = raw["Config"].get("StopTimeout")
     if stop_timeout is not None and stop_timeout >= 0:
-        settings["stop-grace-period"] = [format_duration(stop_timeout)]
-    if get_path(host_config, "RestartPolicy.Name") == "on-failure":
-        attempts = get_path(host_config, "RestartPolicy.MaximumRetryCount") or 0
+        settings["stop-grace-period"] = [format_go_duration(stop_timeout)]
+    if get_by_dotted_path(host_config, "RestartPolicy.Name") == "on-failure":
+        attempts = get_by_dotted_path(host_config, "RestartPolicy.MaximumRetryCount") or 0
         settings |= {"restart-condition": ["on-failure"], "restart-max-attempts": [str(attempts)]}
 
     options = [*_unsupported_options(raw), *(option for _text, dropped in tmpfs for option in dropped)]
     addresses = {host_binding.get("HostIp") for _port, _protocol, host_binding in ports} - {None, "", "0.0.0.0", "::"}
-    networks = {*(get_path(raw, "NetworkSettings.Networks") or ())} - {"bridge", "host", "none"}
+    networks = {*(get_by_dotted_path(raw, "NetworkSettings.Networks") or ())} - {"bridge", "host", "none"}
     directories = [entry["Source"] for entry in raw["Mounts"] if entry["Type"] == "bind"]
     caveats: dict[str, Iterable[str]] = {
         _("Services do not support these options: {names}."): options,
         _(
-            "Its ports are published only on {names}; a service publishes them on all addresses of all nodes."
+            "The container's ports are published only on {names}; a service publishes them on all addresses of all "
+            "nodes."
         ): addresses,
-        _("It leaves these networks: {names}. Containers that reach it by name there must be migrated too."): networks,
+        _(
+            "The new service is not attached to these networks: {names}. "
+            "Containers that reach this container by name there must be migrated too."
+        ): networks,
         _("These directories may be missing on other nodes: {names}."): directories,
     }
     notes = tuple(text.format(names=", ".join(sorted(items))) for text, items in caveats.items() if items)

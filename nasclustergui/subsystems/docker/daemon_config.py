@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.masking import mask_secrets
 from nasclustergui.core.resources import resource_text
@@ -38,22 +38,24 @@ _KEYS_OF_FLAGS = {  # only flags whose key in daemon.json has a different name
 }
 
 
-def check_daemon_config(engine: DockerEngine, cluster: Cluster, job: Job) -> Iterator[Effect]:
+def check_daemon_config(engine: DockerEngine, cluster: Cluster, job: Job) -> Iterator[FailureEffect]:
     """Read and evaluate the node's daemon.json. Raise NasError if it cannot be read."""
-    command = Command(("sh", "-c", resource_text("docker", "daemon_config.sh")), recorded=False, only_reads=True)
+    command = Command(
+        ("sh", "-c", resource_text("docker", "daemon_config.sh")), include_in_recording=False, read_only=True
+    )
     return evaluate_daemon_config(engine, run_checked(cluster.nodes[engine.node], command, job).stdout)
 
 
-def evaluate_daemon_config(engine: DockerEngine, output: str) -> Iterator[Effect]:
+def evaluate_daemon_config(engine: DockerEngine, output: str) -> Iterator[FailureEffect]:
     """Turn the output of daemon_config.sh into reasons not to reboot."""
     command_line, path, validation_error, text = [*output.split("\n", 3), "", "", ""][:4]
     if not posixpath.basename(command_line.partition(" ")[0]).startswith("dockerd"):
         return  # started by a wrapper or a snap, which has its own configuration
 
-    def refusal(reason: str) -> Effect:
+    def refusal(reason: str) -> FailureEffect:
         title = _("{name} would not start again on {node}").format(name="Docker", node=engine.node)
-        explanation = _("It rejects {path}: {reason}").format(path=path, reason=mask_secrets(reason))
-        return Effect(Harm.OUTAGE, title, explanation, _("Correct the configuration first."))
+        explanation = _("The daemon rejects {path}: {reason}").format(path=path, reason=mask_secrets(reason))
+        return FailureEffect(Harm.OUTAGE, title, explanation, _("Correct the configuration first."))
 
     try:
         settings = json.loads(text.removeprefix("\ufeff").strip() or "{}")
@@ -62,7 +64,7 @@ def evaluate_daemon_config(engine: DockerEngine, output: str) -> Iterator[Effect
         return
     flags = _parse_flags(command_line)
     if validation_error or not isinstance(settings, dict):
-        yield refusal(validation_error or _("It is not a JSON object."))
+        yield refusal(validation_error or _("The file does not contain a JSON object."))
     elif duplicates := sorted(flags.keys() & settings.keys()):
         yield refusal(_("The systemd unit's command line also sets {keys}.").format(keys=summarize_names(duplicates)))
     elif engine.local_node_state != "inactive" and (
@@ -73,14 +75,14 @@ def evaluate_daemon_config(engine: DockerEngine, output: str) -> Iterator[Effect
         yield from _moved_data_root(engine, settings | flags)
 
 
-def _moved_data_root(engine: DockerEngine, settings: Mapping[str, object]) -> Iterator[Effect]:
+def _moved_data_root(engine: DockerEngine, settings: Mapping[str, object]) -> Iterator[FailureEffect]:
     configured = settings.get("data-root") or settings.get("graph") or DEFAULT_DATA_ROOT
     data_root = posixpath.normpath(str(configured))
     # Docker reports the directory with symlinks resolved, and with the subdirectory of a user namespace.
     # The two paths can therefore differ harmlessly, so only a move away from the default directory is reported.
     if data_root != DEFAULT_DATA_ROOT and engine.data_root == DEFAULT_DATA_ROOT:
-        text = _("It is running with {running}, but is configured for {configured}.")
-        yield Effect(
+        text = _("Docker is using the data directory {running}, but is configured for {configured}.")
+        yield FailureEffect(
             Harm.UNKNOWN,
             _("Docker on {node} would start with a different data directory").format(node=engine.node),
             text.format(running=engine.data_root, configured=data_root),

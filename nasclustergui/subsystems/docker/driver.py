@@ -1,6 +1,7 @@
 """Monitor Docker after a command until the change has converged or is certain to fail.
 
-`Step.follow` names the function in `FOLLOWS` that waits for a step's work. `DockerManager` calls it after the step's
+`Step.background_task` names the function in `TASK_WAITERS` that waits for a step's work.
+`DockerManager` calls it after the step's
 command, passing `read`, which returns a fresh state.
 """
 
@@ -14,7 +15,7 @@ from nasclustergui.core.errors import CommandFailed, NasError, NodeError, NotFou
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.docker.error_messages import CLEAN_EXIT, explain_error
 from nasclustergui.subsystems.docker.flags import parse_seconds
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
@@ -41,7 +42,7 @@ def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> 
         try:
             state = read(job)
         except (ServiceDown, NodeError) as error:
-            job.report(str(error))
+            job.report_progress(str(error))
         else:
             if state.queried_manager or not state.swarm_id:
                 last_response_at = now
@@ -49,7 +50,7 @@ def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> 
         job.sleep(1.0)
     text = _("Timed out ({state}).")
     hint = _("Docker continues in the background. Check the status before you try again.")
-    raise NasError(text.format(state=job.step.rstrip(".")), hint=hint)
+    raise NasError(text.format(state=job.activity_text.rstrip(".")), hint=hint)
 
 
 # ---- Services
@@ -58,7 +59,7 @@ def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> 
 def wait_for_service(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the services have converged and stayed up for the monitor period of their update policy."""
     is_rollback = step.command.argv[1:3] == ("service", "rollback")
-    pending = {name: _ServiceMonitor(name, is_rollback) for name in step.args["services"].split()}
+    pending = {name: _ServiceMonitor(name, is_rollback) for name in step.driver_args["services"].split()}
     for state in _poll_states(read, job):
         if not state.queried_manager:  # the data predates the step
             continue
@@ -83,9 +84,9 @@ class _ServiceMonitor:
         if service is None:
             raise NotFound(_("Service “{name}” no longer exists.").format(name=self._name))
         is_job = service.spec.is_job
-        tasks_up = service.completed if is_job else service.running
+        tasks_up = service.completed_tasks if is_job else service.running_tasks
         progress = _("{running} of {desired} tasks running").format(
-            running=count(len(tasks_up)), desired=count(service.desired_tasks)
+            running=format_count(len(tasks_up)), desired=format_count(service.desired_task_count)
         )
         if reason := self._failure_reason(state, service, is_job):
             text, hint = explain_error(reason)
@@ -103,9 +104,11 @@ class _ServiceMonitor:
         # old tasks still run during an update
         if (updated := sum(task.spec_hash == service.spec_hash for task in tasks_up)) < len(tasks_up):
             progress = _("{n} of {desired} tasks replaced").format(
-                n=count(updated), desired=count(service.desired_tasks)
+                n=format_count(updated), desired=format_count(service.desired_task_count)
             )
-        job.report(f"{self._name}: {progress}", updated / service.desired_tasks if service.desired_tasks else None)
+        job.report_progress(
+            f"{self._name}: {progress}", updated / service.desired_task_count if service.desired_task_count else None
+        )
         done = service.update_status.state in ("completed", "rollback_completed")
         active_tasks = [
             task
@@ -113,7 +116,7 @@ class _ServiceMonitor:
             if task.desired_state != "shutdown" and task.state not in TERMINAL_TASK_STATES
         ]
         is_converged = (
-            len(tasks_up) == service.desired_tasks
+            len(tasks_up) == service.desired_task_count
             and (is_job or len(active_tasks) == len(tasks_up))
             and (done or not service.update_status.state)
         )
@@ -135,7 +138,7 @@ class _ServiceMonitor:
     def _failure_reason(self, state: DockerState, service: SwarmService, is_job: bool) -> str:
         """Return why the service cannot converge, in Docker's words; "" if it still can."""
         update = service.update_status
-        tasks = sorted(service.current_tasks, key=lambda task: -task.since)
+        tasks = sorted(service.current_tasks, key=lambda task: -task.state_changed_at)
         scheduling_error = next((task.error for task in tasks if task.state == "pending" and task.error), "")
         stopping_on = {
             task.node_id
@@ -150,7 +153,7 @@ class _ServiceMonitor:
         ended = [task for task in tasks if task.state in failure_states]
         if update.state.endswith("paused") or (update.state == "rollback_completed" and not self._is_rollback):
             return next((task.error for task in ended if task.error), update.message)
-        ended = [task for task in ended if task.since >= service.updated and not update.state]
+        ended = [task for task in ended if task.state_changed_at >= service.updated_at and not update.state]
         has_given_up = ended and not any(task.desired_state in ("running", "ready", "complete") for task in tasks)
         if is_job and service.spec.value("restart-condition") == "none":
             has_given_up = bool(ended)
@@ -163,12 +166,14 @@ class _ServiceMonitor:
 def wait_until_drained(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the node has no tasks left, or is down and cannot stop them."""
     for state in _poll_states(read, job):
-        tasks = [task for service in state.services for task in service.tasks if task.node_id == step.args["member"]]
+        tasks = [
+            task for service in state.services for task in service.tasks if task.node_id == step.driver_args["member"]
+        ]
         remaining = [task for task in tasks if task.state not in TERMINAL_TASK_STATES]
-        member = state.members_by_id.get(step.args["member"])
+        member = state.members_by_id.get(step.driver_args["member"])
         if state.queried_manager and (not remaining or member is None or not member.ready):
             return
-        job.report(_("Tasks still running on the node: {n}").format(n=count(len(remaining))))
+        job.report_progress(_("Tasks still running on the node: {n}").format(n=format_count(len(remaining))))
 
 
 def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
@@ -177,32 +182,32 @@ def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
     `step.args["is"]` says which of these is expected.
     """
     for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT):
-        engine = state.engine(step.args["node"])
-        member = state.members_by_id.get(engine.id) if engine else None
+        engine = state.engine(step.driver_args["node"])
+        member = state.members_by_id.get(engine.swarm_node_id) if engine else None
         if engine is None or not engine.is_usable:
-            job.report(engine.error if engine else step.title)
+            job.report_progress(engine.error if engine else step.title)
             continue
         is_active = engine.local_node_state == "active" and member is not None and member.ready
         is_reached = {
             "gone": engine.local_node_state == "inactive",
             "active": is_active,
-            "manager": is_active and engine.manager and state.quorum,
-            "worker": is_active and not engine.manager,
+            "manager": is_active and engine.is_manager and state.has_quorum,
+            "worker": is_active and not engine.is_manager,
         }
-        if is_reached[step.args["is"]]:
+        if is_reached[step.driver_args["is"]]:
             return
 
 
 def wait_for_quorum(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the node is the leader of a swarm with quorum."""
-    node = step.args["node"]
+    node = step.driver_args["node"]
     for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT):
-        if state.quorum and state.leader and state.leader.node == node:
+        if state.has_quorum and state.leader and state.leader.profile_node == node:
             return
 
 
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS = {
     "service": wait_for_service,
     "drained": wait_until_drained,
     "member": wait_for_swarm_node,

@@ -43,8 +43,8 @@ _KNOWN_ERRORS = (
     ),
     (
         r"such container",
-        N_("Its container no longer exists, for example because Docker was restarted."),
-        N_("Docker starts a new one."),
+        N_("The container no longer exists, for example because Docker was restarted."),
+        N_("Docker starts a new container."),
     ),
     (r"unhealthy container", N_("The health check is failing."), N_("The container logs may show the cause.")),
     (r"non-zero exit \((\d+)\)", N_("Exited with code {}."), N_("The container logs may show the cause.")),
@@ -56,7 +56,7 @@ _KNOWN_ERRORS = (
     (r"port '(\d+)' is already in use by service '(\S+)'", N_("Port {} is already published by {}."), ""),
     (
         r"address already in use|port is already allocated|host-mode port already in use",
-        N_("Its port is already in use on the node."),
+        N_("The port is already in use on the node."),
         N_("Choose another one."),
     ),
     (
@@ -71,15 +71,19 @@ _KNOWN_ERRORS = (
     ),
     (
         r"only updates to Labels are allowed",
-        N_("It already exists with different content, and Docker cannot change a secret or config."),
+        N_("The secret or config already exists with different content, and Docker cannot change it."),
         N_("Give it a new name in the Compose file."),
     ),
-    (r"is in use", N_("It is still in use."), N_("Remove whatever uses it first.")),
+    (r"is in use", N_("The Docker object is still in use."), N_("Remove whatever uses it first.")),
     (r"already exists|already in use by container", N_("That name is already in use."), N_("Choose another one.")),
-    (r"out of sequence", N_("Someone else changed it at the same time."), N_("Review it, then plan the change again.")),
+    (
+        r"out of sequence",
+        N_("Someone else changed the Docker object at the same time."),
+        N_("Review the current settings, then plan the change again."),
+    ),
     (
         r"does not support reading",
-        N_("Its logging driver does not support reading logs."),
+        N_("The container's logging driver does not support reading logs."),
         N_("The drivers “local”, “json-file” and “journald” support it."),
     ),
 )

@@ -50,10 +50,10 @@ def _member_changes(before: DockerState, state: DockerState) -> Iterator[EventFi
             yield Severity.OK, _("Reconnected to Docker on {name}"), "", member.name
         if previous.availability != member.availability and member.availability in titles:
             yield Severity.INFO, titles[member.availability], "", member.name
-        if previous.manager != member.manager:
+        if previous.is_manager != member.is_manager:
             yield (
                 Severity.INFO,
-                _("{name} is now a Swarm manager") if member.manager else _("{name} is now a Swarm worker"),
+                _("{name} is now a Swarm manager") if member.is_manager else _("{name} is now a Swarm worker"),
                 "",
                 member.name,
             )

@@ -91,27 +91,27 @@ def split_assignment(text: str) -> tuple[str, str]:
 
 
 class SplitOptions(NamedTuple):
-    known: dict[str, str]
+    known_options: dict[str, str]
     others: list[str]  # each as KEY=VALUE
 
 
-def split_options(text: str, *, known: Sequence[str], default_key: str = "") -> SplitOptions:
-    """Split options such as "source=/data,target=/data,readonly" into the `known` ones and the rest.
+def split_options(text: str, *, known_keys: Sequence[str], default_key: str = "") -> SplitOptions:
+    """Split options such as "source=/data,target=/data,readonly" into the `known_keys` ones and the rest.
 
     A text without "=" is taken as the value of `default_key`.
     """
     pairs = (part.partition("=") for part in next(csv.reader([text if "=" in text else f"{default_key}={text}"])))
     items = [(_KEY_ALIASES.get(key, key), value if has_value else "true") for key, has_value, value in pairs]
     return SplitOptions(
-        known={key: value for key, value in items if key in known},
-        others=[f"{key}={value}" for key, value in items if key not in known],
+        known_options={key: value for key, value in items if key in known_keys},
+        others=[f"{key}={value}" for key, value in items if key not in known_keys],
     )
 
 
 @lru_cache(4096)  # every state repeats the same texts
 def parse_ports(text: str) -> tuple[PublishedPort, ...]:
     if "=" in text:
-        fields, unknown = split_options(text, known=["target", "published", "protocol", "mode"])
+        fields, unknown = split_options(text, known_keys=["target", "published", "protocol", "mode"])
         if unknown:
             raise ValueError(text)
         (port,) = parse_ports(f"{fields.get('published', 0)}:{fields['target']}/{fields.get('protocol', 'tcp')}")
@@ -135,7 +135,7 @@ def parse_ports(text: str) -> tuple[PublishedPort, ...]:
 def _parse_mount(text: str) -> str:
     """Parse a mount in the syntax of `--mount` or of `docker run --volume`."""
     if "=" in text:
-        fields, options = split_options(text, known=["type", "source", "target", "readonly"])
+        fields, options = split_options(text, known_keys=["type", "source", "target", "readonly"])
         kind = fields.get("type", "volume")
         source = fields.get("source", "")
         target = fields["target"]
@@ -166,7 +166,7 @@ def short_syntax(value: str) -> str:
 
 
 def _parse_file_reference(text: str) -> str:
-    fields, unknown = split_options(text, known=["source", "target", "uid", "gid", "mode"], default_key="source")
+    fields, unknown = split_options(text, known_keys=["source", "target", "uid", "gid", "mode"], default_key="source")
     if unknown:
         raise ValueError(text)
     mode = int(fields.pop("mode", "444"), 8)
@@ -174,7 +174,7 @@ def _parse_file_reference(text: str) -> str:
 
 
 def _parse_network(text: str) -> str:
-    fields, others = split_options(text, known=["name"], default_key="name")
+    fields, others = split_options(text, known_keys=["name"], default_key="name")
     aliases = []
     driver_opts = {}
     for option in others:
@@ -195,7 +195,7 @@ def _parse_key_value(text: str) -> str:
 # ---- Formatting normalized values
 
 
-def format_duration(seconds: float) -> str:
+def format_go_duration(seconds: float) -> str:
     minutes, rest = divmod(seconds, 60)
     if not minutes:
         return f"{rest:.9g}s"
@@ -248,7 +248,7 @@ def normalize_image(image: str) -> str:
 # ---- Converting values from the API or a Compose file
 
 
-def get_path(raw: Any, path: str) -> Any:
+def get_by_dotted_path(raw: Any, path: str) -> Any:
     """Return the value at a dotted path; None if any part of the path is missing."""
     for key in path.split("."):
         raw = (raw or {}).get(key)
@@ -283,7 +283,7 @@ def option_lines(options: Mapping[str, Any]) -> list[str]:
 
 
 def _mount_from_api(raw: Mapping[str, Any]) -> str:
-    options = {name: get_path(raw, path) for name, path in _MOUNT_OPTIONS.items()}
+    options = {name: get_by_dotted_path(raw, path) for name, path in _MOUNT_OPTIONS.items()}
     options["tmpfs-mode"] = options["tmpfs-mode"] and f"{options['tmpfs-mode']:o}"
     kind = raw.get("Type") or "bind"
     read_only = bool(raw.get("ReadOnly"))
@@ -356,11 +356,11 @@ VALUE_KINDS = {
     "cpus": ValueKind(lambda text: f"{_parse_number(text):.9g}", lambda nano: f"{nano / BILLION:.9g}"),
     "size": ValueKind(lambda text: _format_size(parse_size(text)), _format_size),
     "duration": ValueKind(
-        lambda text: format_duration(parse_seconds(text)), lambda nano: format_duration(nano / BILLION)
+        lambda text: format_go_duration(parse_seconds(text)), lambda nano: format_go_duration(nano / BILLION)
     ),
     "monitor": ValueKind(
-        lambda text: format_duration(parse_seconds(text) or _DEFAULT_MONITOR_SECONDS),
-        lambda nano: format_duration(nano / BILLION or _DEFAULT_MONITOR_SECONDS),
+        lambda text: format_go_duration(parse_seconds(text) or _DEFAULT_MONITOR_SECONDS),
+        lambda nano: format_go_duration(nano / BILLION or _DEFAULT_MONITOR_SECONDS),
     ),
     "command": ValueKind(lambda text: shlex.join(shlex.split(text)), shlex.join),
     "health-check": ValueKind(
@@ -371,7 +371,9 @@ VALUE_KINDS = {
     "mount": ValueKind(_parse_mount, _mount_from_api),
     "file-reference": ValueKind(_parse_file_reference, _file_reference_from_api),
     "network": ValueKind(_parse_network, _network_from_api),
-    "spread": ValueKind(str, lambda raw: f"spread={get_path(raw, 'Spread.SpreadDescriptor') or raw['spread']}"),
+    "spread": ValueKind(
+        str, lambda raw: f"spread={get_by_dotted_path(raw, 'Spread.SpreadDescriptor') or raw['spread']}"
+    ),
     "host": ValueKind(str, _hosts_from_api),
     "limit": ValueKind(_parse_key_value, lambda raw: f"{raw['Name']}={raw['Soft']}:{raw['Hard']}"),
     "resource": ValueKind(_parse_key_value, _generic_resource_from_api),
@@ -424,16 +426,20 @@ class ServiceFlag(NamedTuple):
         return _as_values(VALUE_KINDS[self.kind].parse(require_match(pattern, text) if pattern else text))
 
 
-FLAGS = {name: ServiceFlag(**fields) for name, fields in json.loads(resource_text("docker", "flags.json")).items()}
-DEFAULT_VALUES: dict[str, tuple[str, ...]] = {name: (flag.default,) for name, flag in FLAGS.items() if flag.default}
-FORM_FLAGS = {name: flag for name, flag in FLAGS.items() if flag.form}
+SERVICE_FLAGS = {
+    name: ServiceFlag(**fields) for name, fields in json.loads(resource_text("docker", "flags.json")).items()
+}
+DEFAULT_VALUES: dict[str, tuple[str, ...]] = {
+    name: (flag.default,) for name, flag in SERVICE_FLAGS.items() if flag.default
+}
+FORM_FLAGS = {name: flag for name, flag in SERVICE_FLAGS.items() if flag.form}
 
 
 def extract_settings(raw: Mapping[str, Any], source: str) -> dict[str, list[str]]:
     """Extract flag → values from `raw`. `source` is "service" or "container" for API data, or "compose"."""
     settings = {}
-    for name, flag in FLAGS.items():
-        value = get_path(raw, getattr(flag, source))
+    for name, flag in SERVICE_FLAGS.items():
+        value = get_by_dotted_path(raw, getattr(flag, source))
         value_kind = VALUE_KINDS[flag.kind]
         # for these kinds, a list is a single value
         is_single_value = value and flag.kind in ("command", "health-check")

@@ -30,9 +30,9 @@ def problems(state: DockerState) -> tuple[Problem, ...]:
         *(replace(problem, caused_by_nodes=_lost_managers(state)) for problem in _quorum_problems(state)),
     ]
     result += bind_mount_problems(state)
-    if state.quorum:
+    if state.has_quorum:
         result += [problem for member in state.members for problem in _member_problems(state, member)]
-    if state.quorum or state.queried_manager:
+    if state.has_quorum or state.queried_manager:
         result += [problem for service in state.services for problem in service_problems(state, service)]
     return tuple(sorted(result, key=lambda problem: (-problem.severity, -problem.urgency)))
 
@@ -42,15 +42,15 @@ def is_reachable(member: SwarmNode) -> bool:
 
     All nodes are "unknown" for a few seconds after a leader change, so that status counts as reachable.
     """
-    return member.status in ("ready", "unknown") and (member.reachable or not member.manager)
+    return member.status in ("ready", "unknown") and (member.reachable or not member.is_manager)
 
 
-def spare_managers(state: DockerState, lost: int = 0) -> int:
+def manager_failure_tolerance(state: DockerState, lost: int = 0) -> int:
     """Return how many more managers may fail after losing `lost` of them.
 
     A negative result means that quorum is lost.
     """
-    return state.reachable_managers - lost - (state.manager_count // 2 + 1)
+    return state.reachable_manager_count - lost - (state.manager_count // 2 + 1)
 
 
 def missing_task_count(service: SwarmService) -> int:
@@ -59,13 +59,13 @@ def missing_task_count(service: SwarmService) -> int:
     A job whose tasks are running or have succeeded is missing none.
     """
     if service.spec.is_job:
-        return 0 if service.running else max(service.desired_tasks - len(service.completed), 0)
-    return max(service.desired_tasks - len(service.running), 0)
+        return 0 if service.running_tasks else max(service.desired_task_count - len(service.completed_tasks), 0)
+    return max(service.desired_task_count - len(service.running_tasks), 0)
 
 
 def is_global_without_tasks(service: SwarmService) -> bool:
     """Return whether a global service runs on no node. Docker shows it as 0/0, without an error."""
-    return service.spec.is_global and not service.spec.is_job and not service.desired_tasks
+    return service.spec.is_global and not service.spec.is_job and not service.desired_task_count
 
 
 def lacks_tasks(service: SwarmService) -> bool:
@@ -77,9 +77,9 @@ def task_failure_reason(service: SwarmService) -> str:
     """Return why tasks are not running, in Docker's words: the newest error of any slot since its last task
     that ran.
     """
-    healthy_slots = {task.slot or task.node_id for task in service.running}
+    healthy_slots = {task.slot or task.node_id for task in service.running_tasks}
     if service.spec.is_job:
-        healthy_slots |= {task.slot or task.node_id for task in service.completed}
+        healthy_slots |= {task.slot or task.node_id for task in service.completed_tasks}
     for task in service.current_tasks:
         if (slot := task.slot or task.node_id) in healthy_slots:
             continue
@@ -100,7 +100,7 @@ def describe_rescheduling(state: DockerState, member: SwarmNode) -> str:
     return (
         _("Services with missing tasks: {names}.").format(names=degraded)
         if degraded
-        else _("Its tasks are running on other nodes.")
+        else _("The node's tasks are running on other nodes.")
     )
 
 
@@ -125,13 +125,15 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             severity=severity,
             title=title.format(node=node),
             text=text,
-            todo=(advice,),
+            advice=(advice,),
             action=action,
             subject=node,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         )
-    elif engine.is_usable and engine.manager and state.quorum and engine.id not in state.members_by_id:
-        text = _("It runs the services of that swarm.")
+    elif (
+        engine.is_usable and engine.is_manager and state.has_quorum and engine.swarm_node_id not in state.members_by_id
+    ):
+        text = _("The node runs the services of the other swarm.")
         join = Action("docker.join", node, _("Join swarm…"))
         title = _("{node} is a manager of another swarm").format(node=node)
         yield Problem(
@@ -139,13 +141,15 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             severity=WARN,
             title=title,
             text=text,
-            todo=(_("Join it to this swarm instead."),),
+            advice=(_("Join the node to this cluster's swarm instead."),),
             action=join,
             subject=node,
         )
-    elif engine.error and not engine.docker_missing and (member is None or is_reachable(member) or not state.quorum):
-        title = _("Docker on {node} is unavailable")
-        advice = _("If it is not responding, restart it: systemctl restart docker")
+    elif (
+        engine.error and not engine.docker_missing and (member is None or is_reachable(member) or not state.has_quorum)
+    ):
+        title = _("The state of Docker on {node} cannot be read")
+        advice = _("If Docker is not responding, restart it: systemctl restart docker")
         if engine.error == _("Docker is not running on {node}.").format(node=node):  # the state keeps only the message
             advice = _("Start it on the node: systemctl start docker")
         text = _("Its containers may still be running.")
@@ -156,10 +160,10 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             severity=WARN,
             title=title,
             text=text,
-            todo=(advice,),
+            advice=(advice,),
             action=_refresh_action(),
             subject=node,
-            hidden_if_unreachable=node,
+            hidden_by_outage_of=node,
         )
     for container in engine.standalone_containers if engine.is_usable else ():
         if container.state in ("restarting", "dead") or container.fails_health_check:
@@ -173,7 +177,7 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
                 severity=WARN,
                 title=title,
                 text=join_sentences(container.status_text),
-                todo=(advice,),
+                advice=(advice,),
                 action=show,
                 subject=name,
             )
@@ -185,9 +189,11 @@ def _lost_managers(state: DockerState) -> tuple[str, ...]:
     The result is empty while a manager is locked, since the lock is then the cause of the swarm's problems.
     """
     unreadable = {engine.node for engine in state.engines if engine.error}
-    managers = (member for member in state.members if member.manager and not state.locked_nodes)
+    managers = (member for member in state.members if member.is_manager and not state.locked_nodes)
     return tuple(
-        member.node or member.name for member in managers if not is_reachable(member) or member.node in unreadable
+        member.profile_node or member.name
+        for member in managers
+        if not is_reachable(member) or member.profile_node in unreadable
     )
 
 
@@ -195,7 +201,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
     """Yield the problems with the swarm's leader and quorum."""
     if not state.swarm_id and not state.is_leaderless:
         return
-    if not state.quorum:
+    if not state.has_quorum:
         yield _no_quorum_problem(state)
     elif not state.queried_manager:
         yield Problem(
@@ -206,11 +212,11 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             action=_refresh_action(),
             subject="Swarm",
         )
-    elif state.reachable_managers == state.manager_count and spare_managers(state) < 1:
+    elif state.reachable_manager_count == state.manager_count and manager_failure_tolerance(state) < 1:
         workers = [
             member.name
             for member in state.members
-            if not member.manager and member.ready and member.availability == "active"
+            if not member.is_manager and member.ready and member.availability == "active"
         ]
         if workers:
             yield Problem(
@@ -224,7 +230,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
 
 
 def _no_quorum_problem(state: DockerState) -> Problem:
-    usable_managers = [engine for engine in state.engines if engine.is_usable and engine.manager]
+    usable_managers = [engine for engine in state.engines if engine.is_usable and engine.is_manager]
     text = _(
         "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
         "The data shown may be stale."
@@ -240,14 +246,14 @@ def _no_quorum_problem(state: DockerState) -> Problem:
         advice = [leaderless_advice()]
     elif usable_managers:
         title = _("The swarm has lost quorum: {reachable} of {n} managers reachable")
-        if unreachable := [member.name for member in state.members if member.manager and not is_reachable(member)]:
+        if unreachable := [member.name for member in state.members if member.is_manager and not is_reachable(member)]:
             advice = [_("Bring these managers back online: {names}.").format(names=summarize_names(unreachable))]
         if any(engine.autolock for engine in usable_managers):
             advice.append(
                 _("Autolock is enabled: have the unlock key ready. A new cluster cannot be forced for such a swarm.")
             )
         else:
-            advice.append(_("Force a new cluster only if they are permanently lost."))
+            advice.append(_("Force a new cluster only if the unreachable managers are permanently lost."))
             survivor = state.queried_manager or usable_managers[0].node
             action = Action("docker.force_new_cluster", survivor, _("Force new cluster…"))
     else:
@@ -256,9 +262,9 @@ def _no_quorum_problem(state: DockerState) -> Problem:
     return Problem(
         key="docker/swarm",
         severity=CRITICAL,
-        title=title.format(reachable=state.reachable_managers, n=state.manager_count),
+        title=title.format(reachable=state.reachable_manager_count, n=state.manager_count),
         text=text,
-        todo=tuple(advice),
+        advice=tuple(advice),
         action=action,
         subject="Swarm",
         urgency=Urgency.SERVICE_OUTAGE,
@@ -273,8 +279,8 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
     """Report a node that is unreachable (unless it was drained first), paused or drained."""
     name = member.name
     key = f"docker/member/{member.id}"
-    engine = state.engine(member.node)
-    no_spare_manager = member.manager and spare_managers(state) < 1
+    engine = state.engine(member.profile_node)
+    no_spare_manager = member.is_manager and manager_failure_tolerance(state) < 1
     if not is_reachable(member) and (no_spare_manager or member.availability != "drain"):
         if engine is not None and engine.is_usable and engine.local_node_state in ("locked", "error"):
             return
@@ -288,15 +294,15 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
             severity=WARN,
             title=title.format(node=name),
             text=text,
-            todo=(advice,),
+            advice=(advice,),
             action=show,
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-            hidden_if_unreachable=member.node,
+            hidden_by_outage_of=member.profile_node,
         )
     elif member.availability != "active":
         paused = _("Swarm node {node} is paused: it gets no new tasks")
-        text = _("It stays that way until it is activated.")
+        text = _("The node gets no new tasks until it is activated.")
         title = _("Swarm node {node} is drained: it runs no tasks") if member.availability == "drain" else paused
         activate = Action("docker.activate", name, _("Activate…"))
         yield Problem(
@@ -304,10 +310,10 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
             severity=INFO,
             title=title.format(node=name),
             text=text,
-            todo=(),
+            advice=(),
             action=activate,
             subject=name,
-            caused_by_nodes=(member.node or name,),
+            caused_by_nodes=(member.profile_node or name,),
         )
 
 
@@ -322,10 +328,12 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
         return
     name = service.name
     reason = task_failure_reason(service)
-    running = len(service.running)
+    running = len(service.running_tasks)
     title = _("Service {service}: {running} of {n} tasks running")
     severity = WARN if running or _is_new(state, service) else CRITICAL
-    started_at = max((task.since for task in service.current_tasks if not task.is_running), default=service.updated)
+    started_at = max(
+        (task.state_changed_at for task in service.current_tasks if not task.is_running), default=service.updated_at
+    )
     if not reason and not paused and state.swarm_read_at - started_at < STARTUP_GRACE_SECONDS:
         title = _("Service {service} is starting: {running} of {n} tasks running")
         severity = BUSY
@@ -337,9 +345,9 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
         title = _("The update of service {service} is paused")
         reason = reason or service.update_status.message
     advice, action = _remedy(service, reason)
-    unreachable_nodes = [member.node for member in state.members if not is_reachable(member)]
+    unreachable_nodes = [member.profile_node for member in state.members if not is_reachable(member)]
     is_rescheduling = running and not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
-    title = title.format(service=name, running=running, n=service.desired_tasks)
+    title = title.format(service=name, running=running, n=service.desired_task_count)
     # the one unreachable node whose tasks are being rescheduled
     hidden_if_unreachable = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
     key = f"docker/service/{name}"
@@ -352,12 +360,12 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
         severity=severity,
         title=title,
         text=text,
-        todo=(advice,),
+        advice=(advice,),
         action=action,
         subject=name,
         urgency=urgency,
-        hidden_if_unreachable=hidden_if_unreachable,
-        caused_by_nodes=tuple(member.node or member.name for member in lost_members),
+        hidden_by_outage_of=hidden_if_unreachable,
+        caused_by_nodes=tuple(member.profile_node or member.name for member in lost_members),
         caused_by_problems=tuple(f"docker/member/{member.id}" for member in lost_members),
     )
 
@@ -373,7 +381,7 @@ def _global_without_tasks_problem(state: DockerState, service: SwarmService) -> 
     unavailable = [member for member in matching if not member.ready or member.availability != "active"]
     reasons = [ineligibility_reason(spec, member, state) for member in matching or state.members]
     has_eligible_node = not all(reasons)
-    is_starting = has_eligible_node and state.swarm_read_at - service.updated < STARTUP_GRACE_SECONDS
+    is_starting = has_eligible_node and state.swarm_read_at - service.updated_at < STARTUP_GRACE_SECONDS
     causes = [] if has_eligible_node else unavailable
     advice = _("Check its placement constraints and restart policy, and the availability of the nodes.")
     return Problem(
@@ -381,17 +389,17 @@ def _global_without_tasks_problem(state: DockerState, service: SwarmService) -> 
         severity=BUSY if is_starting else WARN,
         title=_("Global service {service} is not running on any node").format(service=service.name),
         text=explain_error(task_failure_reason(service)).text if has_eligible_node else summarize_reasons(reasons),
-        todo=(advice,),
+        advice=(advice,),
         action=Action("docker.service", service.name, _("Show service")),
         subject=service.name,
-        caused_by_nodes=tuple(member.node or member.name for member in causes),
+        caused_by_nodes=tuple(member.profile_node or member.name for member in causes),
     )
 
 
 def _is_new(state: DockerState, service: SwarmService) -> bool:
     """Return whether the service was created recently and has never run, so that nothing depends on it yet."""
-    has_run = service.previous_spec or any(task.container for task in service.tasks)
-    return not has_run and state.swarm_read_at - service.updated < NEW_SERVICE_SECONDS
+    has_run = service.previous_spec or any(task.container_id for task in service.tasks)
+    return not has_run and state.swarm_read_at - service.updated_at < NEW_SERVICE_SECONDS
 
 
 def _remedy(service: SwarmService, reason: str) -> tuple[str, Action]:
@@ -402,5 +410,5 @@ def _remedy(service: SwarmService, reason: str) -> tuple[str, Action]:
     if reason.startswith(NO_SUITABLE_NODE) or "image" in reason.lower():
         return explain_error(reason).advice, show
     if reason:
-        return _("Its log may have more details."), Action("docker.logs", service.name, _("Open log"))
-    return _("Its tasks show the progress."), show
+        return _("The service's log may have more details."), Action("docker.logs", service.name, _("Open log"))
+    return _("The service's task list shows the progress."), show

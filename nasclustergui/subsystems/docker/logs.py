@@ -13,7 +13,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 
 LogOrigin = tuple[str, str]  # the node and source of a line
 LogRequester = Callable[[Job, Mapping[str, object]], Iterator[bytes]]
@@ -28,11 +28,11 @@ class ContainerLogQuery(NamedTuple):
     """Which logs to read.
 
     Attributes:
-        paths: API paths: "services/web" or "tasks/ID" in the swarm, or "containers/web" on `node`.
+        api_paths: API paths: "services/web" or "tasks/ID" in the swarm, or "containers/web" on `node`.
         tail: The number of past lines per log.
     """
 
-    paths: tuple[str, ...] = ()
+    api_paths: tuple[str, ...] = ()
     node: str = ""
     tail: int = 500
     follow: bool = False
@@ -169,7 +169,7 @@ def read_logs(
         with lock:
             on_lines(lines)
 
-    results = gather({name: partial(log.tail, count=query.tail) for name, log in logs.items()}, job)
+    results = gather_outcomes({name: partial(log.tail, count=query.tail) for name, log in logs.items()}, job)
     errors = {name: answer for name, answer in results.items() if isinstance(answer, NasError)}
     if errors and len(errors) == len(logs):
         raise next(iter(errors.values()))
@@ -179,4 +179,6 @@ def read_logs(
     batch = (line for answer in results.values() if isinstance(answer, list) for line in answer)
     deliver([*lines, *sorted(batch, key=attrgetter("at"))])
     if query.follow:
-        gather({name: partial(log.follow, deliver=deliver) for name, log in logs.items() if name not in errors}, job)
+        gather_outcomes(
+            {name: partial(log.follow, deliver=deliver) for name, log in logs.items() if name not in errors}, job
+        )

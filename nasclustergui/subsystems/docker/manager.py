@@ -18,14 +18,19 @@ from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import CommandFailed, CommandTimeout, NasError, NodeError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.machines.disks import read_gluster_mounts
 from nasclustergui.recording.states import record_and_replay
-from nasclustergui.remote.docker.client import DEFAULT_TIMEOUT, DockerNode, DockerNotInstalled, PodmanInstead
+from nasclustergui.remote.docker.client import (
+    DEFAULT_TIMEOUT,
+    DockerNotInstalled,
+    NodeDockerClient,
+    PodmanInsteadOfDocker,
+)
 from nasclustergui.remote.node import run_checked, run_query
 from nasclustergui.session.driver_tables import DriverTables
 from nasclustergui.subsystem import Cluster, Manager
@@ -84,7 +89,7 @@ class DockerManager(Manager[DockerState]):
     def __init__(self, cluster: Cluster) -> None:
         self._nodes = cluster.nodes
         self._profile = cluster.profile
-        self._clients: dict[str, DockerNode] = {}
+        self._clients: dict[str, NodeDockerClient] = {}
         self._snapshots: dict[str, EngineSnapshot] = {}
         self._no_docker_until: dict[str, float] = {}  # nodes without Docker → when to check again
         self._response_cache: dict[tuple[str, str], _CachedResponse] = {}
@@ -101,15 +106,15 @@ class DockerManager(Manager[DockerState]):
     def apply_profile(self, profile: Profile) -> None:
         self._profile = profile
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         self._no_docker_until.clear()
         self._bind_mounts.clear()
 
-    allow_retry = expire
+    allow_retry = invalidate_cache
 
-    def docker(self, node: str) -> DockerNode:
+    def api_client(self, node: str) -> NodeDockerClient:
         if node not in self._clients:
-            self._clients[node] = DockerNode(self._nodes[node])
+            self._clients[node] = NodeDockerClient(self._nodes[node])
         return self._clients[node]
 
     # ---- Reading
@@ -120,7 +125,9 @@ class DockerManager(Manager[DockerState]):
 
         If no node responds and Docker is known to be installed, raise the first node's error.
         """
-        results = gather({node.name: partial(self._read_engine, node.name) for node in self._profile.nodes}, job)
+        results = gather_outcomes(
+            {node.name: partial(self._read_engine, node.name) for node in self._profile.nodes}, job
+        )
         errors = [answer for answer in results.values() if isinstance(answer, NasError)]
         for node, answer in results.items():
             before = self._snapshots.get(node, EngineSnapshot(DockerEngine(node)))
@@ -138,8 +145,8 @@ class DockerManager(Manager[DockerState]):
             snapshots,
             swarm,
             before=self._state,
-            silent_seconds=time.monotonic() - self._manager_seen_at,
-            hosts=self._profile.hosts,
+            seconds_since_manager_seen=time.monotonic() - self._manager_seen_at,
+            hosts=self._profile.node_names_by_host,
         )
         return self._state
 
@@ -155,25 +162,25 @@ class DockerManager(Manager[DockerState]):
             volumes = self._get_parsed(node, "/volumes", job, partial(parse.parse_volumes, node))
         except DockerNotInstalled as error:
             self._no_docker_until[node] = time.monotonic() + RECHECK_INTERVAL
-            message = str(error) if isinstance(error, PodmanInstead) else ""
+            message = str(error) if isinstance(error, PodmanInsteadOfDocker) else ""
             self._snapshots[node] = EngineSnapshot(DockerEngine(node, message, docker_missing=True))
             return self._snapshots[node]
         engine = replace(before.engine, error="", docker_missing=False, containers=containers)
         snapshot = before._replace(engine=engine, volumes=volumes, nodes=(), leaderless=False)
         try:
             info = json.loads(
-                self.docker(node).request("/info", job, LEADER_TIMEOUT if engine.version else DEFAULT_TIMEOUT)
+                self.api_client(node).request("/info", job, LEADER_TIMEOUT if engine.version else DEFAULT_TIMEOUT)
             )
             snapshot = parse.parse_engine(node, info, containers, volumes)
             snapshot = snapshot._replace(engine=self._with_bind_mounts(snapshot.engine, job))
-            if snapshot.engine.manager and not snapshot.swarm_id:
+            if snapshot.engine.is_manager and not snapshot.swarm_id:
                 snapshot = snapshot._replace(engine=self._with_autolock(snapshot.engine, before.engine.autolock, job))
-            if snapshot.engine.manager:
+            if snapshot.engine.is_manager:
                 snapshot = snapshot._replace(nodes=self._get_parsed(node, "/nodes", job, tuple))
         except CommandFailed as error:
             return snapshot._replace(leaderless=NO_LEADER in error.stderr)
         except ServiceDown:
-            job.check()  # Docker is up, but its swarm information is waiting for a leader that is down
+            job.raise_if_cancelled()  # Docker is up, but its swarm information is waiting for a leader that is down
             if not snapshot.engine.version:  # Nothing is known yet, not even whether the node is in a swarm.
                 raise
         return snapshot
@@ -190,7 +197,7 @@ class DockerManager(Manager[DockerState]):
                 try:
                     details = self.inspect(node, "containers", container.id, job)
                 except (CommandFailed, ServiceDown):  # one stuck container; a step that stops it checks again
-                    job.check()
+                    job.raise_if_cancelled()
                     details = None
                 auto_remove[container.id] = bool(details and details["HostConfig"].get("AutoRemove"))
         self._auto_remove[node] = auto_remove
@@ -210,7 +217,7 @@ class DockerManager(Manager[DockerState]):
             try:
                 bind_mounts = self.read_bind_mounts(engine.node, containers, job)
             except (CommandFailed, ServiceDown, NodeError):
-                job.check()
+                job.raise_if_cancelled()
                 bind_mounts = reading.bind_mounts
             reading = BindMountReading(time.monotonic() + RECHECK_INTERVAL, ids, bind_mounts)
             self._bind_mounts[engine.node] = reading
@@ -234,14 +241,16 @@ class DockerManager(Manager[DockerState]):
             try:
                 encrypted = self.key_is_encrypted(engine, job)
             except (CommandFailed, NodeError):
-                job.check()
+                job.raise_if_cancelled()
             self._encrypted_keys[engine.node] = (time.monotonic() + RECHECK_INTERVAL, encrypted)
         return replace(engine, autolock=encrypted)
 
     def key_is_encrypted(self, engine: DockerEngine, job: Job) -> bool:
         """Return whether the node's own key is encrypted with the unlock key. Raise CommandFailed or a NodeError."""
         key_file = f"{engine.data_root}/swarm/certificates/swarm-node.key"
-        command = Command(("grep", "-qE", "^(Proc-Type: 4,|-----BEGIN )ENCRYPTED", key_file), recorded=False)
+        command = Command(
+            ("grep", "-qE", "^(Proc-Type: 4,|-----BEGIN )ENCRYPTED", key_file), include_in_recording=False
+        )
         result = self._nodes[engine.node].run(command.as_read_only(), job)
         if result.status > 1:
             raise CommandFailed(engine.node, str(command), result.status, result.stderr)
@@ -250,16 +259,18 @@ class DockerManager(Manager[DockerState]):
     def inspect(self, node: str, kind: str, name: str, job: Job) -> ApiObject | None:
         """Inspect one of a node's "containers" or "images". Return None if it does not exist."""
         try:
-            response = self.docker(node).request(f"/{kind}/{quote(name, safe='/:@')}/json", job)
+            response = self.api_client(node).request(f"/{kind}/{quote(name, safe='/:@')}/json", job)
         except CommandFailed as error:
             if error.status == HTTPStatus.NOT_FOUND:
                 return None
             raise
         return cast(ApiObject, json.loads(response))
 
-    def join_token(self, role: str, job: Job) -> Secret:
+    def read_join_token(self, role: str, job: Job) -> Secret:
         """Return the join token for the role "manager" or "worker"."""
-        swarm = json.loads(self.docker(self._responsive_manager(self._manager_node(job), job)).request("/swarm", job))
+        swarm = json.loads(
+            self.api_client(self._responsive_manager(self._manager_node(job), job)).request("/swarm", job)
+        )
         return Secret(swarm["JoinTokens"][role.capitalize()])
 
     def _with_usage(self, node: str, containers: tuple[Container, ...], job: Job) -> tuple[Container, ...]:
@@ -270,7 +281,7 @@ class DockerManager(Manager[DockerState]):
                 before = current
                 current = run_query(self._nodes[node], resource_usage.usage_query(), job)
             except NodeError:
-                job.check()
+                job.raise_if_cancelled()
             self._usage_samples[node] = time.monotonic() + resource_usage.SAMPLE_INTERVAL, current, before
         return resource_usage.with_usage(containers, current, before)
 
@@ -281,7 +292,7 @@ class DockerManager(Manager[DockerState]):
             is_same_swarm = snapshot.swarm_id == self._state.swarm_id
             is_current = snapshot.engine.node == self._state.queried_manager
             # after a forced new cluster, the old managers have the same swarm ID
-            return is_same_swarm, snapshot.quorum, is_current, len(snapshot.nodes)
+            return is_same_swarm, snapshot.has_quorum, is_current, len(snapshot.nodes)
 
         snapshot = max((snapshot for snapshot in snapshots if snapshot.nodes), key=rank, default=None)
         if snapshot is None:
@@ -297,7 +308,7 @@ class DockerManager(Manager[DockerState]):
                 node, "/services", job, partial(self._parse_services, node, objects["network"], job)
             )
         except (CommandFailed, ServiceDown, NodeError):
-            job.check()
+            job.raise_if_cancelled()
             return None
         known = {service.id: service.tasks for service in self._state.services}
         with_tasks = (
@@ -316,14 +327,14 @@ class DockerManager(Manager[DockerState]):
             *self._unlisted_network_names,
         }:
             self._unlisted_network_names[network_id] = json.loads(
-                self.docker(node).request(f"/networks/{network_id}", job)
+                self.api_client(node).request(f"/networks/{network_id}", job)
             )["Name"]
         services = (parse.parse_service(item, self._unlisted_network_names | names) for item in raw)
         return tuple(sorted(services, key=attrgetter("name")))
 
     def _get_parsed(self, node: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
         """Return the parsed response for an API path, reusing the previous result if the response is unchanged."""
-        raw = self.docker(node).request(path, job)
+        raw = self.api_client(node).request(path, job)
         cached = self._response_cache.get((node, path))
         if cached is None or cached.raw != raw:
             try:
@@ -334,14 +345,16 @@ class DockerManager(Manager[DockerState]):
             self._response_cache[node, path] = cached
         return cast(T, cached.parsed)
 
-    def logs(self, query: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job) -> None:
+    def stream_logs(
+        self, query: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job
+    ) -> None:
         """Deliver past log lines in batches to `on_lines`, then follow if requested. This call blocks.
 
         Raise CommandFailed if Docker cannot read the logs, or ServiceDown, a NodeError or Cancelled.
         """
         origin = None if query.node else partial(self._task_origin, job)
-        node = self.docker(query.node or self._manager_node(job))
-        streams = {path: partial(node.stream, f"/{path}/logs") for path in query.paths}
+        node = self.api_client(query.node or self._manager_node(job))
+        streams = {path: partial(node.stream, f"/{path}/logs") for path in query.api_paths}
         logs = {
             path: LogStream(stream, (query.node, path.partition("/")[2]), origin) for path, stream in streams.items()
         }
@@ -357,7 +370,7 @@ class DockerManager(Manager[DockerState]):
         node_name = member.name if member else ""
         try:
             slot = json.loads(
-                self.docker(self._state.queried_manager).request(f"/tasks/{task_labels['task.id']}", job)
+                self.api_client(self._state.queried_manager).request(f"/tasks/{task_labels['task.id']}", job)
             ).get("Slot")
         except CommandFailed:  # the task has been pruned
             slot = ""
@@ -373,7 +386,7 @@ class DockerManager(Manager[DockerState]):
     # ---- Plan steps
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        """Run a step's `docker` command on its node. Swarm commands fall back to another manager if that node is
+        """Run a step's `api_client` command on its node. Swarm commands fall back to another manager if that node is
         unavailable.
 
         Raise CommandFailed if Docker rejects the command, or a NodeError.
@@ -398,19 +411,23 @@ class DockerManager(Manager[DockerState]):
     def _responsive_manager(self, node: str, job: Job) -> str:
         """Return this node, or another manager if its Docker is not responding."""
         managers = [
-            engine for engine in self._state.engines if engine.manager and engine.id in self._state.members_by_id
+            engine
+            for engine in self._state.engines
+            if engine.is_manager and engine.swarm_node_id in self._state.members_by_id
         ]
         others = [engine.node for engine in managers if engine.node != node]
         for other in (node, *others):
             try:
-                self.docker(other).request("/swarm", job, LEADER_TIMEOUT)
+                self.api_client(other).request("/swarm", job, LEADER_TIMEOUT)
             except (ServiceDown, NodeError):
-                job.check()
+                job.raise_if_cancelled()
                 continue
             except CommandFailed:  # the command itself will report this
                 pass
             if other != node:
-                job.write(other, _("{node} is unavailable; using {other} instead.").format(node=node, other=other))
+                job.write_output(
+                    other, _("{node} is unavailable; using {other} instead.").format(node=node, other=other)
+                )
             return other
         return node
 
@@ -418,9 +435,9 @@ class DockerManager(Manager[DockerState]):
         """Join through the API, so that the token never appears on a command line."""
         # In the token's place, the command has a masked placeholder that ends with the role.
         placeholder = str.__str__(argv[4])
-        token = self.join_token("manager" if placeholder.endswith("manager") else "worker", job)
+        token = self.read_join_token("manager" if placeholder.endswith("manager") else "worker", job)
         request = {"RemoteAddrs": [argv[-1]], "ListenAddr": "0.0.0.0:2377", "JoinToken": token}
-        self.docker(node).request("/swarm/join", job, JOIN_TIMEOUT, request)
+        self.api_client(node).request("/swarm/join", job, JOIN_TIMEOUT, request)
         return Result(0, _("{node} joined the swarm.").format(node=node))
 
     def _unlock(self, node: str, command: Command, job: Job) -> Result:
@@ -436,15 +453,15 @@ class DockerManager(Manager[DockerState]):
             raise command_error(node, command, result)
         return result
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Wait for the work that the step's command has started, such as a rolling update."""
-        if step.follow:
-            DRIVERS.follows[step.follow](self.read, step, job)
+        if step.background_task:
+            DRIVERS.task_waiters[step.background_task](self.read, step, job)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Test the step's precondition just before it runs. Raise NasError if it does not hold."""
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+        if step.precondition:
+            DRIVERS.preconditions[step.precondition](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Read back the step's effect. Return what differs from the postcondition, or "" if it holds."""
@@ -455,17 +472,17 @@ class DockerManager(Manager[DockerState]):
 
     def read_container_spec(self, node: str, container: str, job: Job) -> tuple[ServiceSpec, tuple[str, ...]]:
         """Return a container's settings as a service spec, and notes on what cannot be carried over."""
-        raw = json.loads(self.docker(node).request(f"/containers/{container}/json", job))
+        raw = json.loads(self.api_client(node).request(f"/containers/{container}/json", job))
         try:
-            image = json.loads(self.docker(node).request(f"/images/{raw['Image']}/json", job))["Config"]
+            image = json.loads(self.api_client(node).request(f"/images/{raw['Image']}/json", job))["Config"]
         except CommandFailed:  # the image has been removed
             image = None
         return spec_from_container(raw, image)
 
-    def shared_paths(self, job: Job) -> Mapping[str, tuple[str, ...]]:
+    def read_gluster_mount_points(self, job: Job) -> Mapping[str, tuple[str, ...]]:
         """Map the mount point of each GlusterFS volume to the nodes that have it mounted."""
         return read_gluster_mounts({node.name: self._nodes[node.name] for node in self._profile.nodes}, job)
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
         return {DockerState: lambda _old, replanner: replanner.read_once(DockerState, self.read)}

@@ -12,8 +12,8 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.docker.flags import (
     DEFAULT_VALUES,
-    FLAGS,
     NO_HEALTHCHECK,
+    SERVICE_FLAGS,
     PublishedPort,
     ServiceFlag,
     parse_ports,
@@ -51,7 +51,7 @@ class ServiceSpec:
     `spec["env"]` returns all values of one setting.
 
     Attributes:
-        flags: Option names of `docker service create` in the order of `FLAGS`, omitting defaults. "image" and "args"
+        flags: Options of `docker service create` in `SERVICE_FLAGS` order, omitting defaults. "image" and "args"
             stand for the positional arguments.
         values: The value of the flag at the same index. The two are not stored as pairs, because a session
             recording would then mask the pair ("secret", NAME) as if NAME were a password.
@@ -69,10 +69,10 @@ class ServiceSpec:
         if NO_HEALTHCHECK in settings.get("health-cmd", ()):
             irrelevant += [flag for flag in settings if flag.startswith("health-") and flag != "health-cmd"]
         pairs: list[tuple[str, str]] = []
-        for flag in dict.fromkeys(("image", *FLAGS, *settings)):
+        for flag in dict.fromkeys(("image", *SERVICE_FLAGS, *settings)):
             if flag not in settings or flag in irrelevant:
                 continue
-            definition = FLAGS.get(flag, ServiceFlag())
+            definition = SERVICE_FLAGS.get(flag, ServiceFlag())
             values = settings[flag]
             if definition.is_repeatable and definition.kind != "spread":  # the order of preferences matters
                 values = sorted(set(values))
@@ -163,11 +163,11 @@ class ServiceSpec:
         """
         keys = {"network": "name", "secret": "source", "config": "source"}
         named = [
-            (kind, split_options(text, known=[key], default_key=key).known[key])
+            (kind, split_options(text, known_keys=[key], default_key=key).known_options[key])
             for kind, key in keys.items()
             for text in self[kind]
         ]
-        mounts = (split_options(text, known=["type", "source", "target"]).known for text in self["mount"])
+        mounts = (split_options(text, known_keys=["type", "source", "target"]).known_options for text in self["mount"])
         return (*named, *((mount["type"], mount.get("source", mount["target"])) for mount in mounts))
 
     @cached_property
@@ -178,7 +178,14 @@ class ServiceSpec:
 # ---- The swarm
 
 
-@stored_as(node_id="member", desired_state="wanted", spec_hash="made")
+@stored_as(
+    force_update_count="force_update",
+    container_id="container",
+    state_changed_at="since",
+    node_id="member",
+    desired_state="wanted",
+    spec_hash="made",
+)
 @dataclass(frozen=True)
 class SwarmTask:
     """A task: one container of a service, or an attempt to start one.
@@ -188,9 +195,9 @@ class SwarmTask:
         node_id: The ID of its node; "" until it is assigned.
         desired_state, state: The desired and the current state in Docker's terms ("running", "preparing", "rejected",
             "shutdown" …).
-        since: When it entered the current state.
+        state_changed_at: When it entered the current state.
         error: Why it failed or cannot be scheduled.
-        container: The ID of its container on that node.
+        container_id: The ID of its container on that node.
         spec_hash: A hash of its settings; equal to that of the service if they are the same.
         digest: The digest of its image; "" if the service has none.
         job_iteration, force_update: The values of its service when the task was created.
@@ -201,14 +208,14 @@ class SwarmTask:
     node_id: str = api_field("NodeID")
     desired_state: str = api_field("DesiredState")
     state: str = api_field("Status.State", "new")
-    since: float = 0.0
+    state_changed_at: float = 0.0
     error: str = api_field("Status.Err")
-    container: str = api_field("Status.ContainerStatus.ContainerID")
+    container_id: str = api_field("Status.ContainerStatus.ContainerID")
     image: str = ""
     spec_hash: int = 0
     digest: str = ""
     job_iteration: int = api_field("JobIteration.Index", 0)
-    force_update: int = api_field("Spec.ForceUpdate", 0)
+    force_update_count: int = api_field("Spec.ForceUpdate", 0)
 
     @property
     def is_running(self) -> bool:
@@ -227,7 +234,14 @@ class UpdateStatus:
     message: str = api_field("Message")
 
 
-@stored_as(previous_spec="previous", update_status="update", desired_tasks="wanted", spec_hash="made")
+@stored_as(
+    updated_at="updated",
+    desired_task_count="wanted",
+    force_update_count="force_update",
+    previous_spec="previous",
+    update_status="update",
+    spec_hash="made",
+)
 @dataclass(frozen=True)
 class SwarmService:
     """A swarm service.
@@ -235,12 +249,12 @@ class SwarmService:
     Attributes:
         version: Increases with every change.
         previous_spec: The spec before the last change, which `docker service rollback` restores.
-        desired_tasks: The desired number of tasks; for a global service, the number of eligible nodes.
+        desired_task_count: The desired number of tasks; for a global service, the number of eligible nodes.
         tasks: Ordered by slot, newest first within a slot, including earlier failed ones.
         ports: The published ports, including those that Docker assigned.
         spec_hash: A hash of the task settings; see `SwarmTask`.
         job_iteration: Identifies the current run of a job.
-        force_update: Counts `docker service update --force`.
+        force_update_count: Counts `docker service update --force`.
         platforms: The platforms of its image, such as "linux/amd64"; empty if Docker does not know them.
     """
 
@@ -249,13 +263,13 @@ class SwarmService:
     spec: ServiceSpec
     previous_spec: ServiceSpec | None = None
     update_status: UpdateStatus = UpdateStatus()
-    desired_tasks: int = 0
+    desired_task_count: int = 0
     tasks: tuple[SwarmTask, ...] = ()
-    updated: float = 0.0  # Unix time of the last change.
+    updated_at: float = 0.0  # Unix time of the last change.
     ports: tuple[str, ...] = ()
     spec_hash: int = 0
     job_iteration: int = 0
-    force_update: int = 0
+    force_update_count: int = 0
     platforms: tuple[str, ...] = ()
 
     @property
@@ -267,7 +281,7 @@ class SwarmService:
         return tuple(sorted(port for text in self.ports or self.spec["publish"] for port in parse_ports(text)))
 
     @cached_property
-    def running(self) -> tuple[SwarmTask, ...]:
+    def running_tasks(self) -> tuple[SwarmTask, ...]:
         """The running tasks. The desired state of a job's tasks is "complete" even while they run."""
         if self.spec.is_job:
             return tuple(
@@ -283,12 +297,12 @@ class SwarmService:
         return tuple(task for task in self.tasks if task.job_iteration == self.job_iteration)
 
     @property
-    def completed(self) -> tuple[SwarmTask, ...]:
+    def completed_tasks(self) -> tuple[SwarmTask, ...]:
         """The tasks of a job's current run that ended successfully."""
         return tuple(task for task in self.current_tasks if task.state == "complete")
 
 
-@stored_as(status_message="said")
+@stored_as(is_leader="leader", is_manager="manager", profile_node="node", status_message="said")
 @dataclass(frozen=True)
 class SwarmNode:
     """A swarm node.
@@ -296,7 +310,7 @@ class SwarmNode:
     Attributes:
         id: Docker's node ID.
         name: Its name in the profile, or else its host name.
-        node: Its name in the profile; "" if it is not in the profile.
+        profile_node: Its name in the profile; "" if it is not in the profile.
         manager, leader: Its role.
         reachable: For a manager, whether the other managers can reach it.
         status: "ready", "down", "disconnected" or "unknown".
@@ -309,11 +323,11 @@ class SwarmNode:
 
     id: str
     name: str = ""
-    node: str = ""
+    profile_node: str = ""
     hostname: str = api_field("Description.Hostname")
     address: str = ""
-    manager: bool = False
-    leader: bool = api_field("ManagerStatus.Leader", default=False)
+    is_manager: bool = False
+    is_leader: bool = api_field("ManagerStatus.Leader", default=False)
     reachable: bool = True
     status: str = api_field("Status.State", "ready")
     status_message: str = api_field("Status.Message")
@@ -329,16 +343,16 @@ class SwarmNode:
     @property
     def role(self) -> str:
         """One of "leader", "manager" and "worker"."""
-        if self.leader:
+        if self.is_leader:
             return "leader"
-        return "manager" if self.manager else "worker"
+        return "manager" if self.is_manager else "worker"
 
     @property
     def ready(self) -> bool:
         return self.status == "ready"
 
 
-@stored_as(mount_type="mounts")
+@stored_as(created_at="created", is_builtin="internal", mount_type="mounts")
 @dataclass(frozen=True)
 class DockerObject:
     """A network, secret, config or volume.
@@ -347,7 +361,7 @@ class DockerObject:
         kind: "network", "secret", "config" or "volume".
         node: The node of a node-local object; "" for a swarm-scoped one.
         driver, scope: For a network or volume.
-        internal: Whether Docker created it for its own use.
+        is_builtin: Whether Docker created it for its own use.
         mount_type: The file system type, such as "nfs", that a volume with the "local" driver mounts.
         settings: The immutable settings (see `object_settings`); empty if unknown.
     """
@@ -359,8 +373,8 @@ class DockerObject:
     driver: str = api_field("Driver")
     scope: str = api_field("Scope", "swarm")
     labels: Pairs = ()
-    created: float = 0.0
-    internal: bool = api_field("Ingress", default=False)
+    created_at: float = 0.0
+    is_builtin: bool = api_field("Ingress", default=False)
     mount_type: str = api_field("Options.type")
     settings: Pairs = ()
 
@@ -412,14 +426,14 @@ class Container:
         return "(unhealthy)" in self.status_text
 
 
-@stored_as(sees_hidden_directory="covered")
+@stored_as(sees_directory_under_mount="covered")
 @dataclass(frozen=True)
 class BindMount:
     """A bind mount of a running container.
 
     Attributes:
         mount_point, filesystem, device: Describe the mount on the node that contains `source`.
-        sees_hidden_directory: Whether the container sees the directory hidden beneath that mount instead.
+        sees_directory_under_mount: Whether the container sees the directory hidden beneath that mount instead.
     """
 
     container: str
@@ -428,10 +442,12 @@ class BindMount:
     mount_point: str
     filesystem: str
     device: str
-    sees_hidden_directory: bool = False
+    sees_directory_under_mount: bool = False
 
 
-@stored_as(local_node_state="swarm", docker_missing="missing", swarm_error="said")
+@stored_as(
+    is_manager="manager", swarm_node_id="id", local_node_state="swarm", docker_missing="missing", swarm_error="said"
+)
 @dataclass(frozen=True)
 class DockerEngine:
     """The Docker engine on one node of the profile.
@@ -441,8 +457,8 @@ class DockerEngine:
         docker_missing: Whether the node has no Docker, or is unreachable and has never been seen with it.
         local_node_state: "inactive", "pending", "active", "locked" or "error".
         swarm_error: Docker's error message about the swarm state.
-        id: Its node ID in the swarm.
-        manager: Whether it can answer queries about the swarm.
+        swarm_node_id: Its node ID in the swarm.
+        is_manager: Whether it can answer queries about the swarm.
         autolock: Whether it is a manager that needs the unlock key after each restart.
         data_root: Docker's data directory.
     """
@@ -453,9 +469,9 @@ class DockerEngine:
     version: str = api_field("ServerVersion")
     local_node_state: str = api_field("Swarm.LocalNodeState", "inactive")
     swarm_error: str = api_field("Swarm.Error")
-    id: str = api_field("Swarm.NodeID")
+    swarm_node_id: str = api_field("Swarm.NodeID")
     address: str = api_field("Swarm.NodeAddr")
-    manager: bool = api_field("Swarm.ControlAvailable", default=False)
+    is_manager: bool = api_field("Swarm.ControlAvailable", default=False)
     containers: tuple[Container, ...] = ()
     autolock: bool = api_field("Swarm.Cluster.Spec.EncryptionConfig.AutoLockManagers", default=False)
     data_root: str = api_field("DockerRootDir", "/var/lib/docker")
@@ -471,7 +487,12 @@ class DockerEngine:
 
 
 @stored_as(
-    swarm_id="swarm", manager_count="managers", reachable_managers="heard", queried_manager="asked", objects="things"
+    reachable_manager_count="heard",
+    has_quorum="quorum",
+    swarm_id="swarm",
+    manager_count="managers",
+    queried_manager="asked",
+    objects="things",
 )
 @dataclass(frozen=True)
 class DockerState:
@@ -479,7 +500,8 @@ class DockerState:
 
     Attributes:
         swarm_id: The swarm's ID; "" if no node is in a swarm.
-        quorum: Whether the managers have quorum, so that changes are possible. Reading works without it, but returns
+        has_quorum: Whether the managers have quorum, so that changes are possible. Reading works without
+            it, but returns
             old data.
         manager_count, reachable_managers: The total number of managers, and the number of reachable ones.
         members: The swarm's nodes. "Node" alone means a machine of the profile, which may or may not be one of them.
@@ -490,9 +512,9 @@ class DockerState:
 
     engines: tuple[DockerEngine, ...] = ()
     swarm_id: str = ""
-    quorum: bool = False
+    has_quorum: bool = False
     manager_count: int = 0
-    reachable_managers: int = 0
+    reachable_manager_count: int = 0
     queried_manager: str = ""
     members: tuple[SwarmNode, ...] = ()
     services: tuple[SwarmService, ...] = ()
@@ -510,7 +532,7 @@ class DockerState:
 
     @cached_property
     def leader(self) -> SwarmNode | None:
-        return next((member for member in self.members if member.leader), None)
+        return next((member for member in self.members if member.is_leader), None)
 
     @cached_property
     def stacks(self) -> dict[str, tuple[SwarmService, ...]]:
@@ -529,14 +551,16 @@ class DockerState:
     @property
     def is_leaderless(self) -> bool:
         """Whether the swarm has no leader although most of its managers are running."""
-        has_online_manager = any(engine.is_usable and engine.manager for engine in self.engines)
-        return has_online_manager and not self.quorum and 2 * self.reachable_managers > self.manager_count
+        has_online_manager = any(engine.is_usable and engine.is_manager for engine in self.engines)
+        return has_online_manager and not self.has_quorum and 2 * self.reachable_manager_count > self.manager_count
 
     def anonymous_volumes(self, service: SwarmService) -> list[str]:
         """Return the mount points of the volumes that Docker deletes with each task, including those declared by the
         image.
         """
-        mounts = [split_options(text, known=["type", "source", "target"]).known for text in service.spec["mount"]]
+        mounts = [
+            split_options(text, known_keys=["type", "source", "target"]).known_options for text in service.spec["mount"]
+        ]
         named = {mount["target"] for mount in mounts if "source" in mount}
         targets = {mount["target"] for mount in mounts if mount["type"] == "volume"}
         return sorted((targets | self._task_volumes.get(service.name, set())) - named)
@@ -554,7 +578,7 @@ class DockerState:
         return next((engine for engine in self.engines if engine.node == node), None)
 
     def member_on(self, node: str) -> SwarmNode | None:
-        return next((member for member in self.members if member.node == node), None)
+        return next((member for member in self.members if member.profile_node == node), None)
 
     def tasks_on(self, node_id: str) -> Iterator[tuple[SwarmService, SwarmTask]]:
         """Yield the tasks that should be running on the swarm node with this ID."""

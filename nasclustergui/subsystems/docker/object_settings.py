@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 from zlib import crc32
 
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_text
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns
 
 DRIVER_OPTION_PREFIX = "driver_opts."
 _ASSIGNED_BY_DOCKER = "com.docker.network.driver.overlay.vxlanid_list"
@@ -20,7 +20,9 @@ def object_settings(kind: str, raw: Mapping[str, Any]) -> tuple[tuple[str, str],
         settings["driver"] = raw.get("Driver") or ""
         for name, value in (raw.get("Options") or {}).items():
             if name != _ASSIGNED_BY_DOCKER:
-                settings[DRIVER_OPTION_PREFIX + name] = HIDDEN if is_secret_name(name) else mask_text(value or "")
+                settings[DRIVER_OPTION_PREFIX + name] = (
+                    SECRET_MASK if is_secret_name(name) else mask_secret_patterns(value or "")
+                )
     if kind == "network":
         ipam = raw.get("IPAM") or {}
         settings["internal"] = "true" if raw.get("Internal") else "false"

@@ -12,7 +12,13 @@ from typing import Any, NamedTuple, TypeVar
 from zlib import crc32
 
 from nasclustergui.core.clock import parse_timestamp, wall_time
-from nasclustergui.subsystems.docker.flags import BILLION, format_values, get_path, parse_seconds, port_from_api
+from nasclustergui.subsystems.docker.flags import (
+    BILLION,
+    format_values,
+    get_by_dotted_path,
+    parse_seconds,
+    port_from_api,
+)
 from nasclustergui.subsystems.docker.model import (
     Container,
     DockerEngine,
@@ -62,7 +68,7 @@ class EngineSnapshot(NamedTuple):
         return reachability.count("reachable"), len(reachability)
 
     @property
-    def quorum(self) -> bool:
+    def has_quorum(self) -> bool:
         reachable, managers = self.manager_counts
         return 2 * reachable > managers
 
@@ -95,7 +101,7 @@ def _api_paths(kind: Any) -> tuple[tuple[str, str], ...]:
 def from_api(kind: type[T], raw: ApiObject, /, **overrides: Any) -> T:
     """Build a dataclass from its `api_field` paths and `overrides`. Missing values keep their defaults."""
     api_paths = _api_paths(kind)  # type: ignore[arg-type]  # a class is hashable
-    return kind(**{name: value for name, path in api_paths if (value := get_path(raw, path))} | overrides)
+    return kind(**{name: value for name, path in api_paths if (value := get_by_dotted_path(raw, path))} | overrides)
 
 
 def without_digest(image: str) -> str:
@@ -156,7 +162,14 @@ def parse_objects(kind: str, raw: Iterable[ApiObject], node: str = "") -> tuple[
         created = parse_timestamp(item.get("CreatedAt") or item.get("Created"))
         labels = sorted_pairs(description.get("Labels"))
         parsed = from_api(
-            DockerObject, item, kind=kind, id=id_, name=description["Name"], node=node, labels=labels, created=created
+            DockerObject,
+            item,
+            kind=kind,
+            id=id_,
+            name=description["Name"],
+            node=node,
+            labels=labels,
+            created_at=created,
         )
         if node or parsed.scope == "swarm":
             objects.append(replace(parsed, settings=object_settings(kind, item)))
@@ -164,13 +177,13 @@ def parse_objects(kind: str, raw: Iterable[ApiObject], node: str = "") -> tuple[
 
 
 def parse_task(raw: ApiObject) -> SwarmTask:
-    since = parse_timestamp(get_path(raw, "Status.Timestamp"))
-    image, _at, digest = (get_path(raw, "Spec.ContainerSpec.Image") or "").partition("@")
+    since = parse_timestamp(get_by_dotted_path(raw, "Status.Timestamp"))
+    image, _at, digest = (get_by_dotted_path(raw, "Spec.ContainerSpec.Image") or "").partition("@")
     task = from_api(
         SwarmTask,
         raw,
         id=raw["ID"],
-        since=since,
+        state_changed_at=since,
         image=image,
         digest=digest,
         spec_hash=_template_hash(raw.get("Spec") or {}),
@@ -198,18 +211,18 @@ def parse_tasks(raw: Iterable[ApiObject]) -> dict[str, tuple[SwarmTask, ...]]:
 def parse_service(raw: ApiObject, networks: Mapping[str, str]) -> SwarmService:
     """Parse a service, without its tasks."""
     before = raw.get("PreviousSpec")
-    platforms = get_path(raw, "Spec.TaskTemplate.Placement.Platforms") or ()
+    platforms = get_by_dotted_path(raw, "Spec.TaskTemplate.Placement.Platforms") or ()
     return SwarmService(
         id=raw["ID"],
         version=raw["Version"]["Index"],
         spec=spec_from_api(raw["Spec"], networks),
         previous_spec=spec_from_api(before, networks) if before else None,
         update_status=from_api(UpdateStatus, raw.get("UpdateStatus") or {}),
-        updated=parse_timestamp(raw.get("UpdatedAt")),
-        ports=tuple(sorted(format_values(get_path(raw, "Endpoint.Ports"), port_from_api))),
-        spec_hash=_template_hash(get_path(raw, "Spec.TaskTemplate") or {}),
-        job_iteration=get_path(raw, "JobStatus.JobIteration.Index") or 0,
-        force_update=get_path(raw, "Spec.TaskTemplate.ForceUpdate") or 0,
+        updated_at=parse_timestamp(raw.get("UpdatedAt")),
+        ports=tuple(sorted(format_values(get_by_dotted_path(raw, "Endpoint.Ports"), port_from_api))),
+        spec_hash=_template_hash(get_by_dotted_path(raw, "Spec.TaskTemplate") or {}),
+        job_iteration=get_by_dotted_path(raw, "JobStatus.JobIteration.Index") or 0,
+        force_update_count=get_by_dotted_path(raw, "Spec.TaskTemplate.ForceUpdate") or 0,
         platforms=tuple(f"{platform.get('OS', '')}/{platform.get('Architecture', '')}" for platform in platforms),
     )
 
@@ -234,11 +247,11 @@ def with_tasks(service: SwarmService, tasks: tuple[SwarmTask, ...]) -> SwarmServ
         member_ids = {task.node_id for task in tasks if task.desired_state in ("running", "ready", "complete")}
     desired_tasks = len(member_ids) if service.spec.is_global else service.spec.replicas
     update = service.update_status
-    start_times = [task.since for task in tasks if task.is_running and task.spec_hash == service.spec_hash]
+    start_times = [task.state_changed_at for task in tasks if task.is_running and task.spec_hash == service.spec_hash]
     if update.state.endswith("paused") and len(start_times) >= desired_tasks > 0:
         is_stable = wall_time() - max(start_times) > parse_seconds(service.spec.value("update-monitor"))
         update = UpdateStatus(update.state.replace("paused", "completed")) if is_stable else update
-    return replace(service, desired_tasks=desired_tasks, update_status=update)
+    return replace(service, desired_task_count=desired_tasks, update_status=update)
 
 
 def parse_members(
@@ -249,7 +262,7 @@ def parse_members(
     A responding engine reports its own node ID; otherwise the address decides, then the host name. A node that rejoined
     leaves an old entry that looks the same, so each profile node is assigned only once, to the best match.
     """
-    node_by_engine_id = {engine.id: engine.node for engine in engines if engine.id}
+    node_by_engine_id = {engine.swarm_node_id: engine.node for engine in engines if engine.swarm_node_id}
     unassigned_nodes = {*hosts.values()} - {*node_by_engine_id.values()}
     members = []
     for item in sorted(
@@ -263,10 +276,12 @@ def parse_members(
             or ""
         )
         unassigned_nodes.discard(node)
-        members.append(replace(member, node=node, name=node or member.hostname or member.id[:12]))
+        members.append(replace(member, profile_node=node, name=node or member.hostname or member.id[:12]))
     names = [member.name for member in members]
     named = (
-        entry if entry.node or names.count(entry.name) == 1 else replace(entry, name=f"{entry.name} ({entry.id[:6]})")
+        entry
+        if entry.profile_node or names.count(entry.name) == 1
+        else replace(entry, name=f"{entry.name} ({entry.id[:6]})")
         for entry in members
     )
     return tuple(sorted(named, key=attrgetter("name")))
@@ -276,20 +291,23 @@ def _parse_member(raw: ApiObject) -> SwarmNode:
     manager = raw.get("ManagerStatus") or {}
     description = raw.get("Description") or {}
     spec = raw["Spec"]
-    resources = [kind for item in get_path(description, "Resources.GenericResources") or () for kind in item.values()]
+    resources = [
+        kind for item in get_by_dotted_path(description, "Resources.GenericResources") or () for kind in item.values()
+    ]
     return from_api(
         SwarmNode,
         raw,
         id=raw["ID"],
         address=(manager.get("Addr") or "").rpartition(":")[0].strip("[]") or raw["Status"].get("Addr") or "",
-        manager=spec["Role"] == "manager",
+        is_manager=spec["Role"] == "manager",
         reachable=manager.get("Reachability", "reachable") == "reachable",
         labels=sorted_pairs(spec.get("Labels")),
-        engine_labels=sorted_pairs(get_path(description, "Engine.Labels")),
+        engine_labels=sorted_pairs(get_by_dotted_path(description, "Engine.Labels")),
         platform=(
-            f"{get_path(description, 'Platform.OS') or 'linux'}/{get_path(description, 'Platform.Architecture') or ''}"
+            f"{get_by_dotted_path(description, 'Platform.OS') or 'linux'}/"
+            f"{get_by_dotted_path(description, 'Platform.Architecture') or ''}"
         ),
-        cpus=(get_path(description, "Resources.NanoCPUs") or 0) / BILLION,
+        cpus=(get_by_dotted_path(description, "Resources.NanoCPUs") or 0) / BILLION,
         generic_resources=tuple(sorted({resource["Kind"] for resource in resources})),
     )
 
@@ -301,10 +319,10 @@ def build_state(
     snapshots: Sequence[EngineSnapshot],
     swarm: SwarmSnapshot | None,
     before: DockerState,
-    silent_seconds: float,
+    seconds_since_manager_seen: float,
     hosts: Mapping[str, str],
 ) -> DockerState:
-    """Build the state. `swarm` is None if no manager has reported the swarm for `silent_seconds`.
+    """Build the state. `swarm` is None if no manager has reported the swarm for `seconds_since_manager_seen`.
 
     Quorum is derived from the managers that the leader can reach. A response alone proves nothing, because a leader
     that has lost the others keeps responding for half a minute. After that no manager responds, but the same happens
@@ -319,9 +337,9 @@ def build_state(
         return replace(
             state,
             swarm_id=swarm.reporting_manager.swarm_id,
-            quorum=swarm.reporting_manager.quorum,
+            has_quorum=swarm.reporting_manager.has_quorum,
             manager_count=managers,
-            reachable_managers=reachable,
+            reachable_manager_count=reachable,
             queried_manager=swarm.reporting_manager.engine.node,
             members=reuse_unchanged(parse_members(swarm.reporting_manager.nodes, engines, hosts), before.members),
             services=reuse_unchanged(swarm.services, before.services),
@@ -333,17 +351,17 @@ def build_state(
     members = tuple(
         _without_leader(member, engines) for member in before.members or _members_from_engines(snapshots, hosts)
     )
-    managers = sum(member.manager for member in members)
-    reachable = sum(member.manager and member.reachable for member in members)
-    quorum_lost = silent_seconds > ELECTION_TIMEOUT or (
+    managers = sum(member.is_manager for member in members)
+    reachable = sum(member.is_manager and member.reachable for member in members)
+    quorum_lost = seconds_since_manager_seen > ELECTION_TIMEOUT or (
         2 * reachable <= managers and any(snapshot.leaderless for snapshot in snapshots)
     )
     return replace(
         state,
         swarm_id=before.swarm_id or _UNKNOWN_SWARM_ID,
-        quorum=not quorum_lost and (before.quorum or not before.swarm_id),
+        has_quorum=not quorum_lost and (before.has_quorum or not before.swarm_id),
         manager_count=managers,
-        reachable_managers=reachable,
+        reachable_manager_count=reachable,
         members=reuse_unchanged(members, before.members),
         services=before.services,
         objects=reuse_unchanged(
@@ -355,15 +373,17 @@ def build_state(
 
 def _without_leader(member: SwarmNode, engines: Iterable[DockerEngine]) -> SwarmNode:
     """Update a swarm node from its own engine's data while there is no leader."""
-    is_up = any(engine.id == member.id and engine.is_usable for engine in engines)
-    status = member.status if is_up or not member.node else "unknown"
-    return replace(member, leader=False, reachable=is_up or not member.manager, status=status)
+    is_up = any(engine.swarm_node_id == member.id and engine.is_usable for engine in engines)
+    status = member.status if is_up or not member.profile_node else "unknown"
+    return replace(member, is_leader=False, reachable=is_up or not member.is_manager, status=status)
 
 
 def _members_from_engines(snapshots: Sequence[EngineSnapshot], hosts: Mapping[str, str]) -> Iterator[SwarmNode]:
     """Yield the swarm nodes as the engines know them, for when no manager has ever responded."""
-    engines = {snapshot.engine.id: snapshot.engine for snapshot in snapshots if snapshot.engine.id}
+    engines = {
+        snapshot.engine.swarm_node_id: snapshot.engine for snapshot in snapshots if snapshot.engine.swarm_node_id
+    }
     managers = {id_: address.rpartition(":")[0] for snapshot in snapshots for id_, address in snapshot.known_managers}
     for id_, address in ({id_: engine.address for id_, engine in engines.items()} | managers).items():
         node = engines[id_].node if id_ in engines else hosts.get(address, "")
-        yield SwarmNode(id_, node or address, node, address=address, manager=id_ in managers, status="unknown")
+        yield SwarmNode(id_, node or address, node, address=address, is_manager=id_ in managers, status="unknown")

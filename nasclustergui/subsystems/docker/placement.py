@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, decimal, size
+from nasclustergui.core.units import format_count, format_decimal, format_size
 from nasclustergui.subsystems.docker.flags import parse_seconds
 from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec, SwarmNode, SwarmService, SwarmTask
 
@@ -63,10 +63,12 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, assign
     free_memory = member.memory - sum(neighbour.reserved_resources.memory for neighbour in neighbours)
     if reserved.cpus > free_cpus + 1e-9:
         text = _("{node} has {free} CPUs free, but {required} are needed.")
-        return text.format(node=name, free=decimal(max(free_cpus, 0), 2), required=decimal(reserved.cpus, 2))
+        return text.format(
+            node=name, free=format_decimal(max(free_cpus, 0), 2), required=format_decimal(reserved.cpus, 2)
+        )
     if reserved.memory > free_memory:
         text = _("{node} has {free} of memory free, but {required} is needed.")
-        return text.format(node=name, free=size(max(free_memory, 0)), required=size(reserved.memory))
+        return text.format(node=name, free=format_size(max(free_memory, 0)), required=format_size(reserved.memory))
     for neighbour in neighbours:
         for port, protocol in neighbour.host_ports:
             if (port, protocol) in spec.host_ports:
@@ -82,7 +84,7 @@ def summarize_reasons(reasons: Sequence[str]) -> str:
     if unlisted <= 0:
         return listed
     text = ngettext("{n} other node is not eligible either.", "{n} other nodes are not eligible either.", unlisted)
-    return f"{listed} {text.format(n=count(unlisted))}"
+    return f"{listed} {text.format(n=format_count(unlisted))}"
 
 
 def satisfies_constraint(constraint: str, member: SwarmNode) -> bool:
@@ -96,7 +98,7 @@ def satisfies_constraint(constraint: str, member: SwarmNode) -> bool:
     attributes = {
         "node.id": member.id,
         "node.hostname": member.hostname,
-        "node.role": "manager" if member.manager else "worker",
+        "node.role": "manager" if member.is_manager else "worker",
         "node.platform.os": system,
         "node.platform.arch": architecture,
     }
@@ -123,7 +125,7 @@ def why_not_restarted(service: SwarmService, task: SwarmTask, now: float) -> str
     """Return why the restart policy does not allow replacing this task, or ""."""
     spec = service.spec
     if spec.value("restart-condition") == "none":
-        return _("Its restart condition is “none”, so the swarm does not start a new task.")
+        return _("The service's restart condition is “none”, so the swarm does not start a new task.")
     max_attempts = int(spec.value("restart-max-attempts"))
     if not max_attempts:
         return ""
@@ -131,11 +133,13 @@ def why_not_restarted(service: SwarmService, task: SwarmTask, now: float) -> str
     slot = task.slot or task.node_id
     earlier = [item for item in service.tasks if (item.slot or item.node_id) == slot and item is not task]
     attempts = [
-        item for item in earlier if item.spec_hash == task.spec_hash and (not window or now - item.since < window)
+        item
+        for item in earlier
+        if item.spec_hash == task.spec_hash and (not window or now - item.state_changed_at < window)
     ]
     if len(attempts) < max_attempts:
         return ""
-    return _("Its restart policy allows no further attempts, so the swarm does not start a new task.")
+    return _("The service's restart policy allows no further attempts, so the swarm does not start a new task.")
 
 
 def predict_moves(state: DockerState, lost_ids: Collection[str]) -> tuple[TaskMove, ...]:

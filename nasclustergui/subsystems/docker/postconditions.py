@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Collection, Iterable, Mapping
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.postcondition import Postcondition, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
 from nasclustergui.subsystems.docker.flags import FORM_FLAGS, split_options
 from nasclustergui.subsystems.docker.model import ServiceSpec, SwarmNode, SwarmService
 
@@ -38,7 +38,9 @@ def comparable_values(spec: ServiceSpec, flag: str) -> list[str]:
     if flag == "image":
         return [value.partition("@")[0] for value in values]
     if flag == "mount":
-        mounts = (split_options(value, known=["type", "source", "target", "readonly"]).known for value in values)
+        mounts = (
+            split_options(value, known_keys=["type", "source", "target", "readonly"]).known_options for value in values
+        )
         return sorted(json.dumps(mount, sort_keys=True) for mount in mounts)
     return sorted(values)
 
@@ -62,7 +64,7 @@ def _tasks_description(spec: ServiceSpec) -> str:
 
 def tasks_converged(spec: ServiceSpec) -> Postcondition:
     """Expect the tasks to be running, for a step that monitors the service until it converges."""
-    return observed_by_follow(_tasks_description(spec))
+    return verified_by_task_waiter(_tasks_description(spec))
 
 
 def tasks_running(spec: ServiceSpec) -> Postcondition:
@@ -73,7 +75,7 @@ def tasks_running(spec: ServiceSpec) -> Postcondition:
 def tasks_replaced(service: SwarmService) -> Postcondition:
     """Expect every running task to come from a forced update that is newer than the given state of the service."""
     description = _("All tasks of {name} have been replaced").format(name=service.name)
-    args = {"service": service.name, "force_update": str(service.force_update)}
+    args = {"service": service.name, "force_update": str(service.force_update_count)}
     return Postcondition(description, "tasks_replaced", args, timeout=TASKS_TIMEOUT)
 
 
@@ -110,7 +112,7 @@ def container_removed(node: str, name: str) -> Postcondition:
     return Postcondition(description, "container_removed", {"node": node, "name": name})
 
 
-def container_restart_policy(node: str, name: str, policy: str) -> Postcondition:
+def container_has_restart_policy(node: str, name: str, policy: str) -> Postcondition:
     description = _("Container {name} has the restart policy “{policy}”").format(name=name, policy=policy)
     return Postcondition(description, "container_restart_policy", {"node": node, "name": name, "policy": policy})
 
@@ -129,7 +131,7 @@ def resource_removed(kind: str, name: str, node: str = "") -> Postcondition:
 # ---- The swarm
 
 
-def member_availability(member: SwarmNode, availability: str) -> Postcondition:
+def member_has_availability(member: SwarmNode, availability: str) -> Postcondition:
     description = _("The availability of {node} is “{availability}”")
     description = description.format(node=member.name, availability=availability)
     return _swarm_condition(description, "member_availability", member=member.id, availability=availability)
@@ -140,11 +142,11 @@ def role_description(node: str, role: str) -> str:
     return text.format(node=node)
 
 
-def member_role(member: SwarmNode, role: str) -> Postcondition:
+def member_has_role(member: SwarmNode, role: str) -> Postcondition:
     return _swarm_condition(role_description(member.name, role), "member_role", member=member.id, role=role)
 
 
-def member_labels(member: SwarmNode, present: Mapping[str, str], absent: Iterable[str]) -> Postcondition:
+def member_has_labels(member: SwarmNode, present: Mapping[str, str], absent: Iterable[str]) -> Postcondition:
     description = _("{node} has the requested labels").format(node=member.name)
     labels = json.dumps({**dict.fromkeys(absent), **present}, sort_keys=True)
     return _swarm_condition(description, "member_labels", member=member.id, labels=labels)

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.docker.boot_mounts import check_boot_mounts
 from nasclustergui.subsystems.docker.daemon_config import check_daemon_config
-from nasclustergui.subsystems.docker.flags import get_path
+from nasclustergui.subsystems.docker.flags import get_by_dotted_path
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState, SwarmService
 from nasclustergui.subsystems.docker.placement import ineligibility_reason, why_not_restarted
 from nasclustergui.subsystems.docker.plans import require_service
@@ -32,7 +32,7 @@ BOOT_RESTART_POLICIES = ("always", "unless-stopped")  # restart policies; "on-fa
 
 def check_reboot(
     state: DockerState, manager: DockerManager, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield what would not come back after a reboot of these nodes. Unreadable engines are reported by impact.py."""
     name = cluster.profile.name
     for engine in state.engines:
@@ -46,20 +46,20 @@ def check_reboot(
         yield from relocation_obstacles(state, manager, cluster, nodes, job=job)
 
 
-def _autolock_effects(state: DockerState, engine: DockerEngine, cluster: str) -> Iterator[Effect]:
-    if engine.manager and engine.autolock:
-        yield Effect(
+def _autolock_effects(state: DockerState, engine: DockerEngine, cluster: str) -> Iterator[FailureEffect]:
+    if engine.is_manager and engine.autolock:
+        yield FailureEffect(
             Harm.OUTAGE,
             _("Swarm manager {node} would be locked after the reboot").format(node=engine.node),
             _("Autolock is enabled: the node does not rejoin the swarm or run tasks until the unlock key is entered."),
             _("Disable autolock during the maintenance, or have the key ready and unlock the node after it boots."),
-            remedy=partial(plan_disable_autolock, state, cluster) if state.quorum else None,
+            remedy_plan_factory=partial(plan_disable_autolock, state, cluster) if state.has_quorum else None,
         )
 
 
 def _standalone_container_effects(
     state: DockerState, engine: DockerEngine, manager: DockerManager, cluster: str, job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     for container in engine.standalone_containers:
         details = manager.inspect(engine.node, "containers", container.id, job) if container.is_active else None
         if details is None or not details["State"]["Running"]:
@@ -67,36 +67,40 @@ def _standalone_container_effects(
         title = _("Container {name} on {node} would not restart after the reboot").format(
             name=container.name, node=engine.node
         )
-        policy = get_path(details, "HostConfig.RestartPolicy.Name") or "no"
-        if get_path(details, "HostConfig.AutoRemove"):
+        policy = get_by_dotted_path(details, "HostConfig.RestartPolicy.Name") or "no"
+        if get_by_dotted_path(details, "HostConfig.AutoRemove"):
             text = _("{name} was started with --rm: Docker deletes it when it stops.").format(name=container.name)
-            yield Effect(Harm.OUTAGE, title, text, _("Wait for it to finish, or start it again without --rm."))
+            yield FailureEffect(
+                Harm.OUTAGE, title, text, _("Wait for the container to finish, or start it again without --rm.")
+            )
         elif policy not in BOOT_RESTART_POLICIES:
-            yield Effect(
+            yield FailureEffect(
                 Harm.OUTAGE,
                 title,
-                _("With the restart policy “{policy}”, Docker does not start it at boot.").format(policy=policy),
+                _("With the restart policy “{policy}”, Docker does not start the container at boot.").format(
+                    policy=policy
+                ),
                 _("Set its restart policy to “unless-stopped”, or stop it first."),
-                remedy=partial(plan_start_at_boot, state, engine.node, container.name, cluster),
+                remedy_plan_factory=partial(plan_start_at_boot, state, engine.node, container.name, cluster),
             )
 
 
-def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: str) -> Iterator[Effect]:
+def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: str) -> Iterator[FailureEffect]:
     """Report tasks that the restart policy would not replace after their node goes down.
 
     This applies to every service mode.
     """
-    members = {member.id for member in state.members if member.node in nodes}
+    members = {member.id for member in state.members if member.profile_node in nodes}
     for service in state.services:
-        tasks = [task for task in service.running if task.node_id in members]
+        tasks = [task for task in service.running_tasks if task.node_id in members]
         reasons = [reason for task in tasks if (reason := why_not_restarted(service, task, state.read_at))]
         if reasons and not service.spec.is_job:
-            yield Effect(
+            yield FailureEffect(
                 Harm.OUTAGE,
                 _("A task of {service} would not be replaced").format(service=service.name),
                 reasons[0],
                 _("Set the service's restart condition to “any”, with unlimited attempts."),
-                remedy=partial(plan_always_restart, state, service.name, cluster),
+                remedy_plan_factory=partial(plan_always_restart, state, service.name, cluster),
             )
 
 
@@ -133,7 +137,7 @@ def pending_recovery(
             title = _("Container {name} on {node} does not restart after the reboot").format(
                 name=container.name, node=node
             )
-            raise PlanOutdated(join_sentences(title), hint=_("Start it, then resume the maintenance."))
+            raise PlanOutdated(join_sentences(title), hint=_("Start the container, then resume the maintenance."))
         yield _("container {name}").format(name=container.name)
     if state.member_on(node) is None:
         return
@@ -142,13 +146,13 @@ def pending_recovery(
         return
     for service in state.services:
         expected = _expected_tasks(before, state, service, node)
-        if len(service.running) < expected:
+        if len(service.running_tasks) < expected:
             intended = sum(task.desired_state in ("running", "ready") for task in service.tasks)
             if before is not None and intended < expected and service.spec.value("restart-condition") == "none":
                 title = _("A task of {service} is not replaced").format(service=service.name)
                 raise PlanOutdated(join_sentences(title), hint=_("Restart the service, then resume the maintenance."))
             text = _("service {name} ({running} of {desired} tasks)")
-            yield text.format(name=service.name, running=len(service.running), desired=expected)
+            yield text.format(name=service.name, running=len(service.running_tasks), desired=expected)
 
 
 def _expected_tasks(before: DockerState | None, state: DockerState, service: SwarmService, node: str) -> int:
@@ -160,10 +164,10 @@ def _expected_tasks(before: DockerState | None, state: DockerState, service: Swa
         return 0
     drained = member.availability != "active"
     waiting = sum(task.desired_state == "running" and not task.node_id for task in service.tasks) if drained else 0
-    desired = service.desired_tasks - waiting
+    desired = service.desired_task_count - waiting
     if service.spec.is_global:
         desired = sum(not ineligibility_reason(service.spec, member, state) for member in state.members)
     if before is None:
         return desired if any(task.node_id == member.id for task in service.tasks) else 0
     earlier = before.services_by_name.get(service.name)
-    return min(len(earlier.running), desired) if earlier else 0
+    return min(len(earlier.running_tasks), desired) if earlier else 0

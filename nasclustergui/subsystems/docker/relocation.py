@@ -15,13 +15,13 @@ from urllib.parse import quote
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import CommandFailed, NasError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import resource_text
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.docker.bind_mounts import SHARED_TYPES
+from nasclustergui.subsystems.docker.bind_mounts import SHARED_FILESYSTEM_TYPES
 from nasclustergui.subsystems.docker.flags import split_options
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
 from nasclustergui.subsystems.docker.placement import ineligibility_reason, runs_on_platform
@@ -52,7 +52,7 @@ class BindSource(NamedTuple):
 
     @property
     def is_shared(self) -> bool:
-        return self.filesystem in SHARED_TYPES
+        return self.filesystem in SHARED_FILESYSTEM_TYPES
 
 
 class NodeReadiness(NamedTuple):
@@ -64,13 +64,13 @@ class NodeReadiness(NamedTuple):
 
 def relocation_obstacles(
     state: DockerState, manager: DockerManager, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Check each service that runs only on these nodes and that the swarm would reschedule."""
-    leaving = {member.id: member.node for member in state.members if member.node in nodes}
+    leaving = {member.id: member.profile_node for member in state.members if member.profile_node in nodes}
     for service in state.services:
-        if service.spec.mode != "replicated" or not service.running:
+        if service.spec.mode != "replicated" or not service.running_tasks:
             continue
-        if any(task.node_id not in leaving for task in service.running):
+        if any(task.node_id not in leaving for task in service.running_tasks):
             continue
         others = [member for member in state.members if member.id not in leaving]
         eligible = [
@@ -81,11 +81,11 @@ def relocation_obstacles(
         if not eligible:  # `impact` reports this
             continue
         paths = list(_bind_mounts(service))
-        candidates = [member.node for member in eligible if member.node]
-        readiness_by_node = gather(
+        candidates = [member.profile_node for member in eligible if member.profile_node]
+        readiness_by_node = gather_outcomes(
             {node: partial(_read_readiness, manager, cluster, node, service) for node in candidates}, job
         )
-        current_sources = _bind_sources(cluster, leaving[service.running[0].node_id], paths, job)
+        current_sources = _bind_sources(cluster, leaving[service.running_tasks[0].node_id], paths, job)
         effect = evaluate_relocation(state, service, current_sources, readiness_by_node, cluster=cluster.profile.name)
         if effect is not None:
             yield effect
@@ -97,7 +97,7 @@ def evaluate_relocation(
     current_sources: Mapping[str, BindSource],
     readiness_by_node: Mapping[str, NodeReadiness | NasError],
     cluster: str,
-) -> Effect | None:
+) -> FailureEffect | None:
     """Return the obstacle to rescheduling the service, if any.
 
     One node that can start the task is enough, as the swarm tries them in turn. But it may choose any of them, so all
@@ -116,24 +116,28 @@ def evaluate_relocation(
     image = service.spec.image
     unknown = _("It is unknown whether {service} can start on another node").format(service=service.name)
     if possible:
-        return Effect(
+        return FailureEffect(
             Harm.UNKNOWN,
             unknown,
             _("No other node has image {image}, and its registry requires a login.").format(image=image),
             _("Pull the image on another node first, or scale the service up."),
-            remedy=partial(plan_prefetch, state, service.spec.pinned_image, list(possible)[:1], cluster),
+            remedy_plan_factory=partial(plan_prefetch, state, service.spec.pinned_image, list(possible)[:1], cluster),
         )
     if len(known) < len(readiness_by_node) or not readiness_by_node:
         errors = [str(readiness) for readiness in readiness_by_node.values() if isinstance(readiness, NasError)]
-        text = errors[0] if errors else _("The nodes that could run it are not in the profile.")
-        return Effect(Harm.UNKNOWN, unknown, text, _("Scale it up first, so that another node also runs a task."))
+        text = errors[0] if errors else _("The nodes that could run the service are not in the profile.")
+        return FailureEffect(
+            Harm.UNKNOWN, unknown, text, _("Scale the service up first, so that another node also runs a task.")
+        )
     title = _("Service {service} cannot start on another node").format(service=service.name)
     if mountable:
         text = _("No other eligible node has image {image} or can pull it.").format(image=image)
-        return Effect(Harm.OUTAGE, title, text, _("Push the image to a registry, or load it on another node."))
+        return FailureEffect(Harm.OUTAGE, title, text, _("Push the image to a registry, or load it on another node."))
     missing = sorted({path for readiness in known.values() for path in _missing_paths(readiness)})
-    text = _("It mounts {paths}, which is missing on the other nodes.").format(paths=summarize_names(missing))
-    return Effect(Harm.OUTAGE, title, text, _("Keep its data in a shared directory that is mounted on all nodes."))
+    text = _("The service mounts {paths}, which is missing on the other nodes.").format(paths=summarize_names(missing))
+    return FailureEffect(
+        Harm.OUTAGE, title, text, _("Keep its data in a shared directory that is mounted on all nodes.")
+    )
 
 
 def _missing_paths(readiness: NodeReadiness) -> list[str]:
@@ -142,7 +146,7 @@ def _missing_paths(readiness: NodeReadiness) -> list[str]:
 
 def _different_data_effect(
     service: SwarmService, current_sources: Mapping[str, BindSource], readiness_by_node: Mapping[str, NodeReadiness]
-) -> Effect | None:
+) -> FailureEffect | None:
     """Report a task that would start, but on a directory with the same name and different contents."""
     for path, read_only in _bind_mounts(service).items():
         source = current_sources[path]
@@ -156,8 +160,8 @@ def _different_data_effect(
         if nodes:
             title = _("It is unknown whether {service} finds its data on another node").format(service=service.name)
             text = _("{path} on {nodes} is a different directory: it is not on a shared file system.")
-            advice = _("Pin it to its node, or keep its data in a shared directory.")
-            return Effect(Harm.UNKNOWN, title, text.format(path=path, nodes=summarize_names(nodes)), advice)
+            advice = _("Pin the service to its node, or keep its data in a shared directory.")
+            return FailureEffect(Harm.UNKNOWN, title, text.format(path=path, nodes=summarize_names(nodes)), advice)
     return None
 
 
@@ -175,7 +179,7 @@ def _bind_mounts(service: SwarmService) -> dict[str, bool]:
     """Map each bind mount source to whether it is mounted read-only."""
     read_only_by_source: dict[str, bool] = {}
     for text in service.spec["mount"]:
-        mount = split_options(text, known=["type", "source", "readonly"]).known
+        mount = split_options(text, known_keys=["type", "source", "readonly"]).known_options
         if mount["type"] == "bind":
             read_only_by_source[mount["source"]] = "readonly" in mount and read_only_by_source.get(
                 mount["source"], True
@@ -195,13 +199,13 @@ def _image_access(manager: DockerManager, node: str, service: SwarmService, job:
     if manager.inspect(node, "images", image, job) is not None:
         return ImageAccess.AVAILABLE
     try:
-        manager.docker(node).request(f"/distribution/{quote(image, safe='/:@')}/json", job, REGISTRY_TIMEOUT)
+        manager.api_client(node).request(f"/distribution/{quote(image, safe='/:@')}/json", job, REGISTRY_TIMEOUT)
     except CommandFailed as error:
         wants_login = error.status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN) or "auth" in error.stderr
         # Docker Hub also asks for a login if the image does not exist. A digest proves that a registry had it.
         return ImageAccess.UNKNOWN if wants_login and "@" in image else ImageAccess.UNAVAILABLE
     except ServiceDown:  # Docker has just responded, so it is the registry that is not responding
-        job.check()
+        job.raise_if_cancelled()
         return ImageAccess.UNAVAILABLE
     return ImageAccess.AVAILABLE
 
@@ -209,7 +213,9 @@ def _image_access(manager: DockerManager, node: str, service: SwarmService, job:
 def _bind_sources(cluster: Cluster, node: str, paths: Sequence[str], job: Job) -> dict[str, BindSource]:
     if not paths:
         return {}
-    command = Command(("sh", "-c", resource_text("docker", "bind_sources.sh"), "sh", *paths), recorded=False)
+    command = Command(
+        ("sh", "-c", resource_text("docker", "bind_sources.sh"), "sh", *paths), include_in_recording=False
+    )
     lines = run_checked(cluster.nodes[node], command.as_read_only(), job).stdout.splitlines()
     if len(lines) != len(paths):
         raise UnexpectedOutput(_("{node} returned unexpected output.").format(node=node))

@@ -31,7 +31,7 @@ UsageSamples = Mapping[str, UsageSample]  # by container ID
 
 def usage_query() -> Query[UsageSamples]:
     argv = "sh", "-c", resource_text("docker", "uses.sh"), "uses"
-    return Query(Command(argv, timeout=5.0, root=False, recorded=False), _parse)
+    return Query(Command(argv, timeout=5.0, needs_root=False, include_in_recording=False), _parse)
 
 
 def _parse(result: Result) -> UsageSamples:

@@ -13,13 +13,13 @@ from typing import Any, NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.docker import flags
-from nasclustergui.subsystems.docker.commands import masked_value, protect_arguments, protect_secret
+from nasclustergui.subsystems.docker.commands import masked_value, wrap_if_secret, wrap_secret_arguments
 from nasclustergui.subsystems.docker.flags import (
-    FLAGS,
     FORM_FLAGS,
     NO_HEALTHCHECK,
+    SERVICE_FLAGS,
     extract_settings,
-    get_path,
+    get_by_dotted_path,
     short_syntax,
     split_assignment,
     split_options,
@@ -51,7 +51,7 @@ def create_arguments(spec: ServiceSpec) -> tuple[str, ...]:
         if flag not in ("image", "args")
         for word in _flag_arguments(flag, (value,))
     )
-    return (*arguments, spec.image, *protect_arguments(shlex.split(spec.value("args"))))
+    return (*arguments, spec.image, *wrap_secret_arguments(shlex.split(spec.value("args"))))
 
 
 def _flag_arguments(flag: str, values: Iterable[str]) -> Iterator[str]:
@@ -62,7 +62,7 @@ def _flag_arguments(flag: str, values: Iterable[str]) -> Iterator[str]:
             yield f"--{flag}={value}"
         else:
             yield f"--{flag}"
-            yield protect_secret(value, flag)
+            yield wrap_if_secret(value, flag)
 
 
 def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
@@ -77,7 +77,7 @@ def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
     for flag in {**old.by_flag, **new.by_flag}:
         before = old[flag]
         after = new[flag]
-        removal_key = FLAGS[flag].removal_key if flag in FLAGS else None
+        removal_key = SERVICE_FLAGS[flag].removal_key if flag in SERVICE_FLAGS else None
         if (
             before == after
             or flag == "log-opt"
@@ -85,7 +85,9 @@ def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
         ):
             continue
         if flag in immutable or (flag == "log-driver" and not after):
-            text = _("Docker cannot change “{setting}” on an existing service.").format(setting=_(FLAGS[flag].title))
+            text = _("Docker cannot change “{setting}” on an existing service.").format(
+                setting=_(SERVICE_FLAGS[flag].title)
+            )
             raise InvalidInput(text, field=flag, hint=_("Remove the service and create it again."))
         if removal_key == flags.REMOVE_BY_RESET:
             arguments += _flag_arguments(flag, (flags.REMOVE_BY_RESET, *after))
@@ -120,23 +122,23 @@ def _list_arguments(flag: str, before: tuple[str, ...], after: tuple[str, ...]) 
 
 def _removal_key(flag: str, value: str) -> str:
     """Return the key that identifies the value for `--…-rm`."""
-    key = FLAGS[flag].removal_key
+    key = SERVICE_FLAGS[flag].removal_key
     if key is None or key == flags.REMOVE_BY_WHOLE_VALUE:
         return value
     if key == flags.REMOVE_BY_NAME:
         return value.partition("=")[0]
     if key == flags.REMOVE_BY_TARGET_PORT:
         return ",".join(item for item in value.split(",") if "published=" not in item).rpartition(":")[2]
-    fields, _others = split_options(value, known=[key], default_key=key)
+    fields, _others = split_options(value, known_keys=[key], default_key=key)
     return fields[key]
 
 
 def differences(old: ServiceSpec, new: ServiceSpec) -> tuple[SettingChange, ...]:
     """Return the differences, one per setting."""
     by_title: dict[str, tuple[list[str], list[str]]] = {}
-    for flag in (flag for flag in FLAGS if flag in old.by_flag or flag in new.by_flag):
-        title = _(FLAGS[flag].title)
-        subtitle = _(FLAGS[flag].subtitle)
+    for flag in (flag for flag in SERVICE_FLAGS if flag in old.by_flag or flag in new.by_flag):
+        title = _(SERVICE_FLAGS[flag].title)
+        subtitle = _(SERVICE_FLAGS[flag].subtitle)
         # a new service has no previous defaults
         old_values = old[flag] if old.image else old.by_flag.get(flag, ())
         new_values = new[flag]
@@ -182,7 +184,9 @@ def spec_from_api(raw: Mapping[str, Any], networks: Mapping[str, str]) -> Servic
             for attachment in attached
         ],
     }
-    return ServiceSpec.from_settings(settings, (get_path(task, "ContainerSpec.Image") or "").partition("@")[2])
+    return ServiceSpec.from_settings(
+        settings, (get_by_dotted_path(task, "ContainerSpec.Image") or "").partition("@")[2]
+    )
 
 
 # ---- User input: keyed by the flags of `docker service create`, with values in the same syntax
@@ -246,7 +250,7 @@ def parse_setting(flag: str, typed: str | Sequence[str], unchanged: Mapping[str,
     """
     lines = [typed] if isinstance(typed, str) else typed
     values: list[str] = []
-    definition = FLAGS[flag]
+    definition = SERVICE_FLAGS[flag]
     for n, line in enumerate(map(str.strip, lines), 1):
         if line:
             values += [unchanged[line]] if line in unchanged else _parse_line(flag, line, n if len(lines) > 1 else 0)

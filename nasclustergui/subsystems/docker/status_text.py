@@ -24,7 +24,7 @@ def status_json(state: DockerState | None) -> JsonRow:
         return {"docker": None}
     summary = pick_fields(state, "swarm quorum managers")
     # "heard" is the released JSON name for the number of reachable managers
-    summary |= {"heard": state.reachable_managers, "swarm_read_at": state.swarm_read_at}
+    summary |= {"heard": state.reachable_manager_count, "swarm_read_at": state.swarm_read_at}
     return {"docker": summary | {f"{kind}s": list_rows(state, kind) for kind in ("node", "service", "container")}}
 
 
@@ -58,7 +58,7 @@ def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
         for docker_object in state.objects
         if docker_object.kind == kind
     )
-    return [{"name": name} | pick_fields(item, "driver scope stack") for item, name in objects if not item.internal]
+    return [{"name": name} | pick_fields(item, "driver scope stack") for item, name in objects if not item.is_builtin]
 
 
 def _container_row(node: str, container: Container) -> JsonRow:
@@ -70,12 +70,12 @@ def _container_row(node: str, container: Container) -> JsonRow:
 def _service_row(service: SwarmService) -> JsonRow:
     ports = [f"{port.published or ''}→{port.target}/{port.protocol}" for port in service.published_ports]
     row = pick_fields(service.spec, "name stack mode") | {
-        "running": len(service.running),
-        "wanted": service.desired_tasks,
+        "running": len(service.running_tasks),
+        "wanted": service.desired_task_count,
     }
     error = task_failure_reason(service) if missing_task_count(service) else ""
     row |= {"image": service.spec.image, "ports": ports, "update": service.update_status.state, "error": error}
-    return row | {"completed": len(service.completed) if service.spec.is_job else None}
+    return row | {"completed": len(service.completed_tasks) if service.spec.is_job else None}
 
 
 def _member_row(state: DockerState, member: SwarmNode) -> JsonRow:

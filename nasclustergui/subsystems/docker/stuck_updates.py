@@ -26,7 +26,7 @@ def stuck_update_problems(service: SwarmService) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("The update of service {service} is stuck").format(service=service.name),
             text=join_sentences(explain_error(waiting[0].error).text, _("The old tasks keep running.")),
-            todo=(start_first_advice(),),
+            advice=(start_first_advice(),),
             action=Action("docker.service", service.name, _("Show service")),
             subject=service.name,
         )
@@ -39,7 +39,7 @@ def start_first_advice() -> str:
 def why_update_would_wait(state: DockerState, spec: ServiceSpec) -> str:
     """Return why no node can accept a new task while the service's old ones are running, or ""."""
     service = state.services_by_name.get(spec.name)
-    if spec.value("update-order") != "start-first" or service is None or not service.running:
+    if spec.value("update-order") != "start-first" or service is None or not service.running_tasks:
         return ""
     reasons = {
         member.id: ineligibility_reason_with_tasks(
@@ -48,5 +48,5 @@ def why_update_would_wait(state: DockerState, spec: ServiceSpec) -> str:
         for member in state.members
     }
     if spec.is_global:  # each task is replaced on its own node
-        return next((reason for task in service.running if (reason := reasons.get(task.node_id))), "")
+        return next((reason for task in service.running_tasks if (reason := reasons.get(task.node_id))), "")
     return " ".join(reasons.values()) if all(reasons.values()) else ""

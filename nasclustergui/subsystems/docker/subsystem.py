@@ -10,7 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.docker import events, health
@@ -37,7 +37,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
 
-    def connect(self, cluster: Cluster) -> DockerManager:
+    def create_manager(self, cluster: Cluster) -> DockerManager:
         from nasclustergui.subsystems.docker.manager import DockerManager
 
         return DockerManager(cluster)
@@ -67,16 +67,17 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
             container.name for container in engine.standalone_containers if container.state == "running"
         )
         text = _("Standalone containers on this node: {names}.").format(names=standalone) if standalone else ""
-        if (member := state.member_on(node.name)) is None or not state.quorum:
+        if (member := state.member_on(node.name)) is None or not state.has_quorum:
             return text
         lost_managers = sum(
-            member.manager and health.is_reachable(member) and member.node in unreachable for member in state.members
+            member.is_manager and health.is_reachable(member) and member.profile_node in unreachable
+            for member in state.members
         )
-        loses_quorum = member.manager and health.spare_managers(state, lost_managers) < 0
+        loses_quorum = member.is_manager and health.manager_failure_tolerance(state, lost_managers) < 0
         return join_sentences(
             health.describe_rescheduling(state, member),
             text,
-            _("The swarm has no quorum without it.") if loses_quorum else "",
+            _("The swarm has no quorum without this node.") if loses_quorum else "",
         )
 
     def is_serving(self, state: DockerState, node: NodeState) -> bool:
@@ -84,7 +85,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         failure.
         """
         member = state.member_on(node.name)
-        is_past_detection = state.swarm_read_at > (node.seen_at or 0.0) + FAILURE_DETECTION_SECONDS
+        is_past_detection = state.swarm_read_at > (node.last_seen_at or 0.0) + FAILURE_DETECTION_SECONDS
         tasks = (
             [task.is_running for _service, task in state.tasks_on(member.id)]
             if member and health.is_reachable(member)
@@ -92,7 +93,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         )
         return (
             is_past_detection
-            and state.quorum
+            and state.has_quorum
             and state.queried_manager not in ("", node.name)
             and bool(tasks)
             and all(tasks)
@@ -126,18 +127,20 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         outside = (
             engine.node for engine in state.engines if engine.is_usable and engine.local_node_state == "inactive"
         )
-        return dict.fromkeys(outside, _("not in the swarm")) if state.swarm_id and state.quorum else {}
+        return dict.fromkeys(outside, _("not in the swarm")) if state.swarm_id and state.has_quorum else {}
 
     def online_nodes(self, state: DockerState) -> frozenset[str]:
         return frozenset(
-            member.node
+            member.profile_node
             for member in state.members
-            if state.queried_manager and member.node and health.is_reachable(member)
+            if state.queried_manager and member.profile_node and health.is_reachable(member)
         )
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def tasks(state: DockerState) -> dict[str, float]:
-            return {service.name: len(service.running) if state.queried_manager else nan for service in state.services}
+            return {
+                service.name: len(service.running_tasks) if state.queried_manager else nan for service in state.services
+            }
 
         def containers(state: DockerState) -> dict[str, float]:
             running = {
@@ -172,17 +175,17 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         tile = OverviewTile("container", _("Services"), str(healthy), _("of {total} healthy").format(total=total))
         if error is not None or not state.queried_manager:
             footer = _("as of {time}").format(time=short_time(state.swarm_read_at))
-            return (tile._replace(footer=footer, state="stale", stale=True),)
+            return (tile._replace(tooltip_detail=footer, display_state="stale", stale=True),)
         worst = next((item for item in health.problems(state) if item.key.startswith("docker/service")), None)
         footer, tone = (worst.title, worst.severity.name.lower()) if worst else (_("all tasks running"), "ok")
-        return (tile._replace(footer=footer, state=tone),)
+        return (tile._replace(tooltip_detail=footer, display_state=tone),)
 
     def health_summary(self, state: DockerState) -> str:
-        running = sum(bool(service.running) for service in state.services)
+        running = sum(bool(service.running_tasks) for service in state.services)
         text = ngettext("{n} service running", "{n} services running", running)
-        return text.format(n=count(running)) if state.services else ""
+        return text.format(n=format_count(running)) if state.services else ""
 
-    def stale_parts(self, state: DockerState) -> str:
+    def stale_parts_text(self, state: DockerState) -> str:
         old = state.swarm_read_at and not state.queried_manager
         return _("Swarm data as of {time}").format(time=short_time(state.swarm_read_at)) if old else ""
 
@@ -212,27 +215,33 @@ def _usage_by_container(state: DockerState, metric: str, unit: int = 1) -> dict[
 def _node_component(state: DockerState, engine: DockerEngine, member: SwarmNode | None) -> NodeComponent:
     """Return the node's Docker row: its role in the swarm and its number of running containers."""
     running = [container for container in engine.containers if container.state == "running"]
-    container_count = ngettext("{n} container", "{n} containers", len(running)).format(n=count(len(running)))
+    container_count = ngettext("{n} container", "{n} containers", len(running)).format(n=format_count(len(running)))
     component = NodeComponent(
-        engine.node, name="Docker", icon="container", key="docker", row=("ok", _("Running"), container_count)
+        engine.node, name="Docker", icon="container", key="docker", row_status=("ok", _("Running"), container_count)
     )
     if member is not None:
         role = {"leader": _("Leader"), "manager": _("Manager"), "worker": _("Worker")}[member.role]
         availability_text = {"drain": _("Drained"), "pause": _("Paused")}.get(member.availability)
         tone, text = ("drain", availability_text) if availability_text else ("ok", role)
         removal_blocker = _("{node} is in the swarm: remove it from the swarm first.").format(node=engine.node)
-        is_only_host = any({task.node_id for task in service.running} == {member.id} for service in state.services)
+        is_only_host = any(
+            {task.node_id for task in service.running_tasks} == {member.id} for service in state.services
+        )
         component = component._replace(
-            row=(tone, text, container_count), removal_blocker=removal_blocker, vital=member.manager or is_only_host
+            row_status=(tone, text, container_count),
+            removal_blocker=removal_blocker,
+            outage_affects_users=member.is_manager or is_only_host,
         )
         if not health.is_reachable(member) and tone != "drain":
             lost = ("critical", _("Unreachable"), "")
             component = component._replace(
-                state="warn", status_text=_("Docker unreachable"), row=lost, unresponsive=True
+                node_severity="warn", status_text=_("Docker unreachable"), row_status=lost, unresponsive=True
             )
     if engine.error:
-        component = component._replace(row=("stale", _("Not read"), engine.error), stale=True)
-    return component._replace(vital=component.vital or any(not item.service for item in running))
+        component = component._replace(row_status=("stale", _("Not read"), engine.error), stale=True)
+    return component._replace(
+        outage_affects_users=component.outage_affects_users or any(not item.service for item in running)
+    )
 
 
 SUBSYSTEM = DOCKER = DockerSubsystem()

@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.docker.error_messages import explain_error
-from nasclustergui.subsystems.docker.flags import FLAGS, get_path
+from nasclustergui.subsystems.docker.flags import SERVICE_FLAGS, get_by_dotted_path
 from nasclustergui.subsystems.docker.health import task_failure_reason
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState
 from nasclustergui.subsystems.docker.plans.services import is_unbalanced
@@ -31,7 +31,7 @@ WATCH_SECONDS = 2.0  # how long a started container is watched
 
 def _read_swarm(manager: DockerManager, job: Job) -> DockerState:
     state = manager.read(job)
-    if not state.queried_manager or not state.quorum:
+    if not state.queried_manager or not state.has_quorum:
         raise ServiceDown(_("No Swarm manager is responding."))
     return state
 
@@ -58,7 +58,7 @@ def _service_settings(manager: DockerManager, condition: Postcondition, job: Job
         return _missing_service_message(condition)
     desired = json.loads(condition.args["settings"])
     different = [flag for flag, values in desired.items() if comparable_values(service.spec, flag) != values]
-    titles = dict.fromkeys(_(FLAGS[flag].title) for flag in different)
+    titles = dict.fromkeys(_(SERVICE_FLAGS[flag].title) for flag in different)
     return _("These settings differ: {settings}.").format(settings=", ".join(titles)) if titles else ""
 
 
@@ -69,13 +69,13 @@ def _service_tasks(manager: DockerManager, condition: Postcondition, job: Job) -
     if service.update_status.state in ("updating", "rollback_started"):
         return _("The update is still in progress.")
     if service.spec.is_job:
-        tasks = service.completed
+        tasks = service.completed_tasks
     else:
         image = service.spec.image.partition("@")[0]
-        tasks = tuple(task for task in service.running if task.image == image or ":" not in task.image)
-    if len(tasks) >= service.desired_tasks:
+        tasks = tuple(task for task in service.running_tasks if task.image == image or ":" not in task.image)
+    if len(tasks) >= service.desired_task_count:
         return ""
-    progress = _("{running} of {desired} tasks running").format(running=len(tasks), desired=service.desired_tasks)
+    progress = _("{running} of {desired} tasks running").format(running=len(tasks), desired=service.desired_task_count)
     return join_sentences(progress, explain_error(task_failure_reason(service)).text)
 
 
@@ -84,8 +84,8 @@ def _tasks_replaced(manager: DockerManager, condition: Postcondition, job: Job) 
     if service is None:
         return _missing_service_message(condition)
     before = int(condition.args["force_update"])
-    old_tasks = [task for task in service.running if task.force_update <= before]
-    if old_tasks or service.force_update <= before:
+    old_tasks = [task for task in service.running_tasks if task.force_update_count <= before]
+    if old_tasks or service.force_update_count <= before:
         return _("Old tasks still running: {n}.").format(n=len(old_tasks))
     return ""
 
@@ -104,14 +104,18 @@ def _image_current(manager: DockerManager, condition: Postcondition, job: Job) -
         return _missing_service_message(condition)
     image = manager.inspect(condition.args["node"], "images", service.spec.image, job) or {}
     pulled = {name.partition("@")[2] for name in image.get("RepoDigests") or ()}
-    for digest in (service.spec.digest, *(task.digest for task in service.running)):
+    for digest in (service.spec.digest, *(task.digest for task in service.running_tasks)):
         if digest not in pulled:
             return _("The service uses digest {digest}.").format(digest=digest or DASH)
     return ""
 
 
 def _service_removed(manager: DockerManager, condition: Postcondition, job: Job) -> str:
-    return _("It still exists.") if condition.args["service"] in _read_swarm(manager, job).services_by_name else ""
+    return (
+        _("The Docker object still exists.")
+        if condition.args["service"] in _read_swarm(manager, job).services_by_name
+        else ""
+    )
 
 
 # ---- Containers, networks, secrets, configs and volumes
@@ -131,29 +135,31 @@ def _container_started(manager: DockerManager, condition: Postcondition, job: Jo
         return _missing_container_message(condition)
     state = second["State"]
     if state["Status"] == "restarting" or state["StartedAt"] != first["State"]["StartedAt"]:
-        return _("It keeps restarting.")
+        return _("The container keeps restarting.")
     if state["Status"] == "running" or (state["Status"], state["ExitCode"]) == ("exited", 0):
         return ""
-    return _("Its state is “{state}”, with exit code {status}.").format(state=state["Status"], status=state["ExitCode"])
+    return _("The container's state is “{state}”, with exit code {status}.").format(
+        state=state["Status"], status=state["ExitCode"]
+    )
 
 
 def _container_stopped(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     container = manager.inspect(condition.args["node"], "containers", condition.args["name"], job)
     if container is None:
         return _missing_container_message(condition)
-    return _("It is still running.") if container["State"]["Running"] else ""
+    return _("The container is still running.") if container["State"]["Running"] else ""
 
 
 def _container_removed(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     container = manager.inspect(condition.args["node"], "containers", condition.args["name"], job)
-    return "" if container is None else _("It still exists.")
+    return "" if container is None else _("The Docker object still exists.")
 
 
 def _container_restart_policy(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     container = manager.inspect(condition.args["node"], "containers", condition.args["name"], job)
     if container is None:
         return _missing_container_message(condition)
-    policy = get_path(container, "HostConfig.RestartPolicy.Name") or "no"
+    policy = get_by_dotted_path(container, "HostConfig.RestartPolicy.Name") or "no"
     return "" if policy == condition.args["policy"] else _("Docker reports “{value}”.").format(value=policy)
 
 
@@ -177,7 +183,7 @@ def _resource_exists(manager: DockerManager, condition: Postcondition, job: Job)
 
 
 def _resource_removed(manager: DockerManager, condition: Postcondition, job: Job) -> str:
-    return _("It still exists.") if _has_resource(manager, condition, job) else ""
+    return _("The Docker object still exists.") if _has_resource(manager, condition, job) else ""
 
 
 # ---- The swarm
@@ -200,7 +206,7 @@ def _member_role(manager: DockerManager, condition: Postcondition, job: Job) -> 
     member = _read_swarm(manager, job).members_by_id.get(condition.args["member"])
     if member is None:
         return _missing_member_message(condition)
-    role = "manager" if member.manager else "worker"
+    role = "manager" if member.is_manager else "worker"
     return "" if role == condition.args["role"] else _("Docker reports “{value}”.").format(value=role)
 
 
@@ -227,7 +233,7 @@ def _left_swarm(manager: DockerManager, condition: Postcondition, job: Job) -> s
 
 
 def _join_token_digest(manager: DockerManager, role: str, job: Job) -> str:
-    return hashlib.sha256(manager.join_token(role, job).encode()).hexdigest()
+    return hashlib.sha256(manager.read_join_token(role, job).encode()).hexdigest()
 
 
 def _join_token_rotated(manager: DockerManager, condition: Postcondition, job: Job) -> str:
@@ -245,10 +251,12 @@ def _manager_unlocked(manager: DockerManager, condition: Postcondition, job: Job
 
 
 def _autolock_disabled(manager: DockerManager, _condition: Postcondition, job: Job) -> str:
-    managers = [engine for engine in _read_swarm(manager, job).engines if engine.is_usable and engine.manager]
+    managers = [engine for engine in _read_swarm(manager, job).engines if engine.is_usable and engine.is_manager]
     still_encrypted = [engine.node for engine in managers if engine.autolock or manager.key_is_encrypted(engine, job)]
     return (
-        _("The key is still encrypted on {nodes}.").format(nodes=", ".join(still_encrypted)) if still_encrypted else ""
+        _("The manager's key is still encrypted by autolock on {nodes}.").format(nodes=", ".join(still_encrypted))
+        if still_encrypted
+        else ""
     )
 
 
@@ -257,11 +265,11 @@ def _autolock_disabled(manager: DockerManager, _condition: Postcondition, job: J
 
 def _check_container_is_kept(manager: DockerManager, step: Step, job: Job) -> None:
     """Require that Docker does not delete the container when it stops, as the plan assumes."""
-    name = step.args["container"]
+    name = step.driver_args["container"]
     container = manager.inspect(step.node, "containers", name, job)
     if container is None:
         raise NotFound(_("There is no container “{name}” on {node}.").format(name=name, node=step.node))
-    if get_path(container, "HostConfig.AutoRemove"):
+    if get_by_dotted_path(container, "HostConfig.AutoRemove"):
         text = _("{name} was started with --rm: Docker deletes it when it stops.").format(name=name)
         raise PlanOutdated(text, hint=_("Create the plan again."))
 
@@ -273,12 +281,12 @@ def _check_no_autolock(manager: DockerManager, step: Step, job: Job) -> None:
 
 def _note_join_token(manager: DockerManager, step: Step, job: Job) -> None:
     """Remember a digest of the current token, so that the rotation can be verified. This tests nothing itself."""
-    role = step.args["role"]
+    role = step.driver_args["role"]
     manager.old_token_digests[role] = _join_token_digest(manager, role, job)
 
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {
     "container_is_kept": _check_container_is_kept,
     "no_autolock": _check_no_autolock,
     "note_join_token": _note_join_token,

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.core.units import duration, percent, rate
+from nasclustergui.core.units import format_byte_rate, format_duration, format_percent
 from nasclustergui.subsystems.drbd.health import main_finding
 from nasclustergui.subsystems.drbd.model import (
     Peer,
@@ -60,7 +60,7 @@ class ResourceRow(NamedTuple):
 
 def resource_columns() -> list[Column[ResourceRow]]:
     return [
-        Column(_("Resource"), _name, ColumnKind.NAME, width=170, icon=_icon, strong=lambda row: row.replica is None),
+        Column(_("Resource"), _name, ColumnKind.NAME, width=170, icon=_icon, bold=lambda row: row.replica is None),
         Column(_("Status"), _status, ColumnKind.STATE, width=150),
         Column(_("Role"), _role, width=100),
         Column(pgettext("DRBD state", "Disk"), _disk, width=100),
@@ -79,7 +79,7 @@ def _join_distinct(texts: Iterable[str]) -> str | None:
 def _name(row: ResourceRow) -> tuple[str, str]:
     if row.volume:
         return _("Volume {number}").format(number=row.volume.number), ""
-    return (row.replica.node, "") if row.replica else (row.resource.name, ", ".join(row.resource.managers))
+    return (row.replica.node, "") if row.replica else (row.resource.name, ", ".join(row.resource.external_managers))
 
 
 def _icon(row: ResourceRow) -> str:
@@ -110,7 +110,7 @@ def _role(row: ResourceRow) -> str | None:
 
 
 def _disk(row: ResourceRow) -> str | None:
-    return _join_distinct(volume.disk for volume in row.volumes) if row.replica else ""
+    return _join_distinct(volume.disk_state for volume in row.volumes) if row.replica else ""
 
 
 def _connection(row: ResourceRow) -> str | None:
@@ -137,7 +137,7 @@ def _size(row: ResourceRow) -> int | None:
 
 
 def _out_of_sync(row: ResourceRow) -> int | None:
-    return max((sum(volume.out_of_sync for volume in row.volumes_of(peer)) for peer in row.peers), default=None)
+    return max((sum(volume.out_of_sync_bytes for volume in row.volumes_of(peer)) for peer in row.peers), default=None)
 
 
 def _progress(row: ResourceRow) -> Cell:
@@ -145,9 +145,9 @@ def _progress(row: ResourceRow) -> Cell:
     progress = slowest_progress(volume for peer in row.peers for volume in row.volumes_of(peer))
     if progress is None:
         return EMPTY_CELL
-    text = percent(100 * progress.fraction)
+    text = format_percent(100 * progress.fraction)
     if row.replica:
-        return Cell(f"{text} · {rate(progress.bytes_per_second)}")
+        return Cell(f"{text} · {format_byte_rate(progress.bytes_per_second)}")
     if progress.seconds_left is not None:
-        text += " · " + _("{time} left").format(time=duration(progress.seconds_left))
-    return Cell(text, CellKind.PROGRESS, value=progress.fraction)
+        text += " · " + _("{time} left").format(time=format_duration(progress.seconds_left))
+    return Cell(text, CellKind.PROGRESS, bar_fraction=progress.fraction)

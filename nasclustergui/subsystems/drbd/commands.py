@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.drbd.model import Mount, Resource, ResourceRole
 
-TIMEOUT = 180.0  # A state change waits for the peer, and possibly for a fencing handler.
+STATE_CHANGE_TIMEOUT = 180.0  # A state change waits for the peer, and possibly for a fencing handler.
 FILE_SYSTEM_TIMEOUT = 1800.0  # Unmounting writes all cached data, and mounting may replay a journal.
 
 # Both scripts do nothing if their goal is reached, so that they can roll back a step that was interrupted.
@@ -29,12 +29,12 @@ def drbdadm(resource: Resource, *arguments: str, volume: int | None = None, peer
         target += f":{peer}"
     if volume is not None:
         target += f"/{volume}"
-    return Command(("drbdadm", *arguments, target), timeout=TIMEOUT)
+    return Command(("drbdadm", *arguments, target), timeout=STATE_CHANGE_TIMEOUT)
 
 
 def up_with_rollback(resource: Resource) -> Command:
     """Return the command that brings up a new resource. If `drbdadm up` alone fails, it leaves a part of it running."""
-    return shell('drbdadm up "$1" || { drbdadm down "$1"; exit 1; }', resource.drbd_name, timeout=TIMEOUT)
+    return shell('drbdadm up "$1" || { drbdadm down "$1"; exit 1; }', resource.drbd_name, timeout=STATE_CHANGE_TIMEOUT)
 
 
 def change_role_with_rollback(resource: Resource, role: ResourceRole, *options: str) -> Command:
@@ -42,7 +42,7 @@ def change_role_with_rollback(resource: Resource, role: ResourceRole, *options: 
     script = 'drbdadm "$@" || { drbdadm secondary "$2"; exit 1; }'
     if role is ResourceRole.SECONDARY:
         script = 'drbdadm "$@" || { drbdadm primary "$2"; exit 1; }'
-    return shell(script, role.lower(), resource.drbd_name, *options, timeout=TIMEOUT)
+    return shell(script, role.lower(), resource.drbd_name, *options, timeout=STATE_CHANGE_TIMEOUT)
 
 
 def mount(device: str, target: Mount) -> Command:
@@ -54,7 +54,7 @@ def unmount(device: str, target: Mount) -> Command:
 
 
 def find_mount(device: str, target: Mount) -> Command:
-    return Command(("findmnt", "--source", device, "--mountpoint", target.path), only_reads=True)
+    return Command(("findmnt", "--source", device, "--mountpoint", target.path), read_only=True)
 
 
 def read_running_option(resource: Resource, option: str) -> Command:
@@ -63,5 +63,5 @@ def read_running_option(resource: Resource, option: str) -> Command:
 
 def edit_configuration(file: str, resource: Resource, action: str, *arguments: str) -> Command:
     """Return the command that edits a file on the node. See resources/drbd/edit_config.pl for the actions."""
-    script = compact_script("drbd", "edit_config.pl")
-    return Command(("perl", "-e", script, file, resource.drbd_name, action, *arguments), timeout=TIMEOUT)
+    script = load_compact_script("drbd", "edit_config.pl")
+    return Command(("perl", "-e", script, file, resource.drbd_name, action, *arguments), timeout=STATE_CHANGE_TIMEOUT)

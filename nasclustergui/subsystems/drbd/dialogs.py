@@ -37,11 +37,11 @@ class ResourceDialog(FormDialog):
 
 
 def _node_label(replica: Replica) -> str:
-    states = dict.fromkeys((replica.role, *(volume.disk for volume in replica.volumes)))
+    states = dict.fromkeys((replica.role, *(volume.disk_state for volume in replica.volumes)))
     return f"{replica.node} ({', '.join(states)})" if replica.is_up else replica.node
 
 
-class DiskReading(Generic[T]):
+class BackgroundDiskReader(Generic[T]):
     """Examines disks in the background for a dialog, which is refreshed when the result or an error arrives."""
 
     def __init__(self, dialog: FormDialog, context: DrbdDialogContext, on_result: Callable[[T], object]) -> None:
@@ -65,7 +65,7 @@ class DiskReading(Generic[T]):
                 self._on_result(outcome)
             self._dialog.refresh()
 
-        job = self._reader.read(self._dialog, read, done=finish, failed=finish)
+        job = self._reader.read(self._dialog, read, on_done=finish, on_failed=finish)
         self._dialog.finished.connect(lambda _result: job.cancel())
 
     def result(self) -> T:

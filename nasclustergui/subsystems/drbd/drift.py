@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def drifts(state: DrbdState | None, manager: DrbdManager | None, cluster: Cluster, job: Job) -> Iterator[Drift]:
     for resource in state.resources if state else ():
-        if ClusterManager.LINSTOR not in resource.managers:  # It writes a different file for each node.
+        if ClusterManager.LINSTOR not in resource.external_managers:  # It writes a different file for each node.
             yield from _missing_definitions(resource)
             yield from _differing_settings(resource)
 
@@ -27,8 +27,8 @@ def drifts(state: DrbdState | None, manager: DrbdManager | None, cluster: Cluste
 def _missing_definitions(resource: Resource) -> Iterator[Drift]:
     for replica in resource.replicas:
         drift = Drift(f"drbd/{resource.name}/definition/{replica.node}", f"DRBD {resource.name}", replica.node)
-        if not replica.was_read:
-            explanation = _("The files of this node were not read, so they cannot be compared.")
+        if not replica.is_state_known:
+            explanation = _("The configuration files of this node were not read, so they cannot be compared.")
             yield drift._replace(explanation=explanation, severity=Severity.UNKNOWN)
         elif replica.config is None:
             explanation = _("No valid file on this node defines the resource, so it cannot be brought up there.")
@@ -39,9 +39,13 @@ def _differing_settings(resource: Resource) -> Iterator[Drift]:
     """Compare each node with the majority. In a tie, the primary's value counts as the desired one."""
     primary_first = sorted(resource.replicas, key=lambda replica: not replica.is_primary)
     by_node = {
-        replica.node: _settings(replica.config) for replica in primary_first if replica.config and replica.was_read
+        replica.node: _settings(replica.config)
+        for replica in primary_first
+        if replica.config and replica.is_state_known
     }
-    explanation = _("The nodes' files differ. After a reboot or “drbdadm adjust”, they may no longer connect.")
+    explanation = _(
+        "The nodes' configuration files differ. After a reboot or “drbdadm adjust”, the nodes might fail to connect."
+    )
     for name in sorted({name for settings in by_node.values() for name in settings} - {SECRET_OPTION}):
         values = {node: settings.get(name, _("not set")) for node, settings in by_node.items()}
         desired = most_common(values.values())

@@ -10,16 +10,16 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.config.model import ResourceConfig
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import ConnectionState, DiskState, Replica
 from nasclustergui.subsystems.drbd.postconditions import (
-    CHECK_CONFIGURATION,
-    CHECK_EXTERNAL_METADATA,
-    CHECK_NO_OTHER_PRIMARY,
-    FOLLOW_RESYNC,
-    Verifier,
+    PRECONDITION_CONFIGURATION,
+    PRECONDITION_EXTERNAL_METADATA,
+    PRECONDITION_NO_OTHER_PRIMARY,
+    RESYNC_TASK,
+    VerifierName,
 )
 from nasclustergui.subsystems.drbd.preconditions import check_configuration, check_external_metadata
 from nasclustergui.subsystems.drbd.read import read_snapshot
@@ -38,7 +38,7 @@ def _receives_data(replica: Replica, args: Arguments) -> bool:
 
 
 def _has_disk_state(replica: Replica, args: Arguments, state: DiskState) -> bool:
-    return any(volume.number == int(args["volume"]) and volume.disk is state for volume in replica.volumes)
+    return any(volume.number == int(args["volume"]) and volume.disk_state is state for volume in replica.volumes)
 
 
 def _is_larger(replica: Replica, args: Arguments) -> bool:
@@ -60,24 +60,26 @@ def _has_disk_path(config: ResourceConfig, args: Arguments) -> bool:
 
 # The conditions for a resource that is up, and for one that is defined.
 _REPLICA_TESTS: dict[str, Callable[[Replica, Arguments], bool]] = {
-    Verifier.ROLE: lambda replica, args: replica.role == args["role"],
-    Verifier.UP: lambda replica, _args: not any(volume.has_lost_disk for volume in replica.volumes),
-    Verifier.DOWN: lambda _replica, _args: False,
-    Verifier.UNMOUNTED: lambda replica, args: all(mount.path != args["path"] for mount in replica.mounts),
-    Verifier.LISTENING: lambda replica, _args: not _is_standalone(replica),
-    Verifier.CONNECTED: lambda replica, args: sum(peer.is_connected for peer in replica.peers) >= int(args["count"]),
-    Verifier.STANDALONE: lambda replica, _args: _is_standalone(replica),
-    Verifier.PAUSED: lambda replica, _args: _is_paused(replica),
-    Verifier.RESUMED: lambda replica, _args: not _is_paused(replica),
-    Verifier.DETACHED: lambda replica, args: _has_disk_state(replica, args, DiskState.DISKLESS),
-    Verifier.RECEIVES_DATA: _receives_data,
-    Verifier.LARGER: _is_larger,
+    VerifierName.ROLE: lambda replica, args: replica.role == args["role"],
+    VerifierName.UP: lambda replica, _args: not any(volume.has_lost_disk for volume in replica.volumes),
+    VerifierName.DOWN: lambda _replica, _args: False,
+    VerifierName.UNMOUNTED: lambda replica, args: all(mount.path != args["path"] for mount in replica.mounts),
+    VerifierName.LISTENING: lambda replica, _args: not _is_standalone(replica),
+    VerifierName.CONNECTED: lambda replica, args: (
+        sum(peer.is_connected for peer in replica.peers) >= int(args["count"])
+    ),
+    VerifierName.STANDALONE: lambda replica, _args: _is_standalone(replica),
+    VerifierName.PAUSED: lambda replica, _args: _is_paused(replica),
+    VerifierName.RESUMED: lambda replica, _args: not _is_paused(replica),
+    VerifierName.DETACHED: lambda replica, args: _has_disk_state(replica, args, DiskState.DISKLESS),
+    VerifierName.RECEIVES_DATA: _receives_data,
+    VerifierName.LARGER: _is_larger,
 }
 _CONFIG_TESTS: dict[str, Callable[[ResourceConfig, Arguments], bool]] = {
-    Verifier.DEFINED: lambda _config, _args: True,
-    Verifier.UNDEFINED: lambda _config, _args: False,
-    Verifier.OPTION: lambda config, args: config.options.get(args["option"]) == args["value"],
-    Verifier.DISK_PATH: _has_disk_path,
+    VerifierName.DEFINED: lambda _config, _args: True,
+    VerifierName.UNDEFINED: lambda _config, _args: False,
+    VerifierName.OPTION: lambda config, args: config.options.get(args["option"]) == args["value"],
+    VerifierName.DISK_PATH: _has_disk_path,
 }
 
 
@@ -85,7 +87,7 @@ def _verify_replica(manager: DrbdManager, condition: Postcondition, job: Job) ->
     args = condition.args
     replica = read_snapshot(manager.nodes[args["node"]], job).replicas.get(args["resource"])
     if replica is None:
-        return "" if condition.verifier == Verifier.DOWN else _("{resource} is down on {node}.").format(**args)
+        return "" if condition.verifier == VerifierName.DOWN else _("{resource} is down on {node}.").format(**args)
     return "" if _REPLICA_TESTS[condition.verifier](replica, args) else _describe(replica)
 
 
@@ -94,7 +96,7 @@ def _verify_config(manager: DrbdManager, condition: Postcondition, job: Job) -> 
     config = read_snapshot(manager.nodes[args["node"]], job).node.config(args["resource"])
     if config is None:
         missing = _("No valid configuration file on {node} defines {resource}.").format(**args)
-        return "" if condition.verifier == Verifier.UNDEFINED else missing
+        return "" if condition.verifier == VerifierName.UNDEFINED else missing
     if _CONFIG_TESTS[condition.verifier](config, args):
         return ""
     return _("{file} on {node} does not contain the change.").format(file=config.file, node=args["node"])
@@ -103,36 +105,41 @@ def _verify_config(manager: DrbdManager, condition: Postcondition, job: Job) -> 
 def _describe(replica: Replica) -> str:
     states = [
         replica.role,
-        *(f"{volume.disk} {size(volume.size)}" for volume in replica.volumes),
+        *(f"{volume.disk_state} {format_size(volume.size)}" for volume in replica.volumes),
         *(peer.connection for peer in replica.peers),
-        *(f"{volume.replication} out-of-sync:{size(volume.out_of_sync)}" for volume in replica.peer_volumes),
+        *(
+            f"{volume.replication} out-of-sync:{format_size(volume.out_of_sync_bytes)}"
+            for volume in replica.peer_volumes
+        ),
         *(mount.path for mount in replica.mounts),
     ]
     return _("{node} reports “{output}”.").format(node=replica.node, output=", ".join(states))
 
 
 def _check_no_other_primary(manager: DrbdManager, step: Step, job: Job) -> None:
-    for primary in manager.read_fresh(job).resource(step.args["name"]).primaries:
+    for primary in manager.read_fresh(job).resource(step.driver_args["name"]).primaries:
         if primary.node != step.node:
             raise PlanOutdated(_("{node} is still primary.").format(node=primary.node))
 
 
 def _report_progress(replica: Replica, title: str, job: Job) -> bool:
     """Report the progress of the node's resync or verification, and return whether one is running, not paused."""
-    active = [volume for volume in replica.peer_volumes if volume.replication.is_sync or volume.replication.is_verify]
-    job.report(title, min((volume.progress.fraction for volume in active if volume.progress), default=None))
+    active = [
+        volume for volume in replica.peer_volumes if volume.replication.is_resyncing or volume.replication.is_verifying
+    ]
+    job.report_progress(title, min((volume.progress.fraction for volume in active if volume.progress), default=None))
     return any(not volume.replication.is_paused for volume in active)
 
 
 def _is_in_sync(replica: Replica) -> bool:
     connected = [peer for peer in replica.peers if peer.is_connected]
-    disks = {volume.disk for peer in connected for volume in peer.volumes} - {DiskState.DISKLESS}
-    has_differences = any(peer.out_of_sync for peer in connected)
+    disks = {volume.disk_state for peer in connected for volume in peer.volumes} - {DiskState.DISKLESS}
+    has_differences = any(peer.out_of_sync_bytes for peer in connected)
     return replica.disks_report_up_to_date and disks == {DiskState.UP_TO_DATE} and not has_differences
 
 
 def _wait_for_resync(manager: DrbdManager, step: Step, job: Job) -> None:
-    names = {"resource": step.args["resource"], "node": step.node}
+    names = {"resource": step.driver_args["resource"], "node": step.node}
     deadline = time.monotonic() + START_SECONDS
     while replica := read_snapshot(manager.nodes[step.node], job).replicas.get(names["resource"]):
         is_running = _report_progress(replica, _("Resynchronising {resource}").format(**names), job)
@@ -147,10 +154,10 @@ def _wait_for_resync(manager: DrbdManager, step: Step, job: Job) -> None:
     raise NasError(_("{resource} is down on {node}.").format(**names))
 
 
-CHECKS = {
-    CHECK_NO_OTHER_PRIMARY: _check_no_other_primary,
-    CHECK_CONFIGURATION: check_configuration,
-    CHECK_EXTERNAL_METADATA: check_external_metadata,
+PRECONDITIONS = {
+    PRECONDITION_NO_OTHER_PRIMARY: _check_no_other_primary,
+    PRECONDITION_CONFIGURATION: check_configuration,
+    PRECONDITION_EXTERNAL_METADATA: check_external_metadata,
 }
-FOLLOWS = {FOLLOW_RESYNC: _wait_for_resync}
+TASK_WAITERS = {RESYNC_TASK: _wait_for_resync}
 VERIFIERS = dict.fromkeys(_REPLICA_TESTS, _verify_replica) | dict.fromkeys(_CONFIG_TESTS, _verify_config)

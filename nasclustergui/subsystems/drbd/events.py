@@ -19,9 +19,9 @@ def events(before: DrbdState, state: DrbdState) -> tuple[Event, ...]:
 
 
 def _resource_changes(previous: Resource, resource: Resource) -> Iterator[tuple[Severity, str]]:
-    earlier = {replica.node: replica for replica in previous.replicas if replica.was_read}
+    earlier = {replica.node: replica for replica in previous.replicas if replica.is_state_known}
     for replica in resource.replicas:
-        if replica.was_read and replica.node in earlier:
+        if replica.is_state_known and replica.node in earlier:
             for severity, title in _replica_changes(earlier[replica.node], replica):
                 yield severity, title.format(resource=resource.name, node=replica.node)
 

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.drbd.model import (
 )
 
 KIB = 1024
-LAST_LINE = "exists -"
+END_OF_INITIAL_STATE = "exists -"
 _PREPARING_SYNC = {
     **dict.fromkeys(("StartingSyncS", "WFBitMapS"), Replication.SYNC_SOURCE),
     **dict.fromkeys(("StartingSyncT", "WFBitMapT", "WFSyncUUID"), Replication.SYNC_TARGET),
@@ -51,7 +51,7 @@ def parse_replicas(node: str, lines: Iterable[str], details: DeviceDetails) -> d
     """Return the resources that are up, by name. Their peers have no `node` yet. Raises KeyError or ValueError."""
     resources: dict[str, dict[str, list[Fields]]] = defaultdict(lambda: defaultdict(list))
     for line in lines:
-        if line.startswith("exists ") and line != LAST_LINE:
+        if line.startswith("exists ") and line != END_OF_INITIAL_STATE:
             _exists, kind, *pairs = line.split()
             fields = dict(pair.split(":", 1) for pair in pairs if ":" in pair)
             resources[fields["name"]][kind].append(fields)
@@ -71,7 +71,7 @@ def _parse_replica(node: str, objects: Mapping[str, list[Fields]], details: Devi
         role=ResourceRole(resource["role"]),
         volumes=volumes,
         peers=tuple(_parse_peer(fields, peer_volumes[fields["peer-node-id"]]) for fields in objects["connection"]),
-        suspended=", ".join(_reasons(resource, "suspended")),
+        io_suspended_reason=", ".join(_reasons(resource, "suspended")),
         has_mixed_roles=len({details.roles[minor] for minor in minors.values() if minor in details.roles}) > 1,
     )
 
@@ -82,12 +82,12 @@ def _parse_volume(fields: Fields, details: DeviceDetails) -> Volume:
     return Volume(
         number=int(fields["volume"]),
         minor=minor,
-        disk=DiskState(fields["disk"]),
+        disk_state=DiskState(fields["disk"]),
         size=int(fields.get("size", 0)) * KIB,
         backing_disk="" if backing_disk == "none" else backing_disk,
         mounts=tuple(details.mounts.get(minor, ())),
         holders=tuple(details.holders.get(minor, ())),
-        is_client=fields.get("client") == "yes",
+        is_diskless_client=fields.get("client") == "yes",
         has_quorum=fields.get("quorum") != "no",
         is_open=fields.get("open") == "yes",
     )
@@ -109,13 +109,13 @@ def _parse_peer_volume(fields: Fields, minors: Mapping[int, int], details: Devic
     number = int(fields["volume"])
     replication = _PREPARING_SYNC.get(fields["replication"]) or Replication(fields["replication"])
     progress = None
-    if replication.is_sync or replication.is_verify:
+    if replication.is_resyncing or replication.is_verifying:
         progress = details.progress.get(minors[number]) or _parse_version_9_progress(fields)
     return PeerVolume(
         number=number,
         replication=replication,
-        disk=DiskState(fields["peer-disk"]),
-        out_of_sync=int(fields.get("out-of-sync", 0)) * KIB,
+        disk_state=DiskState(fields["peer-disk"]),
+        out_of_sync_bytes=int(fields.get("out-of-sync", 0)) * KIB,
         paused_by=_reasons(fields, "resync-suspended"),
         progress=progress,
         own_generations=details.generations.get((fields["name"], fields["peer-node-id"], fields["volume"])),

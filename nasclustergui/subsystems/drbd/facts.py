@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.model import DrbdNode, DrbdState, Replica, Resource
 
 
@@ -11,36 +11,38 @@ def resource_facts(resource: Resource) -> dict[str, str]:
     config = resource.config
     dual_primary = ""
     if config:
-        dual_primary = _("allowed") if config.allows_two_primaries else _("not allowed")
+        dual_primary = _("two primaries allowed") if config.allows_two_primaries else _("only one primary allowed")
     return {
         _("Primary"): ", ".join(replica.node for replica in resource.primaries),
-        _("Size"): size(resource.size or None),
+        _("Size"): format_size(resource.size or None),
         _("Protocol"): config.protocol if config else "",
         _("Dual-primary"): dual_primary,
-        _("Managed by"): ", ".join(resource.managers),
+        _("Managed by"): ", ".join(resource.external_managers),
         _("File"): config.file if config else "",
     }
 
 
 def replica_facts(state: DrbdState, resource: Resource, replica: Replica) -> dict[str, str]:
-    configured = replica.host.volumes if replica.host else ()
+    configured = replica.host_config.volumes if replica.host_config else ()
     facts = {
-        _("Address"): replica.host.endpoint if replica.host else "",
+        _("Address"): replica.host_config.endpoint if replica.host_config else "",
         _("Device"): ", ".join(volume.device for volume in replica.volumes or configured),
         _("Backing disk"): ", ".join(volume.disk for volume in configured if volume.disk),
         _("Metadata"): ", ".join(volume.meta_disk for volume in configured if volume.disk),
     }
-    if replica.was_read:
+    if replica.is_state_known:
         facts[_("Mounted on")] = ", ".join(f"{mount.path} ({mount.file_system})" for mount in replica.mounts)
-        facts[_("Starts at boot")] = _("yes") if replica.starts_at_boot else ", ".join(resource.managers) or _("no")
-        facts[_("Kernel module")] = module_text(state.node(replica.node))
+        facts[_("Starts at boot")] = (
+            _("yes") if replica.starts_at_boot else ", ".join(resource.external_managers) or _("no")
+        )
+        facts[_("Kernel module")] = kernel_module_text(state.node(replica.node))
     for peer in replica.peers:
-        states = (peer.connection, peer.role, *(volume.disk for volume in peer.volumes))
-        facts[_("View of {node}").format(node=peer.node)] = ", ".join(states)
+        states = (peer.connection, peer.role, *(volume.disk_state for volume in peer.volumes))
+        facts[_("State of peer {node}").format(node=peer.node)] = ", ".join(states)
     return facts
 
 
-def module_text(node: DrbdNode) -> str:
+def kernel_module_text(node: DrbdNode) -> str:
     if node.is_version_9:
         return _("{version} (not tested with a real DRBD 9)").format(version=node.module_version)
     return node.module_version or _("not loaded")

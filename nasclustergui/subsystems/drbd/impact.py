@@ -6,15 +6,17 @@ from collections.abc import Iterator
 from itertools import combinations
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.subsystems.drbd.health.connections import unrelated_data_finding
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource, slowest_progress
 
 
-def impact(state: DrbdState, scenario: FailureScenario) -> Iterator[Effect]:
+def impact(state: DrbdState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     for node in state.nodes:
-        if node.error and node.name in scenario.nodes:
-            yield Effect(Harm.UNKNOWN, _("DRBD cannot be read on {node}").format(node=node.name), node.error)
+        if node.error and node.name in scenario.failed_nodes:
+            yield FailureEffect(
+                Harm.UNKNOWN, _("The state of DRBD on {node} cannot be read").format(node=node.name), node.error
+            )
     for resource in state.resources:
         yield from resource_effects(resource, scenario)
 
@@ -27,23 +29,27 @@ def critical_node_sets(state: DrbdState, losses: int) -> Iterator[frozenset[str]
                     yield nodes
 
 
-def resource_effects(resource: Resource, scenario: FailureScenario) -> Iterator[Effect]:
+def resource_effects(resource: Resource, scenario: FailureScenario) -> Iterator[FailureEffect]:
     lost = [
-        replica for replica in resource.up_replicas if replica.node in scenario.nodes or _loses_disk(replica, scenario)
+        replica
+        for replica in resource.up_replicas
+        if replica.node in scenario.failed_nodes or _loses_disk(replica, scenario)
     ]
     if not lost:
         return
     survivors = [
         replica
-        for replica in resource.current_replicas
-        if replica not in lost and replica.node not in scenario.unreachable
+        for replica in resource.replicas_with_newest_data
+        if replica not in lost and replica.node not in scenario.already_unreachable_nodes
     ]
     yield _data_effect(resource, scenario, lost, survivors)
     if not _keeps_quorum(resource, scenario):
         title = _("DRBD resource {resource} would lose quorum").format(resource=resource.name)
-        yield Effect(Harm.OUTAGE, title, _("Its data could not be changed."), related_nodes=_names(survivors))
+        yield FailureEffect(
+            Harm.OUTAGE, title, _("Writing to the resource would not be possible."), surviving_nodes=_names(survivors)
+        )
     for primary in resource.primaries:
-        if primary.node in scenario.nodes:
+        if primary.node in scenario.failed_nodes:
             yield _primary_effect(resource, primary, survivors)
 
 
@@ -53,64 +59,66 @@ def _names(replicas: list[Replica]) -> frozenset[str]:
 
 def _loses_disk(replica: Replica, scenario: FailureScenario) -> bool:
     devices = [device for volume in replica.volumes for device in (volume.backing_disk, volume.device)]
-    if replica.host:
-        devices += [volume.metadata_device for volume in replica.host.volumes]
-    return any((replica.node, device) in scenario.disks for device in devices)
+    if replica.host_config:
+        devices += [volume.metadata_device for volume in replica.host_config.volumes]
+    return any((replica.node, device) in scenario.failed_disks for device in devices)
 
 
 def _data_effect(
     resource: Resource, scenario: FailureScenario, lost: list[Replica], survivors: list[Replica]
-) -> Effect:
+) -> FailureEffect:
     harm_without_copy = Harm.DATA_LOSS if any(_loses_disk(replica, scenario) for replica in lost) else Harm.OUTAGE
-    if pairs := resource.unrelated_pairs:
+    if pairs := resource.unrelated_data_pairs:
         finding = unrelated_data_finding(resource, *pairs[0])
-        return Effect(harm_without_copy, finding.title, text=finding.text, todo=finding.todo)
+        return FailureEffect(harm_without_copy, finding.title, text=finding.text, advice=finding.advice)
     if resource.split_brain_pairs:
-        return Effect(
+        return FailureEffect(
             harm_without_copy,
             _("DRBD resource {resource} is in split-brain").format(resource=resource.name),
             text=_("Each side has changes that the other lacks."),
-            todo=_("Resolve the split-brain first."),
+            advice=_("Resolve the split-brain first."),
         )
     if not survivors:
         return _no_survivor_effect(resource, scenario)
     if any(replica.differing_bytes for replica in lost):
-        return Effect(
+        return FailureEffect(
             Harm.UNKNOWN,
             _("The copies of DRBD resource {resource} differ").format(resource=resource.name),
-            todo=_("Repair it from the node with the right data, and check the disks."),
+            advice=_("Repair the resource from the node with the correct data, and check the disks."),
         )
     title = _("DRBD resource {resource} would keep an up-to-date copy on {nodes}")
-    return Effect(
-        Harm.NONE if all(replica.is_client for replica in lost) else Harm.REDUCED_REDUNDANCY,
+    return FailureEffect(
+        Harm.NONE if all(replica.is_diskless_client for replica in lost) else Harm.REDUCED_REDUNDANCY,
         title.format(resource=resource.name, nodes=summarize_names(sorted(_names(survivors)))),
-        related_nodes=_names(survivors),
+        surviving_nodes=_names(survivors),
     )
 
 
-def _no_survivor_effect(resource: Resource, scenario: FailureScenario) -> Effect:
-    current = resource.current_replicas
+def _no_survivor_effect(resource: Resource, scenario: FailureScenario) -> FailureEffect:
+    current = resource.replicas_with_newest_data
     remaining = [replica for replica in resource.replicas if replica.node not in scenario.offline_nodes]
-    if unread := [replica.node for replica in remaining if not replica.was_read]:
+    if unread := [replica.node for replica in remaining if not replica.is_state_known]:
         title = _("The state of DRBD resource {resource} on {node} is unknown")
-        return Effect(Harm.UNKNOWN, title.format(resource=resource.name, node=summarize_names(unread)))
+        return FailureEffect(Harm.UNKNOWN, title.format(resource=resource.name, node=summarize_names(unread)))
     if not current:
-        return Effect(Harm.UNKNOWN, _("DRBD resource {resource} has no up-to-date copy").format(resource=resource.name))
+        return FailureEffect(
+            Harm.UNKNOWN, _("DRBD resource {resource} has no up-to-date copy").format(resource=resource.name)
+        )
     title = _("DRBD resource {resource} would lose its last up-to-date copy").format(resource=resource.name)
     if all(_loses_disk(replica, scenario) for replica in current):
-        return Effect(Harm.DATA_LOSS, title)
+        return FailureEffect(Harm.DATA_LOSS, title)
     resyncs = [volume for replica in remaining for volume in resource.resyncs_to(replica)]
     progress = slowest_progress(resyncs)
     if all(volume.replication.is_paused for volume in resyncs) or (progress and progress.is_stalled):
-        return Effect(Harm.OUTAGE, title, todo=_("Keep another node connected and up to date."))
+        return FailureEffect(Harm.OUTAGE, title, advice=_("Keep another node connected and up to date."))
     seconds = progress.seconds_left if progress else None
-    return Effect(
+    return FailureEffect(
         Harm.OUTAGE,
         title,
         text=_("{node} is the source of a running resync.").format(node=current[0].node),
-        todo=_("Wait until the resync has finished."),
+        advice=_("Wait until the resync has finished."),
         temporary=True,
-        seconds_left=(seconds / 2, seconds, seconds * 2) if seconds else None,
+        seconds_left_range=(seconds / 2, seconds, seconds * 2) if seconds else None,
     )
 
 
@@ -119,7 +127,7 @@ def _keeps_quorum(resource: Resource, scenario: FailureScenario) -> bool:
     setting = resource.config.options.get("options.quorum", "off") if resource.config else "off"
     if setting == "off":
         return True
-    voters = [replica for replica in resource.replicas if not replica.is_client]
+    voters = [replica for replica in resource.replicas if not replica.is_diskless_client]
     online = [
         replica for replica in resource.up_replicas if replica.has_quorum and replica.node not in scenario.offline_nodes
     ]
@@ -130,20 +138,22 @@ def _keeps_quorum(resource: Resource, scenario: FailureScenario) -> bool:
     return 2 * votes > len(voters) or (2 * votes == len(voters) and wins_tie)
 
 
-def _primary_effect(resource: Resource, primary: Replica, survivors: list[Replica]) -> Effect:
+def _primary_effect(resource: Resource, primary: Replica, survivors: list[Replica]) -> FailureEffect:
     title = _("DRBD resource {resource} would lose its primary {node}").format(
         resource=resource.name, node=primary.node
     )
     if any(survivor.is_primary for survivor in survivors):
-        return Effect(Harm.DEGRADED, title, _("The other primary keeps running."), related_nodes=_names(survivors))
-    if manager := resource.role_manager:
+        return FailureEffect(
+            Harm.DEGRADED, title, _("The other primary keeps running."), surviving_nodes=_names(survivors)
+        )
+    if manager := resource.external_role_manager:
         text = _("{manager} is expected to promote another node. That is not checked.").format(manager=manager)
-        return Effect(Harm.DEGRADED, title, text, related_nodes=_names(survivors))
-    if users := primary.users:
-        text = _("It is in use by {users}, and no other node takes over by itself.").format(
+        return FailureEffect(Harm.DEGRADED, title, text, surviving_nodes=_names(survivors))
+    if users := primary.mounts_and_holders:
+        text = _("The resource is in use by {users}, and no other node takes over by itself.").format(
             users=summarize_names(users)
         )
     else:
         text = _("A program may be using the device, and no other node takes over by itself.")
-    todo = _("Switch over to another node first.")
-    return Effect(Harm.OUTAGE, title, text, todo, avoided_by_switchover=bool(survivors))
+    advice = _("Switch over to another node first.")
+    return FailureEffect(Harm.OUTAGE, title, text, advice, avoided_by_switchover=bool(survivors))

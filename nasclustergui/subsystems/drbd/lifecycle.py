@@ -18,7 +18,11 @@ def lifecycle_steps(state: DrbdState, node: str, event: LifecycleEvent) -> Lifec
     if event != LifecycleEvent.DRAIN or not served:
         return LifecycleSteps()
     title = _("{node} remains the DRBD primary of {resources}").format(node=node, resources=summarize_names(served))
-    return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, _("Switch over before you shut it down.")),))
+    return LifecycleSteps(
+        consequences=(
+            Consequence(Severity.WARN, title, _("Switch over to another node before you shut this node down.")),
+        )
+    )
 
 
 def _removal_blocker(resource: Resource, node: str) -> Problem:
@@ -26,7 +30,7 @@ def _removal_blocker(resource: Resource, node: str) -> Problem:
         key=f"drbd/{resource.name}/member/{node}",
         severity=Severity.CRITICAL,
         title=_("{node} is a node of DRBD resource {resource}").format(node=node, resource=resource.name),
-        todo=(_("Delete the resource, or replace this node in its configuration."),),
+        advice=(_("Delete the resource, or replace this node in its configuration."),),
         action=resource_action("open", _("Show resource"), resource),
         subject=node,
     )

@@ -9,10 +9,10 @@ from functools import partial
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.drbd.disks.model import InspectedResource
@@ -36,7 +36,7 @@ class DrbdManager(Manager[DrbdState]):
     @record_and_replay
     def read(self, job: Job) -> DrbdState:
         """Return the current state. If no node can be read, raise the error of the first one."""
-        return self._read_nodes(NodeWatcher.read_watched if self._cluster.live else NodeWatcher.read_fresh, job)
+        return self._read_nodes(NodeWatcher.read_cached if self._cluster.is_polling else NodeWatcher.read_fresh, job)
 
     def read_fresh(self, job: Job) -> DrbdState:
         """Like `read`, but ask every node now."""
@@ -45,7 +45,7 @@ class DrbdManager(Manager[DrbdState]):
         return self._read_nodes(NodeWatcher.read_fresh, job)
 
     def read_once(self, job: Job) -> DrbdState:
-        self.expire()
+        self.invalidate_cache()
         return self.read(job)
 
     def inspect(self, name: str, job: Job) -> InspectedResource:
@@ -54,12 +54,12 @@ class DrbdManager(Manager[DrbdState]):
 
     def _read_nodes(self, read_node: Callable[[NodeWatcher, Job], NodeSnapshot], job: Job) -> DrbdState:
         watchers = self._update_watchers()
-        results = gather({name: partial(read_node, watcher) for name, watcher in watchers.items()}, job)
+        results = gather_outcomes({name: partial(read_node, watcher) for name, watcher in watchers.items()}, job)
         errors = [result for result in results.values() if isinstance(result, NasError)]
         if errors and len(errors) == len(results):
             raise errors[0]
         snapshots = [
-            watchers[name].failed_snapshot(result) if isinstance(result, NasError) else result
+            watchers[name].snapshot_with_error(result) if isinstance(result, NasError) else result
             for name, result in results.items()
         ]
         return build_state(snapshots)
@@ -67,7 +67,7 @@ class DrbdManager(Manager[DrbdState]):
     def _update_watchers(self) -> dict[str, NodeWatcher]:
         """Return a watcher for each DRBD node of the profile, which may have been edited."""
         names = self._cluster.profile.drbd.nodes
-        on_change = partial(self._cluster.changed, "drbd")
+        on_change = partial(self._cluster.request_refresh, "drbd")
         with self._lock:
             previous = self._watchers
             for name in previous.keys() - names:
@@ -79,11 +79,11 @@ class DrbdManager(Manager[DrbdState]):
             }
             return self._watchers
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         for watcher in self._watchers.values():
             watcher.expire()
 
-    allow_retry = expire
+    allow_retry = invalidate_cache
 
     def close(self) -> None:
         for watcher in self._watchers.values():
@@ -93,19 +93,19 @@ class DrbdManager(Manager[DrbdState]):
         """Run a command on the node. Raises CommandFailed or a NodeError."""
         return check_result(node, command, self.nodes[node].run(command, job))
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition:
+            DRIVERS.preconditions[step.precondition](self, step, job)
 
-    def follow(self, step: Step, job: Job) -> None:
-        if step.follow:
-            DRIVERS.follows[step.follow](self, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        if step.background_task:
+            DRIVERS.task_waiters[step.background_task](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         observed: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
         return observed
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
             DrbdState: lambda _old, replanner: replanner.read_once(DrbdState, self.read_fresh),
             InspectedResource: lambda old, replanner: self.inspect(old.name, replanner.job),

@@ -67,12 +67,14 @@ def _build_resource(name: str, hosts: HostsByNode, snapshots: Mapping[str, NodeS
     replicas = [_build_replica(name, snapshot, hosts) for snapshot in listed]
     peers = (peer.node for replica in replicas for peer in replica.peers)
     unlisted = sorted({*hosts, *peers} - {replica.node for replica in replicas})
-    replicas += [Replica(node, Presence.UNLISTED, host=hosts.get(node)) for node in unlisted]
-    managers = {manager for snapshot in listed for manager, names in snapshot.managed.items() if name in names}
+    replicas += [Replica(node, Presence.NOT_IN_PROFILE, host_config=hosts.get(node)) for node in unlisted]
+    managers = {
+        manager for snapshot in listed for manager, names in snapshot.resources_by_manager.items() if name in names
+    }
     if any(replica.config and replica.config.written_by_linstor for replica in replicas):
         managers.add(ClusterManager.LINSTOR)
     secrets = {snapshot.secrets[name] for snapshot in listed if name in snapshot.secrets}
-    return Resource(name, tuple(replicas), managers=tuple(sorted(managers)), secrets_differ=len(secrets) > 1)
+    return Resource(name, tuple(replicas), external_managers=tuple(sorted(managers)), secrets_differ=len(secrets) > 1)
 
 
 def _build_replica(name: str, snapshot: NodeSnapshot, hosts: HostsByNode) -> Replica:
@@ -83,7 +85,7 @@ def _build_replica(name: str, snapshot: NodeSnapshot, hosts: HostsByNode) -> Rep
     return replace(
         replica,
         config=node.config(name),
-        host=host,
+        host_config=host,
         volumes=tuple(_with_backing_disk(volume, host) for volume in replica.volumes),
         peers=tuple(replace(peer, node=_find_peer_node(peer, replica, others)) for peer in replica.peers),
         starts_at_boot=snapshot.starts_at_boot(name),

@@ -12,6 +12,7 @@ from itertools import combinations
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.drbd.config.model import ConfigError, HostConfig, ResourceConfig
 from nasclustergui.subsystems.drbd.generations import DataRelation, GenerationIds, compare_generations
 
@@ -68,7 +69,7 @@ class Replication(StrEnum):
         return self in (Replication.SYNC_TARGET, Replication.PAUSED_TARGET, Replication.BEHIND)
 
     @property
-    def is_sync(self) -> bool:
+    def is_resyncing(self) -> bool:
         return self.is_sync_source or self.is_sync_target
 
     @property
@@ -76,7 +77,7 @@ class Replication(StrEnum):
         return self in (Replication.PAUSED_SOURCE, Replication.PAUSED_TARGET)
 
     @property
-    def is_verify(self) -> bool:
+    def is_verifying(self) -> bool:
         return self in (Replication.VERIFY_SOURCE, Replication.VERIFY_TARGET)
 
 
@@ -86,7 +87,7 @@ class Presence(StrEnum):
     UP = "up"
     DOWN = "down"
     UNREADABLE = "unreadable"  # The node could not be read.
-    UNLISTED = "unlisted"  # The host is not one of the profile's DRBD nodes.
+    NOT_IN_PROFILE = "unlisted"  # The host is not one of the profile's DRBD nodes.
 
 
 class ClusterManager(StrEnum):
@@ -117,24 +118,25 @@ class SyncProgress:
     is_stalled: bool = False
 
 
+@stored_as(is_diskless_client="is_client", disk_state="disk")
 @dataclass(frozen=True)
 class Volume:
     """A DRBD device on one node.
 
     Attributes:
         holders: The block devices on top of it, such as logical volumes.
-        is_client: Whether it is diskless on purpose (DRBD 9).
+        is_diskless_client: Whether it is diskless on purpose (DRBD 9).
         is_open: Whether DRBD reports it as open. DRBD 8.4 never does.
     """
 
     number: int
     minor: int
-    disk: DiskState
+    disk_state: DiskState
     size: int = 0
     backing_disk: str = ""
     mounts: tuple[Mount, ...] = ()
     holders: tuple[str, ...] = ()
-    is_client: bool = False
+    is_diskless_client: bool = False
     has_quorum: bool = True
     is_open: bool = False
 
@@ -144,23 +146,24 @@ class Volume:
 
     @property
     def has_lost_disk(self) -> bool:
-        return self.disk in (DiskState.DISKLESS, DiskState.FAILED) and not self.is_client
+        return self.disk_state in (DiskState.DISKLESS, DiskState.FAILED) and not self.is_diskless_client
 
 
+@stored_as(out_of_sync_bytes="out_of_sync", disk_state="disk")
 @dataclass(frozen=True)
 class PeerVolume:
     """What a node knows about the replication of one volume to one peer.
 
     Attributes:
-        disk: The peer's disk state.
+        disk_state: The peer's disk state.
         paused_by: Who paused the resync: "user" (on this node), "peer" or "dependency".
         own_generations: This node's generation identifiers. They are read only while replication is off.
     """
 
     number: int
     replication: Replication
-    disk: DiskState
-    out_of_sync: int = 0
+    disk_state: DiskState
+    out_of_sync_bytes: int = 0
     paused_by: tuple[str, ...] = ()
     progress: SyncProgress | None = None
     own_generations: GenerationIds | None = None
@@ -190,10 +193,11 @@ class Peer:
         return self.connection is ConnectionState.CONNECTED
 
     @property
-    def out_of_sync(self) -> int:
-        return sum(volume.out_of_sync for volume in self.volumes)
+    def out_of_sync_bytes(self) -> int:
+        return sum(volume.out_of_sync_bytes for volume in self.volumes)
 
 
+@stored_as(handshake_error="refusal")
 @dataclass(frozen=True)
 class KernelHistory:
     """What the kernel log says about a resource since the node booted. It is read only while a peer is missing.
@@ -201,16 +205,17 @@ class KernelHistory:
     Attributes:
         promoted_at: When the node last became primary, as Unix time on its own clock, like `demoted_at`.
         authentication_failed: Whether the latest attempt to connect failed for that reason, like `split_brain`.
-        refusal: The message with which that attempt was refused because sizes or settings do not match, or "".
+        handshake_error: The message with which that attempt was refused because sizes or settings do not match, or "".
     """
 
     promoted_at: float | None = None
     demoted_at: float | None = None
     authentication_failed: bool = False
     split_brain: bool = False
-    refusal: str = ""
+    handshake_error: str = ""
 
 
+@stored_as(kernel_log_history="history", io_suspended_reason="suspended", host_config="host")
 @dataclass(frozen=True)
 class Replica:
     """A resource on one node, as that node sees it. It has a role, volumes and peers only while it is up.
@@ -218,8 +223,8 @@ class Replica:
     Attributes:
         node: The name in the profile, or the host name if the node is unlisted.
         config: The resource in this node's files, if they define it.
-        host: The section of the configuration that describes this node.
-        suspended: Why I/O is frozen, such as "fencing" or "quorum", or "".
+        host_config: The section of the configuration that describes this node.
+        io_suspended_reason: Why I/O is frozen, such as "fencing" or "quorum", or "".
         has_mixed_roles: Whether only some volumes are primary, as after a role change of DRBD 8.4 that failed halfway.
     """
 
@@ -229,10 +234,10 @@ class Replica:
     volumes: tuple[Volume, ...] = ()
     peers: tuple[Peer, ...] = ()
     config: ResourceConfig | None = None
-    host: HostConfig | None = None
-    suspended: str = ""
+    host_config: HostConfig | None = None
+    io_suspended_reason: str = ""
     starts_at_boot: bool = False
-    history: KernelHistory = KernelHistory()
+    kernel_log_history: KernelHistory = KernelHistory()
     has_mixed_roles: bool = False
 
     @property
@@ -240,7 +245,7 @@ class Replica:
         return self.presence is Presence.UP
 
     @property
-    def was_read(self) -> bool:
+    def is_state_known(self) -> bool:
         return self.presence in (Presence.UP, Presence.DOWN)
 
     @property
@@ -248,16 +253,16 @@ class Replica:
         return self.role is ResourceRole.PRIMARY
 
     @property
-    def is_client(self) -> bool:
+    def is_diskless_client(self) -> bool:
         """Whether the node has no disks on purpose."""
         if self.volumes:
-            return all(volume.is_client for volume in self.volumes)
-        return self.host is not None and not any(volume.disk for volume in self.host.volumes)
+            return all(volume.is_diskless_client for volume in self.volumes)
+        return self.host_config is not None and not any(volume.disk for volume in self.host_config.volumes)
 
     @property
     def disks_report_up_to_date(self) -> bool:
-        """Whether its disks report UpToDate. So does a disconnected node that is behind; see `Resource.is_current`."""
-        return bool(self.volumes) and all(volume.disk is DiskState.UP_TO_DATE for volume in self.volumes)
+        """Whether its disks report UpToDate, as a stale, disconnected node does; see `Resource.has_newest_data`."""
+        return bool(self.volumes) and all(volume.disk_state is DiskState.UP_TO_DATE for volume in self.volumes)
 
     @property
     def mounts(self) -> tuple[Mount, ...]:
@@ -268,7 +273,7 @@ class Replica:
         return tuple(holder for volume in self.volumes for holder in volume.holders)
 
     @property
-    def users(self) -> tuple[str, ...]:
+    def mounts_and_holders(self) -> tuple[str, ...]:
         """The mount points and block devices on top of the resource."""
         return (*(mount.path for mount in self.mounts), *self.holders)
 
@@ -278,7 +283,7 @@ class Replica:
 
     @property
     def is_in_use(self) -> bool:
-        return bool(self.users) or any(volume.is_open for volume in self.volumes)
+        return bool(self.mounts_and_holders) or any(volume.is_open for volume in self.volumes)
 
     @property
     def peer_volumes(self) -> tuple[PeerVolume, ...]:
@@ -292,7 +297,7 @@ class Replica:
     def differing_bytes(self) -> int:
         """What a verification found to differ from connected peers, although all these disks are UpToDate."""
         established = (volume for volume in self.peer_volumes if volume.replication is Replication.ESTABLISHED)
-        differing = sum(volume.out_of_sync for volume in established if volume.disk is DiskState.UP_TO_DATE)
+        differing = sum(volume.out_of_sync_bytes for volume in established if volume.disk_state is DiskState.UP_TO_DATE)
         return differing if self.disks_report_up_to_date else 0
 
     def peer(self, node: str) -> Peer:
@@ -320,13 +325,13 @@ class Replica:
         if DataRelation.UNRELATED in relations:
             return False
         both_write = all(
-            side.is_primary and side.disks_report_up_to_date and not side.suspended for side in (self, other)
+            side.is_primary and side.disks_report_up_to_date and not side.io_suspended_reason for side in (self, other)
         )
         return DataRelation.DIVERGED in relations or (both_write and not relations)
 
     def lacks_volumes_of(self, other: Replica) -> bool:
         """Return whether the resource is up here without a volume for which the other node has data."""
-        with_data = {volume.number for volume in other.volumes if volume.disk is DiskState.UP_TO_DATE}
+        with_data = {volume.number for volume in other.volumes if volume.disk_state is DiskState.UP_TO_DATE}
         return self.is_up and not with_data.issubset(volume.number for volume in self.volumes)
 
     def is_behind(self, other: Replica) -> bool:
@@ -340,10 +345,11 @@ class Replica:
             return True
         if relations := self.relations_to(other):
             return DataRelation.BEHIND in relations
-        has_written = other.is_primary or their_view.out_of_sync > self.peer(other.node).out_of_sync
+        has_written = other.is_primary or their_view.out_of_sync_bytes > self.peer(other.node).out_of_sync_bytes
         return not their_view.is_connected and not self.is_primary and other.disks_report_up_to_date and has_written
 
 
+@stored_as(external_managers="managers")
 @dataclass(frozen=True)
 class Resource:
     """A resource with all its nodes.
@@ -355,7 +361,7 @@ class Resource:
 
     name: str
     replicas: tuple[Replica, ...]
-    managers: tuple[ClusterManager, ...] = ()
+    external_managers: tuple[ClusterManager, ...] = ()
     secrets_differ: bool = False
 
     @property
@@ -390,13 +396,13 @@ class Resource:
         return tuple(
             replica
             for replica in self.replicas
-            if replica.is_primary or (not replica.was_read and replica.node in reported)
+            if replica.is_primary or (not replica.is_state_known and replica.node in reported)
         )
 
     @property
-    def role_manager(self) -> ClusterManager | None:
+    def external_role_manager(self) -> ClusterManager | None:
         """The software that promotes and demotes this resource."""
-        return next((manager for manager in self.managers if manager is not ClusterManager.LINSTOR), None)
+        return next((manager for manager in self.external_managers if manager is not ClusterManager.LINSTOR), None)
 
     @property
     def size(self) -> int:
@@ -407,8 +413,8 @@ class Resource:
         return tuple(volume for replica in self.replicas for volume in replica.peer_volumes)
 
     @property
-    def out_of_sync(self) -> int:
-        return max((peer.out_of_sync for replica in self.replicas for peer in replica.peers), default=0)
+    def out_of_sync_bytes(self) -> int:
+        return max((peer.out_of_sync_bytes for replica in self.replicas for peer in replica.peers), default=0)
 
     @property
     def split_brain_pairs(self) -> tuple[tuple[Replica, Replica], ...]:
@@ -416,19 +422,19 @@ class Resource:
         return tuple((first, second) for first, second in pairs if first.has_split_brain_with(second))
 
     @property
-    def unrelated_pairs(self) -> tuple[tuple[Replica, Replica], ...]:
+    def unrelated_data_pairs(self) -> tuple[tuple[Replica, Replica], ...]:
         pairs = combinations(self.up_replicas, 2)
         return tuple((first, second) for first, second in pairs if first.is_unrelated_to(second))
 
     @property
-    def current_replicas(self) -> tuple[Replica, ...]:
-        return tuple(replica for replica in self.replicas if self.is_current(replica))
+    def replicas_with_newest_data(self) -> tuple[Replica, ...]:
+        return tuple(replica for replica in self.replicas if self.has_newest_data(replica))
 
     @property
     def has_valid_data(self) -> bool:
         """Whether each volume is UpToDate on some node."""
-        disks = {(volume.number, volume.disk) for replica in self.replicas for volume in replica.volumes}
-        disks |= {(volume.number, volume.disk) for volume in self.peer_volumes}
+        disks = {(volume.number, volume.disk_state) for replica in self.replicas for volume in replica.volumes}
+        disks |= {(volume.number, volume.disk_state) for volume in self.peer_volumes}
         return bool(disks) and all((number, DiskState.UP_TO_DATE) in disks for number, _disk in disks)
 
     def resyncs_to(self, target: Replica) -> tuple[PeerVolume, ...]:
@@ -439,13 +445,13 @@ class Resource:
             *(volume for volume in sent if volume.replication.is_sync_source),
         )
 
-    def is_current(self, replica: Replica) -> bool:
+    def has_newest_data(self, replica: Replica) -> bool:
         """Return whether the node's disks are up to date, and no node that was read has newer data."""
         return replica.disks_report_up_to_date and not any(
-            replica.is_behind(other) for other in self.others(replica.node)
+            replica.is_behind(other) for other in self.replicas_except(replica.node)
         )
 
-    def others(self, node: str) -> tuple[Replica, ...]:
+    def replicas_except(self, node: str) -> tuple[Replica, ...]:
         return tuple(replica for replica in self.replicas if replica.node != node)
 
     def replica(self, node: str) -> Replica:

@@ -37,25 +37,25 @@ def set_option_steps(state: DrbdState, resource: Resource, option: DrbdOption, v
     """
     guards.refuse_linstor(resource)
     for replica in resource.replicas:
-        file = guards.require_file(resource, replica)
+        file = guards.require_config_file(resource, replica)
         names = {"option": option.name, "value": value, "file": file, "node": replica.node}
         if replica.config and any(key.endswith(f".{option.key}") for key in replica.config.options):
             text = _("{file} on {node} sets {option} per host, volume or connection.").format(**names)
             raise InvalidInput(text, hint=_("Edit the file, then run drbdadm adjust."))
         on_node = ReplicaSteps(resource, replica.node)
-        if replica.is_up and not (replica.is_client and option.section == "disk"):
+        if replica.is_up and not (replica.is_diskless_client and option.section == "disk"):
             is_per_peer = option.section == "disk" and state.node(replica.node).is_version_9
             subcommand = "peer-device-options" if is_per_peer else f"{option.section}-options"
             is_running = command_succeeds(
                 _("DRBD on {node} runs with {option} {value}").format(**names),
                 commands.read_running_option(resource, option.name),
-                output=value,
+                expected_output=value,
             )
             command = commands.drbdadm(resource, subcommand, f"--{option.name}={value}")
-            yield on_node.build(_("Set {option} to {value} at runtime").format(**names), command, is_running)
+            yield on_node.build_step(_("Set {option} to {value} at runtime").format(**names), command, is_running)
         if option.value_on(replica) != value:
-            yield on_node.build(
+            yield on_node.build_step(
                 _("Set {option} to {value} in {file}").format(**names),
                 commands.edit_configuration(file, resource, "set", option.section, option.name, value),
-                on_node.expect.has_option(option.key, value),
+                on_node.postconditions.has_option(option.key, value),
             )

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystem import NodeComponent, OverviewTile
-from nasclustergui.subsystems.drbd.facts import module_text
+from nasclustergui.subsystems.drbd.facts import kernel_module_text
 from nasclustergui.subsystems.drbd.health import healthy_count, problems
 from nasclustergui.subsystems.drbd.model import DrbdState, Presence, Replica, Resource
 from nasclustergui.subsystems.drbd.status import replica_badge
@@ -19,12 +19,12 @@ from nasclustergui.ui.theme.states import DisplayState
 def overview_tiles(state: DrbdState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
     tile = OverviewTile("copy", "DRBD", DASH, stale=error is not None)
     if state is None:
-        return (tile._replace(footer=_("no data yet"), state=DisplayState.UNKNOWN),)
+        return (tile._replace(tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN),)
     unit = _("of {total} healthy").format(total=len(state.resources))
-    tile = tile._replace(value=str(healthy_count(state)), unit=unit, state=DisplayState.OK)
+    tile = tile._replace(value=str(healthy_count(state)), unit=unit, display_state=DisplayState.OK)
     if worst := next(iter(problems(state)), None):
-        tile = tile._replace(footer=worst.title, state=worst.severity.name.lower())
-    return (tile._replace(state=DisplayState.STALE) if error else tile,)
+        tile = tile._replace(tooltip_detail=worst.title, display_state=worst.severity.name.lower())
+    return (tile._replace(display_state=DisplayState.STALE) if error else tile,)
 
 
 def health_summary(state: DrbdState) -> str:
@@ -34,7 +34,7 @@ def health_summary(state: DrbdState) -> str:
 
 
 def version(state: DrbdState) -> str:
-    versions = sorted({module_text(node) for node in state.nodes if node.module_version})
+    versions = sorted({kernel_module_text(node) for node in state.nodes if node.module_version})
     return f"DRBD {'/'.join(versions)}" if versions else ""
 
 
@@ -46,7 +46,7 @@ def online_nodes(state: DrbdState) -> frozenset[str]:
 def node_components(state: DrbdState, profile: Profile) -> Iterator[NodeComponent]:
     for resource in state.resources:
         for replica in resource.replicas:
-            if replica.presence is not Presence.UNLISTED:
+            if replica.presence is not Presence.NOT_IN_PROFILE:
                 yield _replica_component(resource, replica)
 
 
@@ -56,13 +56,13 @@ def _replica_component(resource: Resource, replica: Replica) -> NodeComponent:
     is_faulty = has_lost_disk or badge_state is DisplayState.CRITICAL
     return NodeComponent(
         replica.node,
-        state=badge_state if is_faulty else DisplayState.OK,
+        node_severity=badge_state if is_faulty else DisplayState.OK,
         status_text=badge_text if is_faulty else "",
         name=f"DRBD {resource.name}",
         icon="copy",
         key=f"drbd/{resource.name}",
-        row=(badge_state, badge_text, replica.role if replica.is_up else ""),
-        vital=not any(primary.node != replica.node for primary in resource.primaries),
-        removal_blocker=_("It is a node of DRBD resource {resource}.").format(resource=resource.name),
-        stale=not replica.was_read,
+        row_status=(badge_state, badge_text, replica.role if replica.is_up else ""),
+        outage_affects_users=not any(primary.node != replica.node for primary in resource.primaries),
+        removal_blocker=_("The node is part of DRBD resource {resource}.").format(resource=resource.name),
+        stale=not replica.is_state_known,
     )

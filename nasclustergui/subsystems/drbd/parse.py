@@ -19,7 +19,7 @@ from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output
 from nasclustergui.subsystems.drbd.config.parse import Configuration, parse_configuration
 from nasclustergui.subsystems.drbd.config.syntax import decode_configuration
 from nasclustergui.subsystems.drbd.events2 import (
-    LAST_LINE,
+    END_OF_INITIAL_STATE,
     DeviceDetails,
     parse_proc_progress,
     parse_proc_roles,
@@ -41,14 +41,14 @@ class NodeSnapshot:
 
     Attributes:
         replicas: The resources that are up, by name.
-        managed: The names of the resources that each running cluster manager controls.
+        resources_by_manager: The names of the resources that each running cluster manager controls.
         enabled_units: The DRBD units and init scripts that start at boot.
         secrets: The shared secret of each resource. It is only compared, and never becomes part of the state.
     """
 
     node: DrbdNode
     replicas: Mapping[str, Replica] = field(default_factory=dict)
-    managed: Mapping[ClusterManager, Sequence[str]] = field(default_factory=dict)
+    resources_by_manager: Mapping[ClusterManager, Sequence[str]] = field(default_factory=dict)
     enabled_units: frozenset[str] = frozenset()
     secrets: Mapping[str, str] = field(default_factory=dict, repr=False)
 
@@ -60,7 +60,7 @@ class NodeSnapshot:
 def parse_snapshot(node: str, result: Result) -> NodeSnapshot:
     """Parse the output of snapshot.pl. Raises UnexpectedOutput if it is incomplete."""
     tags = defaultdict(list, parse_tagged_lines(result))
-    if not tags or (any(tags["version"]) and LAST_LINE not in tags["event"]):
+    if not tags or (any(tags["version"]) and END_OF_INITIAL_STATE not in tags["event"]):
         raise _unreadable_error(node, result, tags)
     try:
         return _parse_tags(node, tags)
@@ -86,14 +86,14 @@ def _parse_tags(name: str, tags: Tags) -> NodeSnapshot:
         config_errors=configuration.errors,
     )
     replicas = {
-        resource: replace(replica, history=_parse_history(resource, replica, tags))
+        resource: replace(replica, kernel_log_history=_parse_history(resource, replica, tags))
         for resource, replica in parse_replicas(name, tags["event"], _parse_details(tags)).items()
     }
     units = (re.sub(r"^S\d+", "", posixpath.basename(path)).replace(r"\x2d", "-") for path in tags["enabled"])
     return NodeSnapshot(
         node=node,
         replicas=replicas,
-        managed={manager: tags[manager] for manager in ClusterManager},
+        resources_by_manager={manager: tags[manager] for manager in ClusterManager},
         enabled_units=frozenset(units),
         secrets=configuration.secrets,
     )
@@ -162,11 +162,11 @@ def _parse_history(resource: str, replica: Replica, tags: Tags) -> KernelHistory
         elif "role( Primary -> Secondary )" in line:
             history = replace(history, demoted_at=logged_at)
         elif "Handshake successful" in line:
-            history = replace(history, authentication_failed=False, split_brain=False, refusal="")
+            history = replace(history, authentication_failed=False, split_brain=False, handshake_error="")
         elif "Authentication of peer failed" in line:
             history = replace(history, authentication_failed=True)
         elif "Split-Brain detected but unresolved" in line:
             history = replace(history, split_brain=True)
         elif refusal := _REFUSAL.search(line):
-            history = replace(history, refusal=refusal[0])
+            history = replace(history, handshake_error=refusal[0])
     return history

@@ -7,18 +7,18 @@ from enum import StrEnum
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.model import Resource, ResourceRole
 
 DRIVER = "drbd"
-FOLLOW_RESYNC = "resync"  # A `Step.follow` that waits until the step's node and its peers are in sync
-CHECK_NO_OTHER_PRIMARY = "no-other-primary"
-CHECK_CONFIGURATION = "configuration"
-CHECK_EXTERNAL_METADATA = "external-metadata"
+RESYNC_TASK = "resync"  # A `Step.background_task` that waits until the step's node and its peers are in sync
+PRECONDITION_NO_OTHER_PRIMARY = "no-other-primary"
+PRECONDITION_CONFIGURATION = "configuration"
+PRECONDITION_EXTERNAL_METADATA = "external-metadata"
 _TIMEOUT = 60.0  # Nodes try to connect every 10 seconds, and the first attempts can collide.
 
 
-class Verifier(StrEnum):
+class VerifierName(StrEnum):
     ROLE = "role"
     UP = "up"
     DOWN = "down"
@@ -38,64 +38,66 @@ class Verifier(StrEnum):
 
 
 @dataclass(frozen=True)
-class ReplicaConditions:
+class ReplicaPostconditions:
     """Builds the postconditions about a resource on one node."""
 
     resource: Resource
     node: str
 
-    def _build(self, template: str, verifier: Verifier, **values: str) -> Postcondition:
+    def _build(self, template: str, verifier: VerifierName, **values: str) -> Postcondition:
         args = {"resource": self.resource.drbd_name, "node": self.node, **values}
         return Postcondition(template.format(**args), verifier.value, args, timeout=_TIMEOUT, driver=DRIVER)
 
     def has_role(self, role: ResourceRole) -> Postcondition:
-        return self._build(_("{resource} has the role {role} on {node}"), Verifier.ROLE, role=role.value)
+        return self._build(_("{resource} has the role {role} on {node}"), VerifierName.ROLE, role=role.value)
 
     def is_up(self) -> Postcondition:
-        return self._build(_("{resource} is up on {node}, with its disks attached"), Verifier.UP)
+        return self._build(_("{resource} is up on {node}, with its disks attached"), VerifierName.UP)
 
     def is_down(self) -> Postcondition:
-        return self._build(_("{resource} is down on {node}"), Verifier.DOWN)
+        return self._build(_("{resource} is down on {node}"), VerifierName.DOWN)
 
     def is_unmounted(self, path: str) -> Postcondition:
-        return self._build(_("{resource} is not mounted at {path} on {node}"), Verifier.UNMOUNTED, path=path)
+        return self._build(_("{resource} is not mounted at {path} on {node}"), VerifierName.UNMOUNTED, path=path)
 
     def is_listening(self) -> Postcondition:
-        return self._build(_("{node} accepts connections for {resource}"), Verifier.LISTENING)
+        return self._build(_("{node} accepts connections for {resource}"), VerifierName.LISTENING)
 
     def is_connected(self, peer_count: int = 1) -> Postcondition:
-        return self._build(_("{resource} is connected on {node}"), Verifier.CONNECTED, count=str(peer_count))
+        return self._build(_("{resource} is connected on {node}"), VerifierName.CONNECTED, count=str(peer_count))
 
     def is_standalone(self) -> Postcondition:
-        return self._build(_("{resource} is disconnected on {node}"), Verifier.STANDALONE)
+        return self._build(_("{resource} is disconnected on {node}"), VerifierName.STANDALONE)
 
     def is_paused(self) -> Postcondition:
-        return self._build(_("{node} has paused the resync of {resource}"), Verifier.PAUSED)
+        return self._build(_("{node} has paused the resync of {resource}"), VerifierName.PAUSED)
 
     def is_resumed(self) -> Postcondition:
-        return self._build(_("{node} no longer pauses the resync of {resource}"), Verifier.RESUMED)
+        return self._build(_("{node} no longer pauses the resync of {resource}"), VerifierName.RESUMED)
 
     def is_detached(self, volume: int) -> Postcondition:
-        return self._build(_("{resource}/{volume} is diskless on {node}"), Verifier.DETACHED, volume=str(volume))
+        return self._build(_("{resource}/{volume} is diskless on {node}"), VerifierName.DETACHED, volume=str(volume))
 
     def receives_data(self, volume: int) -> Postcondition:
         template = _("{resource}/{volume} on {node} is being resynchronised or is up to date")
-        return self._build(template, Verifier.RECEIVES_DATA, volume=str(volume))
+        return self._build(template, VerifierName.RECEIVES_DATA, volume=str(volume))
 
     def is_larger(self, volume: int, old_size: int) -> Postcondition:
         template = _("{resource}/{volume} is larger than {size} on {node}")
-        return self._build(template, Verifier.LARGER, volume=str(volume), size=size(old_size), bytes=str(old_size))
+        return self._build(
+            template, VerifierName.LARGER, volume=str(volume), size=format_size(old_size), bytes=str(old_size)
+        )
 
     def is_defined(self) -> Postcondition:
-        return self._build(_("The configuration on {node} defines {resource}"), Verifier.DEFINED)
+        return self._build(_("The configuration on {node} defines {resource}"), VerifierName.DEFINED)
 
     def is_undefined(self) -> Postcondition:
-        return self._build(_("The configuration on {node} no longer defines {resource}"), Verifier.UNDEFINED)
+        return self._build(_("The configuration on {node} no longer defines {resource}"), VerifierName.UNDEFINED)
 
     def has_option(self, option: str, value: str) -> Postcondition:
         template = _("The configuration on {node} sets {option} to {value}")
-        return self._build(template, Verifier.OPTION, option=option, value=value)
+        return self._build(template, VerifierName.OPTION, option=option, value=value)
 
     def has_disk_path(self, host: str, volume: int, path: str) -> Postcondition:
-        template = _("The configuration on {node} names {path} for {host}")
-        return self._build(template, Verifier.DISK_PATH, host=host, volume=str(volume), path=path)
+        template = _("The configuration on {node} sets {path} as the backing disk of {host}")
+        return self._build(template, VerifierName.DISK_PATH, host=host, volume=str(volume), path=path)

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.drbd.commands import TIMEOUT
+from nasclustergui.subsystems.drbd.commands import STATE_CHANGE_TIMEOUT
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 
 # The output of drbdadm can contain the shared secret, so only subcommands and line numbers leave the node.
@@ -41,7 +41,7 @@ class AdjustPreview:
 
 def preview_adjust(manager: DrbdManager, node: str, resource: str, job: Job, *, stacked: bool = False) -> AdjustPreview:
     options = ("--stacked",) if stacked else ()
-    command = shell(_DRY_RUN, *options, "adjust", resource, timeout=TIMEOUT).as_read_only()
+    command = shell(_DRY_RUN, *options, "adjust", resource, timeout=STATE_CHANGE_TIMEOUT).as_read_only()
     words = manager.run(node, command, job).stdout.split()
     if "accepted" in words:
         return AdjustPreview(changes_layout=not _LAYOUT_SUBCOMMANDS.isdisjoint(words))
@@ -51,16 +51,16 @@ def preview_adjust(manager: DrbdManager, node: str, resource: str, job: Job, *, 
 
 def check_configuration(manager: DrbdManager, step: Step, job: Job) -> None:
     """Raise PlanOutdated if drbdadm would fail on one of the nodes that the plan needs."""
-    for node in step.args["nodes"].splitlines():
-        if error := preview_adjust(manager, node, step.args["resource"], job).error:
+    for node in step.driver_args["nodes"].splitlines():
+        if error := preview_adjust(manager, node, step.driver_args["resource"], job).error:
             raise PlanOutdated(error, hint=_("Correct the file, and check it with “drbdadm dump”."))
 
 
 def check_external_metadata(manager: DrbdManager, step: Step, job: Job) -> None:
     """Raise PlanOutdated if DRBD would trust a blank disk, because the metadata of the previous one survived."""
-    for number in step.args["volumes"].split():
-        volume = f"{step.args['resource']}/{number}"
-        command = shell(_FIND_SWAPPED_DISK, volume, timeout=TIMEOUT).as_read_only()
+    for number in step.driver_args["volumes"].split():
+        volume = f"{step.driver_args['resource']}/{number}"
+        command = shell(_FIND_SWAPPED_DISK, volume, timeout=STATE_CHANGE_TIMEOUT).as_read_only()
         if disk := manager.run(step.node, command, job).stdout.strip():
             text = _("{disk} on {node} looks blank, but has old external metadata. DRBD would not copy the data to it.")
             hint = _("If the disk is new, replace the disk instead, or run “drbdadm create-md {volume}” there first.")

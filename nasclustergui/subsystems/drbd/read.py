@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.drbd.model import DrbdNode
 from nasclustergui.subsystems.drbd.parse import NodeSnapshot, parse_snapshot
 
@@ -30,12 +30,14 @@ _END = b"\n@end\n"
 
 def snapshot_command(timeout: float) -> Command:
     """Return the command that prints one snapshot. It is not recorded, because its output has the shared secrets."""
-    script = compact_script("drbd", "snapshot.pl") + "print_snapshot();"
-    return Command(("perl", "-e", script), timeout=timeout, recorded=False, only_reads=True)
+    script = load_compact_script("drbd", "snapshot.pl") + "print_snapshot();"
+    return Command(("perl", "-e", script), timeout=timeout, include_in_recording=False, read_only=True)
 
 
 def watch_command() -> Command:
-    return Command(("perl", "-e", compact_script("drbd", "snapshot.pl", "watch.pl")), timeout=None, recorded=False)
+    return Command(
+        ("perl", "-e", load_compact_script("drbd", "snapshot.pl", "watch.pl")), timeout=None, include_in_recording=False
+    )
 
 
 def read_snapshot(node: SshNode, job: Job, timeout: float = READ_TIMEOUT) -> NodeSnapshot:
@@ -49,7 +51,7 @@ class NodeWatcher:
         self._node = node
         self._on_change = on_change
         self._lock = threading.Lock()
-        self._job = Job("drbd events", quiet=True)
+        self._job = Job("drbd events", unlisted=True)
         self._snapshot = NodeSnapshot(DrbdNode(node.name, addresses=(node.host,)))
         self._buffer = b""
         self._is_following = False
@@ -57,7 +59,7 @@ class NodeWatcher:
         self._started_at = -math.inf
         self._last_output_at = -math.inf
 
-    def read_watched(self, job: Job) -> NodeSnapshot:
+    def read_cached(self, job: Job) -> NodeSnapshot:
         """Return the snapshot that the node last sent. If it has fallen silent, ask it, and follow it from then on."""
         if not self._is_expired and time.monotonic() - self._last_output_at < MAX_SILENCE:
             return self._snapshot
@@ -81,9 +83,12 @@ class NodeWatcher:
                 self._snapshot = snapshot
         return snapshot
 
-    def failed_snapshot(self, error: NasError) -> NodeSnapshot:
+    def snapshot_with_error(self, error: NasError) -> NodeSnapshot:
         """Return what stays known about a node that cannot be read: its names, resources and cluster managers."""
-        return NodeSnapshot(replace(self._snapshot.node, error=error.with_hint), managed=self._snapshot.managed)
+        return NodeSnapshot(
+            replace(self._snapshot.node, error=error.message_with_hint),
+            resources_by_manager=self._snapshot.resources_by_manager,
+        )
 
     def expire(self) -> None:
         self._is_expired = True

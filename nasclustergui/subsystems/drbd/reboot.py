@@ -9,10 +9,10 @@ from functools import partial
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.health import main_finding
 from nasclustergui.subsystems.drbd.manager import DrbdManager
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.drbd.roles.plans import plan_switch_over
 
 def check_reboot(
     state: DrbdState, manager: DrbdManager, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield what would not come back after the reboot, and the switchovers that would prepare it."""
     if not any(state.resources_on(node) for node in nodes):
         return
@@ -35,40 +35,49 @@ def check_reboot(
             if target := _switchover_target(state, resource, node, excluded=nodes):
                 title = _("DRBD resource {resource} can be switched over to {node}")
                 remedy = partial(plan_switch_over, state, resource.name, target, cluster.profile.name)
-                yield Effect(Harm.NONE, title.format(resource=resource.name, node=target), remedy=remedy)
+                yield FailureEffect(
+                    Harm.NONE, title.format(resource=resource.name, node=target), remedy_plan_factory=remedy
+                )
 
 
-def _boot_effects(resource: Resource, node: DrbdNode, manager: DrbdManager, job: Job) -> Iterator[Effect]:
+def _boot_effects(resource: Resource, node: DrbdNode, manager: DrbdManager, job: Job) -> Iterator[FailureEffect]:
     replica = resource.replica(node.name)
     title = _("{name} would not start again on {node}").format(name=f"DRBD {resource.name}", node=node.name)
     correct_files = _("Correct the configuration files first.")
     if node.config_errors:
-        yield Effect(Harm.OUTAGE, title, str(node.config_errors[0]), correct_files)
+        yield FailureEffect(Harm.OUTAGE, title, str(node.config_errors[0]), correct_files)
     elif replica.config is None:
         text = _("No valid configuration file on {node} defines {resource}.")
-        yield Effect(Harm.OUTAGE, title, text.format(node=node.name, resource=resource.name), correct_files)
+        yield FailureEffect(Harm.OUTAGE, title, text.format(node=node.name, resource=resource.name), correct_files)
     elif resource.secrets_differ:
-        yield Effect(Harm.OUTAGE, title, _("The shared secrets differ."), correct_files)
+        yield FailureEffect(Harm.OUTAGE, title, _("The shared secrets differ."), correct_files)
     elif options := resource.incompatible_options:
         text = _("These options must be the same on all nodes: {options}.").format(options=", ".join(options))
-        yield Effect(Harm.OUTAGE, title, text, correct_files)
-    elif not replica.starts_at_boot and not resource.managers:
-        yield Effect(Harm.OUTAGE, title, _("Nothing brings it up at boot."), _("Run “systemctl enable drbd” there."))
-    elif ClusterManager.LINSTOR not in resource.managers:  # LINSTOR writes its files again when it starts.
-        is_stacked = bool(replica.host and replica.host.stacked_on)
+        yield FailureEffect(Harm.OUTAGE, title, text, correct_files)
+    elif not replica.starts_at_boot and not resource.external_managers:
+        yield FailureEffect(
+            Harm.OUTAGE, title, _("Automatic start at boot is not configured."), _("Run “systemctl enable drbd” there.")
+        )
+    elif ClusterManager.LINSTOR not in resource.external_managers:  # LINSTOR writes its files again when it starts.
+        is_stacked = bool(replica.host_config and replica.host_config.stacked_on)
         preview = preview_adjust(manager, node.name, resource.drbd_name, job, stacked=is_stacked)
         if preview.error:
-            yield Effect(Harm.OUTAGE, title, preview.error, _("Correct the file, and check it with “drbdadm dump”."))
+            yield FailureEffect(
+                Harm.OUTAGE, title, preview.error, _("Correct the file, and check it with “drbdadm dump”.")
+            )
         elif preview.changes_layout:
             title = _("DRBD resource {resource} would start with other disks or addresses on {node}")
-            todo = _("Apply or revert the changes to its files. “drbdadm --dry-run adjust all” lists them.")
-            yield Effect(Harm.UNKNOWN, title.format(resource=resource.name, node=node.name), todo=todo)
+            advice = _(
+                "Apply or revert the changes to the resource's configuration files. "
+                "“drbdadm --dry-run adjust all” lists them."
+            )
+            yield FailureEffect(Harm.UNKNOWN, title.format(resource=resource.name, node=node.name), advice=advice)
 
 
 def _switchover_target(state: DrbdState, resource: Resource, node: str, excluded: Collection[str] = ()) -> str:
     """Return a node that can take over from this primary, or ""."""
     if resource.replica(node).is_primary:
-        for candidate in resource.current_replicas:
+        for candidate in resource.replicas_with_newest_data:
             if candidate.node != node and candidate.node not in excluded:
                 with suppress(InvalidInput):
                     plan_switch_over(state, resource.name, candidate.node, cluster="")
@@ -83,7 +92,10 @@ def switchover_steps(state: DrbdState, node: str) -> LifecycleSteps:
         if target := _switchover_target(state, resource, node):
             steps += plan_switch_over(state, resource.name, target, cluster="").steps
             title = _("DRBD resource {resource} is switched over to {node} first")
-            text = _("Services that use it are not stopped or moved. It stays there, unless that node's turn follows.")
+            text = _(
+                "Services that use the resource are not stopped or moved. "
+                "The new primary keeps its role, unless its own maintenance follows."
+            )
             consequences.append(Consequence(Severity.WARN, title.format(resource=resource.name, node=target), text))
     return LifecycleSteps(tuple(steps), tuple(consequences))
 
@@ -98,9 +110,9 @@ def pending_recovery(
         if not was_connected:
             continue
         finding = main_finding(resource)
-        if resource.split_brain_pairs or resource.unrelated_pairs:
-            raise PlanOutdated(join_sentences(finding.title), hint=finding.todo)
+        if resource.split_brain_pairs or resource.unrelated_data_pairs:
+            raise PlanOutdated(join_sentences(finding.title), hint=finding.advice)
         replica = resource.replica(node)
-        if not replica.has_connection or not (replica.is_client or resource.is_current(replica)):
+        if not replica.has_connection or not (replica.is_diskless_client or resource.has_newest_data(replica)):
             # A text that changes tells the maintenance that there is progress.
-            yield f"DRBD {resource.name} ({finding.status.label}, {size(resource.out_of_sync)})"
+            yield f"DRBD {resource.name} ({finding.status.label}, {format_size(resource.out_of_sync_bytes)})"

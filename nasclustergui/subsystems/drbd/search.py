@@ -13,7 +13,7 @@ _action = partial(SearchItem, kind=SearchKind.ACTION)
 
 
 def search_items(state: DrbdState) -> Iterator[SearchItem]:
-    yield _action(_("Create resource…"), "drbd.create", icon="plus", subject="DRBD", keywords="create new mirror")
+    yield _action(_("Create resource…"), "drbd.create", icon="plus", parent_name="DRBD", keywords="create new mirror")
     for resource in state.resources:
         yield from _resource_items(resource)
 
@@ -22,9 +22,9 @@ def _resource_items(resource: Resource) -> Iterator[SearchItem]:
     name = resource.name
     category = _("DRBD resource")
     devices = [volume.device for replica in resource.replicas for volume in replica.volumes]
-    users = [user for replica in resource.replicas for user in replica.users]
+    users = [user for replica in resource.replicas for user in replica.mounts_and_holders]
     yield SearchItem(name, f"drbd.open:{name}", icon="copy", category=category, keywords=" ".join(devices + users))
-    action = partial(_action, subject=name, category=category)
+    action = partial(_action, parent_name=name, category=category)
     yield action(
         _("Switch over…"), f"drbd.switch-over:{name}", icon="arrow-left-right", keywords="switch over failover"
     )

@@ -69,21 +69,25 @@ def replica_badge(resource: Resource, replica: Replica) -> tuple[DisplayState, s
         return {
             Presence.DOWN: (DisplayState.WARNING, ResourceStatus.DOWN.label),
             Presence.UNREADABLE: (DisplayState.UNKNOWN, _("Not read")),
-            Presence.UNLISTED: (DisplayState.UNKNOWN, _("Not in profile")),
+            Presence.NOT_IN_PROFILE: (DisplayState.UNKNOWN, _("Not in profile")),
         }[replica.presence]
     is_split = any(replica in pair for pair in resource.split_brain_pairs)
-    is_unrelated = any(replica in pair for pair in resource.unrelated_pairs)
+    is_unrelated = any(replica in pair for pair in resource.unrelated_data_pairs)
     has_lost_disk = any(volume.has_lost_disk for volume in replica.volumes)
     is_sync_target = any(volume.replication.is_sync_target for volume in replica.peer_volumes)
     badges = (
         (is_split, DisplayState.CRITICAL, ResourceStatus.SPLIT_BRAIN.label),
         (is_unrelated, DisplayState.CRITICAL, ResourceStatus.UNRELATED_DATA.label),
-        (bool(replica.suspended), DisplayState.CRITICAL, ResourceStatus.SUSPENDED.label),
+        (bool(replica.io_suspended_reason), DisplayState.CRITICAL, ResourceStatus.SUSPENDED.label),
         (has_lost_disk, DisplayState.WARNING, ResourceStatus.DISKLESS.label),
         (is_sync_target, DisplayState.BUSY, _("Sync target")),
-        (not replica.is_client and not resource.is_current(replica), DisplayState.WARNING, _("Not up to date")),
+        (
+            not replica.is_diskless_client and not resource.has_newest_data(replica),
+            DisplayState.WARNING,
+            _("Not up to date"),
+        ),
         (not replica.has_connection, DisplayState.WARNING, ResourceStatus.CONNECTING.label),
-        (replica.is_client, DisplayState.OK, _("Diskless client")),
+        (replica.is_diskless_client, DisplayState.OK, _("Diskless client")),
         (replica.differing_bytes > 0, DisplayState.WARNING, ResourceStatus.OUT_OF_SYNC.label),
     )
     return next(((state, text) for applies, state, text in badges if applies), (DisplayState.OK, _("Up to date")))

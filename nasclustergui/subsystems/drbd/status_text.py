@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.drbd.columns import ResourceRow, resource_columns
@@ -21,14 +21,14 @@ def resource_json(resource: Resource) -> dict[str, Any]:
         "name": resource.name,
         "status": main_finding(resource).status.value,
         "problems": [
-            {"status": finding.status.value, "title": finding.title, "text": finding.text, "advice": finding.todo}
+            {"status": finding.status.value, "title": finding.title, "text": finding.text, "advice": finding.advice}
             for finding in findings(resource)
         ],
         "primaries": [replica.node for replica in resource.primaries],
-        "managers": to_plain(resource.managers),
+        "managers": to_json_data(resource.external_managers),
         "size": resource.size,
-        "out_of_sync": resource.out_of_sync,
-        "progress": to_plain(slowest_progress(resource.peer_volumes)),
+        "out_of_sync": resource.out_of_sync_bytes,
+        "progress": to_json_data(slowest_progress(resource.peer_volumes)),
         "nodes": [_replica_json(resource, replica) for replica in resource.replicas],
     }
 
@@ -38,10 +38,10 @@ def _replica_json(resource: Resource, replica: Replica) -> dict[str, Any]:
         "node": replica.node,
         "state": replica.presence.value,
         "role": replica.role.value,
-        "up_to_date": resource.is_current(replica) if replica.is_up else None,
-        "address": replica.host.endpoint if replica.host else None,
-        "volumes": to_plain(replica.volumes),
-        "peers": to_plain(replica.peers),
+        "up_to_date": resource.has_newest_data(replica) if replica.is_up else None,
+        "address": replica.host_config.endpoint if replica.host_config else None,
+        "volumes": to_json_data(replica.volumes),
+        "peers": to_json_data(replica.peers),
     }
 
 

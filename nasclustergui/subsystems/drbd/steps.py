@@ -10,19 +10,19 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import Postcondition, command_succeeds, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, command_succeeds, verified_by_task_waiter
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
+from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
 from nasclustergui.subsystems.drbd import commands
 from nasclustergui.subsystems.drbd.commands import drbdadm
 from nasclustergui.subsystems.drbd.guards import refuse_stacked
 from nasclustergui.subsystems.drbd.model import Mount, Replica, Resource, ResourceRole
 from nasclustergui.subsystems.drbd.postconditions import (
-    CHECK_CONFIGURATION,
-    CHECK_EXTERNAL_METADATA,
     DRIVER,
-    FOLLOW_RESYNC,
-    ReplicaConditions,
+    PRECONDITION_CONFIGURATION,
+    PRECONDITION_EXTERNAL_METADATA,
+    RESYNC_TASK,
+    ReplicaPostconditions,
 )
 
 
@@ -34,51 +34,57 @@ class ReplicaSteps:
     node: str
 
     @property
-    def expect(self) -> ReplicaConditions:
-        return ReplicaConditions(self.resource, self.node)
+    def postconditions(self) -> ReplicaPostconditions:
+        return ReplicaPostconditions(self.resource, self.node)
 
-    def build(self, title: str, command: Command, *conditions: Postcondition, risk: Risk = Risk.SAFE) -> Step:
+    def build_step(self, title: str, command: Command, *conditions: Postcondition, risk: Risk = Risk.SAFE) -> Step:
         # Undo commands are only for a rollback. Later, they would bypass the refusals of the opposite operation.
-        args = {"name": self.resource.name, "resource": self.resource.drbd_name, "undo": ONLY_WHILE_IT_RUNS}
-        return Step(title, self.node, command, DRIVER, risk=risk, args=args, postconditions=conditions)
+        args = {"name": self.resource.name, "resource": self.resource.drbd_name, "undo": UNDO_ONLY_WHILE_RUNNING}
+        return Step(title, self.node, command, DRIVER, risk=risk, driver_args=args, postconditions=conditions)
 
     def _drbdadm(self, template: str, *arguments: str, expected: Postcondition, risk: Risk = Risk.SAFE) -> Step:
         title = template.format(resource=self.resource.name, node=self.node)
-        return self.build(title, drbdadm(self.resource, *arguments), expected, risk=risk)
+        return self.build_step(title, drbdadm(self.resource, *arguments), expected, risk=risk)
 
     def up(self) -> Step:
-        step = self._drbdadm(_("Bring up {resource} on {node}"), "up", expected=self.expect.is_up())
+        step = self._drbdadm(_("Bring up {resource} on {node}"), "up", expected=self.postconditions.is_up())
         return self._with_external_metadata_check(step)
 
     def attach(self, volume: int) -> Step:
         title = _("Attach the disk of {resource}/{volume}").format(resource=self.resource.name, volume=volume)
-        step = self.build(title, drbdadm(self.resource, "attach", volume=volume))
+        step = self.build_step(title, drbdadm(self.resource, "attach", volume=volume))
         return self._with_external_metadata_check(step, only_volume=volume)
 
     def _with_external_metadata_check(self, step: Step, only_volume: int | None = None) -> Step:
         numbers = [
             str(volume.number)
             for replica in self.resource.replicas
-            if replica.node == self.node and replica.host
-            for volume in replica.host.volumes
+            if replica.node == self.node and replica.host_config
+            for volume in replica.host_config.volumes
             if volume.metadata_device and only_volume in (None, volume.number)
         ]
         if not numbers:
             return step
-        return replace(step, check=CHECK_EXTERNAL_METADATA, args={**step.args, "volumes": " ".join(numbers)})
+        return replace(
+            step,
+            precondition=PRECONDITION_EXTERNAL_METADATA,
+            driver_args={**step.driver_args, "volumes": " ".join(numbers)},
+        )
 
     def down(self) -> Step:
         template = _("Take down {resource} on {node}")
-        return self._drbdadm(template, "down", expected=self.expect.is_down(), risk=Risk.CAUTION)
+        return self._drbdadm(template, "down", expected=self.postconditions.is_down(), risk=Risk.CAUTION)
 
     def connect(self, *options: str, peer: str = "") -> Step:
         """`peer` selects one connection of DRBD 9."""
         title = _("Connect {resource} on {node}").format(resource=self.resource.name, node=self.node)
-        return self.build(title, drbdadm(self.resource, "connect", *options, peer=peer), self.expect.is_listening())
+        return self.build_step(
+            title, drbdadm(self.resource, "connect", *options, peer=peer), self.postconditions.is_listening()
+        )
 
     def disconnect(self) -> Step:
         template = _("Disconnect {resource} on {node}")
-        return self._drbdadm(template, "disconnect", expected=self.expect.is_standalone(), risk=Risk.CAUTION)
+        return self._drbdadm(template, "disconnect", expected=self.postconditions.is_standalone(), risk=Risk.CAUTION)
 
     def promote(self, *options: str) -> Step:
         return self._change_role(_("Promote {resource} on {node}"), ResourceRole.PRIMARY, *options)
@@ -87,39 +93,41 @@ class ReplicaSteps:
         return self._change_role(_("Demote {resource} on {node}"), ResourceRole.SECONDARY, risk=Risk.CAUTION)
 
     def _change_role(self, template: str, role: ResourceRole, *options: str, risk: Risk = Risk.SAFE) -> Step:
-        step = self._drbdadm(template, role.lower(), *options, expected=self.expect.has_role(role), risk=risk)
+        step = self._drbdadm(template, role.lower(), *options, expected=self.postconditions.has_role(role), risk=risk)
         if any(len(replica.volumes) > 1 for replica in self.resource.replicas):
             return replace(step, command=commands.change_role_with_rollback(self.resource, role, *options))
         return step
 
     def pause_sync(self) -> Step:
-        return self._drbdadm(_("Pause the resync of {resource}"), "pause-sync", expected=self.expect.is_paused())
+        return self._drbdadm(
+            _("Pause the resync of {resource}"), "pause-sync", expected=self.postconditions.is_paused()
+        )
 
     def resume_sync(self) -> list[Step]:
         """Resume only what this node has paused, because drbdadm stops at the first volume that is not paused."""
         replica = self.resource.replica(self.node)
         template = _("Resume the resync of {resource}")
         if all(volume.is_paused_by_user for volume in replica.peer_volumes):
-            return [self._drbdadm(template, "resume-sync", expected=self.expect.is_resumed())]
+            return [self._drbdadm(template, "resume-sync", expected=self.postconditions.is_resumed())]
         steps = []
         for peer in replica.peers:
             connection = peer.connection_name if len(replica.peers) > 1 else ""
             for volume in peer.volumes:
                 if volume.is_paused_by_user:
                     command = drbdadm(self.resource, "resume-sync", volume=volume.number, peer=connection)
-                    steps.append(self.build(template.format(resource=command.argv[-1]), command))
-        return [*steps[:-1], steps[-1].verified_by(self.expect.is_resumed())]
+                    steps.append(self.build_step(template.format(resource=command.argv[-1]), command))
+        return [*steps[:-1], steps[-1].with_postconditions(self.postconditions.is_resumed())]
 
     def mount(self, volume: int, mount: Mount) -> Step:
         device = self._device(volume)
         text = _("{device} is mounted at {path} on {node}").format(device=device, path=mount.path, node=self.node)
         is_mounted = command_succeeds(text, commands.find_mount(device, mount))
-        return self.build(_("Mount {path}").format(path=mount.path), commands.mount(device, mount), is_mounted)
+        return self.build_step(_("Mount {path}").format(path=mount.path), commands.mount(device, mount), is_mounted)
 
     def unmount(self, volume: int, mount: Mount) -> Step:
         title = _("Unmount {path}").format(path=mount.path)
         command = commands.unmount(self._device(volume), mount)
-        return self.build(title, command, self.expect.is_unmounted(mount.path), risk=Risk.CAUTION)
+        return self.build_step(title, command, self.postconditions.is_unmounted(mount.path), risk=Risk.CAUTION)
 
     def unmount_and_demote(self) -> list[Step]:
         """Return the steps that make a primary secondary. They can be rolled back, except for bind mounts."""
@@ -150,18 +158,21 @@ def is_bind_mount(mount: Mount) -> bool:
 
 def with_undo(step: Step, opposite: Step) -> Step:
     """Return the step with the command and postconditions of its opposite for a rollback."""
-    return replace(step, undo=opposite.command, undo_postconditions=opposite.postconditions)
+    return replace(step, undo_command=opposite.command, undo_postconditions=opposite.postconditions)
 
 
 def with_configuration_check(steps: Sequence[Step]) -> list[Step]:
     """Make the first step check that drbdadm accepts the configuration on the nodes of all steps."""
     first, *rest = steps
     nodes = "\n".join(dict.fromkeys(step.node for step in steps))
-    return [replace(first, check=CHECK_CONFIGURATION, args={**first.args, "nodes": nodes}), *rest]
+    return [
+        replace(first, precondition=PRECONDITION_CONFIGURATION, driver_args={**first.driver_args, "nodes": nodes}),
+        *rest,
+    ]
 
 
 def external_metadata_warnings(steps: Iterable[Step]) -> list[Consequence]:
-    if all(step.check != CHECK_EXTERNAL_METADATA for step in steps):
+    if all(step.precondition != PRECONDITION_EXTERNAL_METADATA for step in steps):
         return []
     title = _("With external metadata, DRBD does not notice a swapped disk")
     return [Consequence(Severity.WARN, title, _("Continue only if the disks still hold the resource's data."))]
@@ -169,10 +180,10 @@ def external_metadata_warnings(steps: Iterable[Step]) -> list[Consequence]:
 
 def with_resync_wait(step: Step) -> Step:
     """Make the step wait until its node is in sync with its peers."""
-    in_sync = observed_by_follow(
-        _("{resource} is in sync on {node}").format(resource=step.args["name"], node=step.node)
+    in_sync = verified_by_task_waiter(
+        _("{resource} is in sync on {node}").format(resource=step.driver_args["name"], node=step.node)
     )
-    return replace(step, follow=FOLLOW_RESYNC, postconditions=(in_sync,))
+    return replace(step, background_task=RESYNC_TASK, postconditions=(in_sync,))
 
 
 def resource_plan(
@@ -181,10 +192,10 @@ def resource_plan(
     *,
     title: str,
     steps: Iterable[Step],
-    undo: str,
+    undo_text: str,
     icon: str,
     consequences: Iterable[Consequence] = (),
-    rollback: bool = False,
+    rollback_on_failure: bool = False,
 ) -> Plan:
     """Return a plan that changes this resource. Raises InvalidInput for a stacked one."""
     refuse_stacked(resource)
@@ -193,10 +204,12 @@ def resource_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
-        undo=undo,
+        undo_text=undo_text,
         confirmation_name=resource.name,
-        touches=(resource_path("drbd", resource.name),),
-        cancel_effect=_("Completed steps are rolled back.") if rollback else _("Completed steps stay in effect."),
+        affected_resources=(resource_path("drbd", resource.name),),
+        cancel_effect_text=_("Completed steps are rolled back.")
+        if rollback_on_failure
+        else _("Completed steps stay in effect."),
         icon=icon,
-        rollback=rollback,
+        rollback_on_failure=rollback_on_failure,
     )

@@ -36,12 +36,12 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     drifts = lazy_hook("drift")
     print_status = lazy_hook("status_text")
 
-    def connect(self, cluster: Cluster) -> DrbdManager:
+    def create_manager(self, cluster: Cluster) -> DrbdManager:
         from nasclustergui.subsystems.drbd.manager import DrbdManager
 
         return DrbdManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.drbd.nodes:
             return None
         hint = _("List the nodes that run DRBD in the cluster settings.")

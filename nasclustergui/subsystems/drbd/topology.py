@@ -23,11 +23,11 @@ def topology_rows(state: DrbdState, scenario: FailureScenario) -> Iterator[Topol
             layer=Layer.STORAGE,
             name=resource.name,
             members=tuple(_member(resource, replica) for replica in resource.replicas),
-            kind="DRBD",
+            type_label="DRBD",
             icon="copy",
             state=severity.name.lower(),
             status_text="" if severity is Severity.OK else status_text,
-            action=f"drbd.open:{resource.name}",
+            open_action_id=f"drbd.open:{resource.name}",
         )
 
 
@@ -43,7 +43,7 @@ def _status(resource: Resource, scenario: FailureScenario) -> tuple[Severity, st
 
 def _member(resource: Resource, replica: Replica) -> TopologyMember:
     state, label = replica_badge(resource, replica)
-    if state is DisplayState.OK and not replica.is_client:
+    if state is DisplayState.OK and not replica.is_diskless_client:
         label = replica.role.value
-    detail = ", ".join(f"{volume.device} {volume.disk}" for volume in replica.volumes)
+    detail = ", ".join(f"{volume.device} {volume.disk_state}" for volume in replica.volumes)
     return TopologyMember(replica.node, state, label, detail=detail, icon="crown" if replica.is_primary else "")

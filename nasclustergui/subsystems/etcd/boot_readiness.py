@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 from nasclustergui.core.errors import CommandFailed, UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
@@ -19,7 +19,7 @@ from nasclustergui.machines.daemons.catalog import ETCD
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.scripts import require_tagged_lines, shell
-from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start
+from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start_config
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.etcd.discovery import process_file_path, read_process, resolve_options
 from nasclustergui.subsystems.etcd.model import Member
@@ -32,14 +32,14 @@ _ANY_ADDRESS = ("0.0.0.0", "::")
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
 
-def check_next_start(node: Node, member: Member, versions: Collection[str], job: Job) -> Iterator[Effect]:
+def check_next_start(node: Node, member: Member, versions: Collection[str], job: Job) -> Iterator[FailureEffect]:
     """Check a member that is about to be rebooted. `versions` are those of the cluster's members. Raises NasError."""
     scan = read_daemons(node, job)
     for daemon in _processes_of(member, node, scan, job):
         yield from _check_daemon(node, daemon, scan.addresses, versions, job=job)
 
 
-def check_peer_certificate(node: Node, member: Member, job: Job) -> Iterator[Effect]:
+def check_peer_certificate(node: Node, member: Member, job: Job) -> Iterator[FailureEffect]:
     """Check that a member that stays up could complete a TLS handshake with a returning one. Raises NasError."""
     for daemon in _processes_of(member, node, read_daemons(node, job), job):
         arguments, environment = read_process(node, daemon.pid, job)
@@ -49,7 +49,7 @@ def check_peer_certificate(node: Node, member: Member, job: Job) -> Iterator[Eff
             continue
         if fault := _certificate_fault(node, daemon, options, option_prefix="peer-", job=job, verify=False):
             title = _("etcd on {node} would reject a returning member").format(node=node.name)
-            yield Effect(Harm.OUTAGE, title, fault, _("Renew or restore the certificate."))
+            yield FailureEffect(Harm.OUTAGE, title, fault, _("Renew or restore the certificate."))
 
 
 def _processes_of(member: Member, node: Node, scan: NodeDaemons, job: Job) -> Sequence[Daemon]:
@@ -67,18 +67,18 @@ def _processes_of(member: Member, node: Node, scan: NodeDaemons, job: Job) -> Se
 
 def _check_daemon(
     node: Node, daemon: Daemon, addresses: Collection[str], versions: Collection[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     title = _("etcd on {node} would not rejoin its cluster").format(node=node.name)
     advice = _("Fix this before the reboot.")
     arguments, environment = read_process(node, daemon.pid, job)
     is_systemd_service = bool(daemon.unit) and not daemon.in_container
     start = (
-        read_service_start(node, daemon.unit, job)
+        read_service_start_config(node, daemon.unit, job)
         if is_systemd_service
         else ServiceStartConfig(settings={}, environment={})
     )
     for file in start.missing_files:
-        yield Effect(Harm.OUTAGE, title, _missing_file_text(file, node.name), advice)
+        yield FailureEffect(Harm.OUTAGE, title, _missing_file_text(file, node.name), advice)
     next_environment = [f"{name}={value}" for name, value in start.environment.items()]
     starts_etcd_directly = bool(start.argv) and PurePosixPath(start.argv[0]).name == "etcd"
     try:
@@ -89,11 +89,11 @@ def _check_daemon(
                 node, daemon.pid, arguments, environment=[*environment, *next_environment], job=job
             )
     except (CommandFailed, UnexpectedOutput) as error:
-        yield Effect(Harm.OUTAGE, title, _("Its configuration file cannot be read."), error.hint or advice)
+        yield FailureEffect(Harm.OUTAGE, title, _("Its configuration file cannot be read."), error.hint or advice)
         return
 
     if options.get("force-new-cluster", "").lower() in ("1", "t", "true"):
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _("etcd on {node} would start a new cluster").format(node=node.name),
             _("Its flags, environment or configuration file set force-new-cluster (ETCD_FORCE_NEW_CLUSTER)."),
@@ -109,7 +109,7 @@ def _check_daemon(
             None, (_certificate_fault(node, daemon, options, option_prefix, job=job) for option_prefix in ("peer-", ""))
         )
     for fault in dict.fromkeys(faults):
-        yield Effect(Harm.OUTAGE, title, fault, advice)
+        yield FailureEffect(Harm.OUTAGE, title, fault, advice)
 
 
 def _certificate_fault(
@@ -133,7 +133,7 @@ def _certificate_fault(
 
 def _listening_addresses(node: Node, daemon: Daemon, job: Job) -> list[str]:
     """Return the "host:port" addresses that the process listens on; empty if the node lacks `ss`."""
-    result = node.run(replace(shell("ss -Hltnp"), recorded=False, only_reads=True), job)
+    result = node.run(replace(shell("ss -Hltnp"), include_in_recording=False, read_only=True), job)
     return [line.split()[3] for line in result.stdout.splitlines() if f"pid={daemon.pid}," in line]
 
 
@@ -163,14 +163,14 @@ def listener_faults(options: Options, listening: Sequence[str], addresses: Colle
             continue
         is_foreign = _is_specific_ip_address(host) and host not in (*addresses, *(host for host, _port in bound))
         if port is None or is_foreign:
-            yield _("It is configured to listen on {url}, which is not possible on this node.").format(url=url)
+            yield _("etcd is configured to listen on {url}, which is not possible on this node.").format(url=url)
         planned.append((host, port))
     if any("%" in url for url in urls):  # an unresolved systemd specifier
         return
     for host, port in bound:
         hosts = [planned_host for planned_host, planned_port in planned if planned_port == port]
         if host not in _LOOPBACK and all(planned_host in _LOOPBACK for planned_host in hosts):
-            yield _("It would no longer accept connections from other machines on port {port}.").format(port=port)
+            yield _("etcd would no longer accept connections from other machines on port {port}.").format(port=port)
 
 
 def _is_specific_ip_address(host: str) -> bool:
@@ -201,11 +201,11 @@ def _file_faults(
         user = start.setting("User")  # If empty, the script tests the user of the running process.
     files = dict.fromkeys(options[name] for name in (*_TLS_FILES, "config-file") if options.get(name))
     command = shell(resource_text("reboot", "etcd_files.sh"), str(daemon.pid), user, program, data_dir, wal_dir, *files)
-    result = node.run(replace(command, recorded=False, only_reads=True), job)
+    result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     tags = require_tagged_lines(node.name, result)
     texts = {
         "other_data": _(
-            "It would look for its data in {path}, which does not contain the files that it currently uses."
+            "etcd would look for its data in {path}, which does not contain the files that it currently uses."
         ),
         "volatile": _("{path} is a file system in memory: the member's data would be lost on reboot."),
         "unmounted": _("Its data is on {path}, which is not mounted at boot."),

@@ -1,6 +1,6 @@
 """Discover etcd's members from a running process, and report etcd processes that the profile does not cover.
 
-Each such report is a `Gap`: something that runs on the nodes but that the application cannot check.
+Each such report is a `CoverageGap`: something that runs on the nodes but that the application cannot check.
 """
 
 from __future__ import annotations
@@ -20,13 +20,18 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.profile_validation import is_host
 from nasclustergui.machines.daemons.catalog import ETCD
 from nasclustergui.machines.daemons.coverage import (
+    CoverageGap,
     DaemonInventory,
-    Gap,
     missing_node_gap,
     unchecked_service_gap,
     with_container_note,
 )
-from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer, is_local
+from nasclustergui.machines.daemons.detection import (
+    DetectedPeer,
+    ProfileProposal,
+    ServiceDetection,
+    is_loopback_or_wildcard,
+)
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, run_checked
@@ -46,14 +51,14 @@ echo @end
 _TLS_SECTIONS = {"client-transport-security": "", "peer-transport-security": "peer-"}
 
 
-def find_gaps(state: EtcdState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+def find_gaps(state: EtcdState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     """Report etcd processes outside the profile's etcd cluster, and members that are not nodes of the profile."""
     if not inventory.profile.etcd.endpoints:
         for node, daemons in inventory.nodes_running(ETCD):
             reason = with_container_note(_("The profile has no etcd endpoint, so the quorum is unknown."), daemons)
             yield unchecked_service_gap(ETCD, node, reason, _("Add etcd to the profile."), profile_can_fix=True)
         return
-    if state is None or state.members_hidden:  # reported by the subsystem's health checks
+    if state is None or state.members_require_root:  # reported by the subsystem's health checks
         return
     member_nodes = [member.node or inventory.find_node_by_address(_hosts(_urls(member))) for member in state.members]
     for node, daemons in inventory.nodes_running(ETCD):
@@ -61,8 +66,8 @@ def find_gaps(state: EtcdState | None, inventory: DaemonInventory) -> Iterator[G
         running = [member for member in members if _may_be_running(member, inventory.scans[node])]
         if len(daemons) > len(running):
             reason = _("An etcd process on this node is not a member of the profile's etcd cluster.")
-            todo = _("Check that cluster's quorum with etcdctl before a reboot, or stop the process if it is unused.")
-            yield unchecked_service_gap(ETCD, node, with_container_note(reason, daemons), todo)
+            advice = _("Check that cluster's quorum with etcdctl before a reboot, or stop the process if it is unused.")
+            yield unchecked_service_gap(ETCD, node, with_container_note(reason, daemons), advice)
     # An offline node of the profile may not be matched to its member, which would wrongly be reported as missing.
     if inventory.could_be_offline_nodes(member_nodes):
         return
@@ -80,10 +85,10 @@ def _urls(member: Member) -> tuple[str, ...]:
 def _may_be_running(member: Member, scan: NodeDaemons) -> bool:
     """Return whether the member may be a process on the scanned node: it is online, or its port is open there."""
     ports = {parsed.port for parsed in map(_parse_url, _urls(member)) if parsed is not None}
-    return member.healthy or not ports or not ports.isdisjoint(scan.ports)
+    return member.healthy or not ports or not ports.isdisjoint(scan.listening_ports)
 
 
-def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
+def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Read the effective options of the running etcd, and its member list if the node has etcdctl."""
     pid = min(scan.daemons_of(ETCD.id), key=lambda daemon: daemon.in_container).pid
     arguments, environment = read_process(node, pid, job)
@@ -109,13 +114,13 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
         "ca_file": options.get("trusted-ca-file", ""),
         "client_certificate": "required" if needs_certificate else "not-required",
     }
-    neighbours = (Neighbour(_hosts((*clients, *peers)), confirmed) for peers, clients in members)
-    return Detection(neighbours=tuple(neighbour for neighbour in neighbours if neighbour.hosts), settings=settings)
+    neighbours = (DetectedPeer(_hosts((*clients, *peers)), confirmed) for peers, clients in members)
+    return ServiceDetection(peers=tuple(neighbour for neighbour in neighbours if neighbour.hosts), settings=settings)
 
 
 def read_process(node: Node, pid: int, job: Job) -> tuple[list[str], list[str]]:
     """Return the command line of a running etcd, and its ETCD_ variables as "NAME=value"."""
-    result = node.run(replace(shell(_READ_PROCESS_SCRIPT, str(pid)), recorded=False, only_reads=True), job)
+    result = node.run(replace(shell(_READ_PROCESS_SCRIPT, str(pid)), include_in_recording=False, read_only=True), job)
     tags = parse_tagged_lines(result)
     try:
         arguments = b64decode(tags["arguments"][0]).decode("utf-8", "replace").removesuffix("\0").split("\0")
@@ -138,19 +143,19 @@ def resolve_options(
     if not file:
         return options
     argv = ("head", "-c", str(MAX_CONFIG_BYTES + 1), process_file_path(pid, file))
-    text = run_checked(node, Command(argv, recorded=False, only_reads=True), job).stdout
+    text = run_checked(node, Command(argv, include_in_recording=False, read_only=True), job).stdout
     return parse_config_file(file, text) | {"config-file": file}
 
 
 def parse_config_file(path: str, text: str) -> dict[str, str]:
     """Return the options in etcd's YAML file by flag name. Raises UnexpectedOutput."""
-    from nasclustergui.core.yaml_lines import YamlLines
+    from nasclustergui.core.yaml_lines import YamlDocument
 
     message = _("The etcd configuration file {path} cannot be parsed.").format(path=path)
     if len(text.encode("utf-8", "surrogateescape")) > MAX_CONFIG_BYTES:
-        raise UnexpectedOutput(message, hint=_("It is larger than 1 MiB."))
+        raise UnexpectedOutput(message, hint=_("The file is larger than 1 MiB."))
     try:
-        document = YamlLines(text).data
+        document = YamlDocument(text).data
     except InvalidInput as error:
         raise UnexpectedOutput(message, hint=str(error)) from error
     if not isinstance(document, dict):
@@ -183,7 +188,9 @@ def _list_members(
             f"--{flag}={process_file_path(pid, options[name])}" for flag, name in files.items() if options.get(name)
         ]
     try:
-        result = node.run(Command((*argv, "member", "list"), timeout=10.0, recorded=False, only_reads=True), job)
+        result = node.run(
+            Command((*argv, "member", "list"), timeout=10.0, include_in_recording=False, read_only=True), job
+        )
         members = json.loads(result.stdout)["members"]
         return [([*map(str, member["peerURLs"])], [*map(str, member.get("clientURLs", ()))]) for member in members]
     except (NodeError, KeyError, TypeError, ValueError, AttributeError):
@@ -205,7 +212,7 @@ def _reachable_url(advertised: Iterable[str], options: Mapping[str, str] | None 
     return ""
 
 
-def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detection]) -> ProfileOffer:
+def extend_profile(inventory: DaemonInventory, detections: Mapping[str, ServiceDetection]) -> ProfileProposal:
     """Add the endpoints of one etcd cluster: the one that is already in the profile, or else the largest."""
     profile = inventory.profile
     known = profile.etcd.endpoints
@@ -213,7 +220,7 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detectio
     if known:
         clusters = [cluster for cluster in clusters if not set(known).isdisjoint(_setting_values(cluster, "endpoints"))]
     if not clusters:
-        return ProfileOffer(profile)
+        return ProfileProposal(profile)
     cluster = max(clusters, key=lambda candidate: len(_setting_values(candidate, "endpoints")))
     new = [url for url in _setting_values(cluster, "endpoints") if url not in known]
     extended = replace(profile, etcd=replace(profile.etcd, endpoints=(*known, *new)))
@@ -225,12 +232,12 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detectio
             )
         )
     additions = (_("etcd endpoints: {endpoints}").format(endpoints=", ".join(new)),) if new else ()
-    return ProfileOffer(extended, additions, tuple(notes))
+    return ProfileProposal(extended, additions, tuple(notes))
 
 
-def _group_into_clusters(detections: Mapping[str, Detection]) -> list[dict[str, Detection]]:
+def _group_into_clusters(detections: Mapping[str, ServiceDetection]) -> list[dict[str, ServiceDetection]]:
     """Group the nodes into clusters by the peer URLs that their etcd processes have in common."""
-    clusters: list[dict[str, Detection]] = []
+    clusters: list[dict[str, ServiceDetection]] = []
     for node, detection in detections.items():
         peer_urls = set(_split(detection.settings.get("peer_urls", "")))
         related = [cluster for cluster in clusters if not peer_urls.isdisjoint(_setting_values(cluster, "peer_urls"))]
@@ -244,7 +251,7 @@ def _group_into_clusters(detections: Mapping[str, Detection]) -> list[dict[str, 
     return clusters
 
 
-def _connection_notes(profile: Profile, cluster: Mapping[str, Detection]) -> Iterator[str]:
+def _connection_notes(profile: Profile, cluster: Mapping[str, ServiceDetection]) -> Iterator[str]:
     """List the TLS files that this workstation needs. They are never copied: a node's private key stays on
     the node.
     """
@@ -268,7 +275,7 @@ def _connection_notes(profile: Profile, cluster: Mapping[str, Detection]) -> Ite
         yield _("etcd requires a client certificate. Specify one signed by its CA, and the matching key.")
 
 
-def _setting_values(cluster: Mapping[str, Detection], setting: str) -> list[str]:
+def _setting_values(cluster: Mapping[str, ServiceDetection], setting: str) -> list[str]:
     lists = (_split(detection.settings.get(setting, "")) for detection in cluster.values())
     return sorted({value for values in lists for value in values})
 
@@ -292,4 +299,4 @@ def _parse_url(url: str) -> SplitResult | None:
 def _hosts(urls: Iterable[str]) -> tuple[str, ...]:
     """Return the hosts of the URLs, except for loopback and wildcard addresses."""
     hosts = (parsed.hostname or "" for parsed in map(_parse_url, urls) if parsed is not None)
-    return tuple(dict.fromkeys(host for host in hosts if is_host(host) and not is_local(host)))
+    return tuple(dict.fromkeys(host for host in hosts if is_host(host) and not is_loopback_or_wildcard(host)))

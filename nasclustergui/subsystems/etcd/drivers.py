@@ -1,9 +1,9 @@
 """The lookup tables of the functions that carry out etcd's plan steps.
 
 Each listed module may define these tables, which `DRIVERS` merges:
-    CHECKS: Preconditions that are tested just before a step runs.
-    RUNS: Functions that perform a step's command.
-    FOLLOWS: Functions that wait for the work that the command has started.
+    PRECONDITIONS: Preconditions that are tested just before a step runs.
+    COMMAND_RUNNERS: Functions that perform a step's command.
+    TASK_WAITERS: Functions that wait for the work that the command has started.
     VERIFIERS: Functions that read back the step's effect afterwards.
 """
 

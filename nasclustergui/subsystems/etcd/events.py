@@ -39,7 +39,7 @@ def _leader_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
 
 
 def _member_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
-    if old.members_hidden or new.members_hidden:
+    if old.members_require_root or new.members_require_root:
         return
     before = {member.id: member for member in old.members}
     after = {member.id: member for member in new.members}
@@ -61,7 +61,7 @@ def _alarm_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
     for alarm in new.alarms:
         if alarm not in old.alarms:
             yield Severity.CRITICAL, alarm_title(alarm), "", alarm.member
-    if new.alarms_hidden or not any(member.healthy for member in new.members):
+    if new.alarms_require_root or not any(member.healthy for member in new.members):
         return  # no information does not mean that the alarms are cleared
     for alarm in old.alarms:
         if alarm not in new.alarms:

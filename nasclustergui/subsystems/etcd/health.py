@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.keyvalue.nodes.health import node_problems
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, root_login_hint
 
 if TYPE_CHECKING:  # imports a library that is not needed at startup
     from nasclustergui.local.certificates import Certificate
@@ -34,28 +34,28 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
 
 
 def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:
-    offline = [member for member in state.members if not member.healthy and not member.learner]
+    offline = [member for member in state.members if not member.healthy and not member.is_learner]
     start_advice = tuple(_start_advice(member, offline_nodes) for member in offline)
     member_nodes = tuple(member.node or member.label for member in offline)
-    if (state.members or state.members_hidden) and not state.has_leader:
+    if (state.members or state.members_require_root) and not state.has_leader:
         text = _(
             "The configuration cannot be changed and heartbeats are unavailable. "
             "Files on the volumes remain accessible."
         )
         if state.members:
-            needed = ngettext("{n} is required.", "{n} are required.", state.quorum.majority)
+            needed = ngettext("{n} is required for quorum.", "{n} are required for quorum.", state.quorum.majority)
             needed = needed.format(n=state.quorum.majority)
             text = f"{text} {online_count_text(state)}; {needed}"
         network = _("Check the network between the etcd members: they are online but cannot reach each other.")
         action = _open_members_action(next((member.label for member in state.members if member.healthy), ""))
         subject = offline[0].label if offline else "etcd"
-        todo = start_advice or (network,)
+        advice = start_advice or (network,)
         yield Problem(
             key="etcd/leader",
             severity=Severity.CRITICAL,
             title=_("etcd has no leader"),
             text=text,
-            todo=todo,
+            advice=advice,
             action=action,
             subject=subject,
             caused_by_nodes=member_nodes,
@@ -72,7 +72,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             severity=Severity.WARN,
             title=title,
             text=text,
-            todo=(*start_advice, *recover_advice),
+            advice=(*start_advice, *recover_advice),
             action=_open_members_action(first),
             subject=first,
             caused_by_nodes=member_nodes,
@@ -111,8 +111,8 @@ def _tolerance_text(state: EtcdState) -> str:
 
 def _alarm_problems(state: EtcdState) -> Iterator[Problem]:
     yield from map(_alarm_problem, state.alarms)
-    if state.alarms_hidden:
-        title = _("Only root may see etcd alarms")
+    if state.alarms_require_root:
+        title = _("Only etcd's root user may see alarms")
         text = _("A full or inconsistent database would not be reported here.")
         log_in = Action("config.access", "sign-in", _("Log in…"))
         yield Problem(
@@ -120,7 +120,7 @@ def _alarm_problems(state: EtcdState) -> Iterator[Problem]:
             severity=Severity.INFO,
             title=title,
             text=text,
-            todo=(login_hint(),),
+            advice=(root_login_hint(),),
             action=log_in,
             subject="etcd",
         )
@@ -129,7 +129,7 @@ def _alarm_problems(state: EtcdState) -> Iterator[Problem]:
 def _alarm_problem(alarm: MemberAlarm) -> Problem:
     severity = Severity.CRITICAL
     member = alarm.member
-    todo: tuple[str, ...] = ()
+    advice: tuple[str, ...] = ()
     if alarm.kind == "NOSPACE":
         title = _("The etcd database on {member} is full").format(member=member)
         text = _(
@@ -137,11 +137,11 @@ def _alarm_problem(alarm: MemberAlarm) -> Problem:
         )
         defragment = _("Defragment the members one at a time.")
         disarm = join_sentences(_("Disarm the alarm."), _("“nasclustergui etcd recover nospace” runs all three steps."))
-        todo = (_("Compact the history."), defragment, disarm)
+        advice = (_("Compact the history."), defragment, disarm)
     elif alarm.kind == "CORRUPT":
         title = _("The etcd data on {member} is inconsistent with the other members").format(member=member)
         text = _("etcd rejects writes. This member may return incorrect data.")
-        todo = (
+        advice = (
             _("Save a snapshot of another member."),
             _("Remove this member and add it again with an empty database."),
         )
@@ -154,7 +154,7 @@ def _alarm_problem(alarm: MemberAlarm) -> Problem:
         severity=severity,
         title=title,
         text=text,
-        todo=todo,
+        advice=advice,
         action=_open_members_action(member),
         subject=member,
     )
@@ -167,17 +167,17 @@ def alarm_title(alarm: MemberAlarm) -> str:
 def _learner_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:
     text = _("A learner does not vote, so quorum is not affected.")
     for member in state.members:
-        if member.learner and not member.healthy:
+        if member.is_learner and not member.healthy:
             title = _("etcd learner {member} is offline")
             key = f"etcd/learner/{member.label}"
             title = title.format(member=member.label)
-            todo = (_start_advice(member, offline_nodes),)
+            advice = (_start_advice(member, offline_nodes),)
             yield Problem(
                 key=key,
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=todo,
+                advice=advice,
                 action=_open_members_action(member.label),
                 subject=member.label,
                 caused_by_nodes=(member.node or member.label,),
@@ -193,13 +193,13 @@ def _version_problems(state: EtcdState) -> Iterator[Problem]:
     for version in versions:
         if version in UNSAFE_VERSIONS:
             title = _("etcd {version} can lose writes if it is killed").format(version=version)
-            todo = (_("Upgrade to 3.5.3 or newer, one member at a time."),)
+            advice = (_("Upgrade to 3.5.3 or newer, one member at a time."),)
             yield Problem(
                 key=f"etcd/unsafe/{version}",
                 severity=Severity.WARN,
                 title=title,
                 text=data_loss_text,
-                todo=todo,
+                advice=advice,
                 action=_open_members_action(),
                 subject="etcd",
             )
@@ -213,7 +213,7 @@ def _version_problems(state: EtcdState) -> Iterator[Problem]:
             severity=Severity.INFO,
             title=title,
             text=text,
-            todo=(),
+            advice=(),
             action=_open_members_action(),
             subject="etcd",
         )
@@ -221,13 +221,13 @@ def _version_problems(state: EtcdState) -> Iterator[Problem]:
 
 def _certificate_problems(state: EtcdState) -> Iterator[Problem]:
     """Report certificates that have expired or expire within two weeks."""
-    text = _("Once it has expired, clients, nodes and members that verify it can no longer connect.")
-    todo = (
+    text = _("Once the certificate has expired, clients, nodes and members that verify it can no longer connect.")
+    advice = (
         _("Renew it in the list of certificates, or with “nasclustergui certificates renew”."),
         _("If its CA is managed elsewhere, replace it with a new certificate from that CA."),
     )
     action = Action("config.access", "certificates", _("Open certificates"))
-    for owner, expires_at in state.certificates:
+    for owner, expires_at in state.certificate_expiries:
         seconds_left = expires_at - state.read_at
         if seconds_left <= EXPIRY_CRITICAL_DAYS * SECONDS_PER_DAY:
             severity = Severity.CRITICAL if seconds_left <= 0 else Severity.WARN
@@ -236,7 +236,7 @@ def _certificate_problems(state: EtcdState) -> Iterator[Problem]:
                 severity=severity,
                 title=_expiry_title(owner, seconds_left),
                 text=text,
-                todo=todo,
+                advice=advice,
                 action=action,
                 subject=owner,
             )

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import PlanOutdated, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.keyspace import ALL_KEYS, KeyRange, ReadableRanges, merge_ranges, prefix_range
-from nasclustergui.keyvalue.location import IN_ETCD
+from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.remote.etcd import users
 from nasclustergui.remote.etcd.client import EtcdClient, read_page, watch_range
 from nasclustergui.remote.keyvalue.store import Watch
@@ -20,7 +20,7 @@ class EtcdKeySpace:
     """Implements `KeySpace`."""
 
     client: EtcdClient
-    location = IN_ETCD
+    location = ETCD_LOCATION
 
     def readable_ranges(self, job: Job, prefix: bytes = b"") -> ReadableRanges:
         readable = self._granted_ranges(job)
@@ -49,7 +49,7 @@ class EtcdKeySpace:
         return watch_range(self.client, span.start, span.end, on_events, on_state, start_revision)
 
     def require_readable(self, prefix: bytes, job: Job) -> None:
-        self.client.count(prefix, job=job)
+        self.client.count_and_revision(prefix, job=job)
 
     def read_prefix(self, prefix: bytes, job: Job, revision: int = 0) -> Listing:
         try:

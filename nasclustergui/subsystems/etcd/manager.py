@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords
 from nasclustergui.keyvalue.nodes.read import refresh_records
@@ -29,12 +29,12 @@ from nasclustergui.subsystems.etcd.commands.postconditions import lookup_by_subc
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
 from nasclustergui.subsystems.etcd.members import read as member_queries
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
-from nasclustergui.subsystems.etcd.store import CommandHandler, Store
+from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdStore
 
 _ALARM_PATTERN = re.compile(r"memberID:\s*(?P<member>\d+)\s+alarm:\s*(?P<kind>\w+)")  # the spacing varies
 _NO_LEADER = "no leader"
 # copied from each member's status; "seconds" is the response time
-_STATUS_FIELDS = ("version", "db_size", "db_in_use", "raft_term", "raft_index", "seconds")
+_STATUS_FIELDS = ("version", "db_size", "raft_term", "raft_index", "response_seconds")
 
 
 class EtcdManager:
@@ -47,22 +47,22 @@ class EtcdManager:
         client: EtcdClient,
         node_names_by_host: Mapping[str, str],
         nodes: Nodes,
-        login: SecondaryLogin | None = None,
-        certificates: Callable[[], tuple[tuple[str, float], ...]] = tuple,
+        admin_login: SecondaryLogin | None = None,
+        get_certificate_expiries: Callable[[], tuple[tuple[str, float], ...]] = tuple,
         holds_cluster_keys: Callable[[], bool] = lambda: True,
     ) -> None:
         """Create the manager.
 
         Args:
             node_names_by_host: Maps each address or host name in the profile to its node name.
-            certificates: Returns the known expiry times without blocking (see `CertificateExpiryCache`).
+            get_certificate_expiries: Returns the known expiry times without blocking (see `CertificateExpiryCache`).
             holds_cluster_keys: Returns False if Consul has replaced etcd, whose records about nodes are then obsolete.
         """
         self._client = client
-        self.store = Store(client, nodes, lambda job: self.read(job), admin_login=login or SecondaryLogin())
+        self.store = EtcdStore(client, nodes, lambda job: self.read(job), admin_login=admin_login or SecondaryLogin())
         self._node_names = {host.lower(): name for host, name in node_names_by_host.items()}
         self._expected_nodes = tuple(dict.fromkeys(node_names_by_host.values()))
-        self._certificates = certificates
+        self._certificates = get_certificate_expiries
         self._alarm_cache = member_queries.AlarmCache()
         self._holds_cluster_keys = holds_cluster_keys
         self._records = NodeRecords(StoreKind.ETCD, expected_nodes=self._expected_nodes)
@@ -87,10 +87,10 @@ class EtcdManager:
         self._records = records
         if not self._holds_cluster_keys():
             stray = tuple(name for name in self._expected_nodes if name in records.registered_nodes)
-            records = NodeRecords(StoreKind.ETCD, stray_heartbeats=stray, login_refused=records.login_refused)
+            records = NodeRecords(StoreKind.ETCD, nodes_on_old_store=stray, login_refused=records.login_refused)
         hidden_leader = status_hidden and not leader_id and not (error is not None and _NO_LEADER in error.details)
         listed_alarms = (
-            self._alarm_cache.current(self.store, job) if status_hidden and (leader_id or hidden_leader) else ()
+            self._alarm_cache.read_cached(self.store, job) if status_hidden and (leader_id or hidden_leader) else ()
         )
         alarms = _merge_alarms(statuses, listed_alarms, {member.id: member.label for member in members})
         return EtcdState(
@@ -105,11 +105,11 @@ class EtcdManager:
             last_roles=records.last_roles,
             drains=records.drains,
             pending_maintenance=records.pending_maintenance,
-            certificates=self._certificates(),
-            members_hidden=infos is None,
-            alarms_hidden=status_hidden and self._alarm_cache.hidden,
+            certificate_expiries=self._certificates(),
+            members_require_root=infos is None,
+            alarms_require_root=status_hidden and self._alarm_cache.requires_root,
             leader_requires_root=hidden_leader,
-            stray_heartbeats=records.stray_heartbeats,
+            stray_heartbeats=records.nodes_on_old_store,
         )
 
     def watch(self, on_change: Callable[[], None]) -> KeyWatch:
@@ -127,10 +127,10 @@ class EtcdManager:
 
     # ---- Plan steps (the `Driver` protocol)
 
-    def check(self, step: Step, job: Job) -> None:
-        """Raise PlanOutdated if one of the preconditions in `step.check` no longer holds."""
-        for name in step.check.split():
-            if reason := DRIVERS.checks[name](self.store, step, job):
+    def check_precondition(self, step: Step, job: Job) -> None:
+        """Raise PlanOutdated if one of the preconditions in `step.precondition` no longer holds."""
+        for name in step.precondition.split():
+            if reason := DRIVERS.preconditions[name](self.store, step, job):
                 raise PlanOutdated(reason, hint=_("Check the current state and create the plan again."))
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -144,13 +144,13 @@ class EtcdManager:
         try:
             return run(self.store, command, job)
         except StoreError as error:
-            if error.ambiguous:
+            if error.outcome_unknown:
                 raise OutcomeUnknown(str(error), hint=error.hint, details=error.details) from error
             raise
 
-    def follow(self, step: Step, job: Job) -> None:
-        """Wait for the operation named by `step.follow` to finish. Raises NasError if it fails."""
-        DRIVERS.follows[step.follow](self.store, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        """Wait for the operation named by `step.background_task` to finish. Raises NasError if it fails."""
+        DRIVERS.task_waiters[step.background_task](self.store, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Check a postcondition of the step. Return the difference, or "" if it holds."""
@@ -188,15 +188,15 @@ class EtcdManager:
             peer_urls=info.peer_urls,
             healthy=online,
             error=error,
-            leader=info.id == leader_id,
-            learner=info.learner,
+            is_leader=info.id == leader_id,
+            is_learner=info.learner,
             endpoint=status.endpoint if status else "",
         )
         if status is None or not online:
             return member
         if status.denied_reason:
-            return replace(member, hidden=True, seconds=status.seconds)
-        values = {name: getattr(status, name) for name in _STATUS_FIELDS}
+            return replace(member, status_requires_root=True, response_seconds=status.response_seconds)
+        values = {name: getattr(status, name) for name in _STATUS_FIELDS} | {"db_size_in_use": status.db_in_use}
         return replace(member, **values, revision=status.revision or None)
 
     def _node_name(self, info: MemberInfo, status: MemberStatus | None) -> str:
@@ -208,7 +208,7 @@ class EtcdManager:
 
 def _find_handler(command: Command) -> CommandHandler:
     """Return the handler whose subcommand is the longest match for the `etcdctl` command."""
-    handler: CommandHandler | None = lookup_by_subcommand(DRIVERS.runs, command)
+    handler: CommandHandler | None = lookup_by_subcommand(DRIVERS.command_runners, command)
     if handler is None:
         raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     return handler
@@ -217,7 +217,7 @@ def _find_handler(command: Command) -> CommandHandler:
 def _host_and_port(url: str) -> str:
     """Normalize a URL to "host:port" for comparison. Return "" if it is invalid."""
     try:
-        return parse_endpoint(url).target
+        return parse_endpoint(url).host_port
     except InvalidInput:
         return ""
 
@@ -244,7 +244,7 @@ def _merge_alarms(
     return tuple(sorted(named, key=lambda alarm: (alarm.kind, alarm.member)))
 
 
-def readers(store: Callable[[], Store]) -> Mapping[type, Reader]:
+def plan_input_readers(store: Callable[[], EtcdStore]) -> Mapping[type, PlanInputReader]:
     """Return the functions that re-read a plan's inputs, by input type, so that it can be rebuilt before it runs.
 
     They run in worker threads, and `store` may raise StoreError. Plans on keys need no reader: their transactions
@@ -252,10 +252,10 @@ def readers(store: Callable[[], Store]) -> Mapping[type, Reader]:
     """
 
     def state(_old: EtcdState, replanner: Replanner) -> EtcdState:
-        return replanner.read_once(EtcdState, lambda job: store().read(job))
+        return replanner.read_once(EtcdState, lambda job: store().read_state(job))
 
     def member(old: Member, replanner: Replanner) -> Member:
-        members = replanner.read_once(EtcdState, lambda job: store().read(job)).members
+        members = replanner.read_once(EtcdState, lambda job: store().read_state(job)).members
         current = next((member for member in members if member.id == old.id), None)
         if current is None:
             raise InvalidInput(_("{member} is no longer an etcd member.").format(member=old.label))

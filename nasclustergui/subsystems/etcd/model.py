@@ -9,9 +9,16 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
-from nasclustergui.keyvalue.nodes.model import Drain, NodeRecords, Registration
+from nasclustergui.keyvalue.nodes.model import DrainMarker, NodeRecords, Registration
 
 
+@stored_as(
+    db_size_in_use="db_in_use",
+    is_learner="learner",
+    is_leader="leader",
+    status_requires_root="hidden",
+    response_seconds="seconds",
+)
 @dataclass(frozen=True)
 class Member:
     """A member of the etcd cluster. Values that the member did not report are None or ""."""
@@ -23,17 +30,17 @@ class Member:
     peer_urls: tuple[str, ...] = ()
     healthy: bool = False  # it replied to a status request, even if only with "permission denied"
     error: str = ""  # short reason why it is not healthy
-    leader: bool = False
-    learner: bool = False  # a non-voting member
+    is_leader: bool = False
+    is_learner: bool = False  # a non-voting member
     version: str = ""
     db_size: int | None = None  # bytes
     raft_term: int | None = None
     raft_index: int | None = None
     endpoint: str = ""  # the client URL that was queried, "" if there is none
-    db_in_use: int | None = None  # the part of db_size that is in use
+    db_size_in_use: int | None = None  # the part of db_size that is in use
     revision: int | None = None  # its current store revision
-    seconds: float | None = None  # response time of the status request
-    hidden: bool = False  # only etcd's root user may see its status; `leader` is then unknown
+    response_seconds: float | None = None  # response time of the status request
+    status_requires_root: bool = False  # only etcd's root user may see its status; `is_leader` is then unknown
 
     @property
     def label(self) -> str:
@@ -66,7 +73,7 @@ class QuorumCounts:
         return self.voters // 2 + 1
 
     @property
-    def tolerance(self) -> int:
+    def failure_tolerance(self) -> int:
         """The number of voting members that may fail, starting with all of them online."""
         return max(0, self.voters - self.majority)
 
@@ -81,23 +88,23 @@ class QuorumCounts:
         return self.voters > 0 and self.spare_voters >= 0
 
     def without_member(self, member: Member) -> QuorumCounts:
-        if member.learner:
+        if member.is_learner:
             return replace(self, learners=max(0, self.learners - 1))
         return replace(self, voters=self.voters - 1, online_voters=self.online_voters - int(member.healthy))
 
     def describe_tolerance(self) -> str:
         """Describe the fault tolerance, for example "3 voting members tolerate 1 failure"."""
         voters = ngettext("{n} voting member", "{n} voting members", self.voters).format(n=self.voters)
-        if not self.tolerance:
+        if not self.failure_tolerance:
             text = ngettext("{voters} tolerates no failure", "{voters} tolerate no failure", self.voters)
             return text.format(voters=voters)
-        losses = ngettext("{n} failure", "{n} failures", self.tolerance).format(n=self.tolerance)
+        losses = ngettext("{n} failure", "{n} failures", self.failure_tolerance).format(n=self.failure_tolerance)
         return _("{voters} tolerate {failures}").format(voters=voters, failures=losses)
 
 
 def count_quorum(members: Iterable[Member]) -> QuorumCounts:
     all_members = tuple(members)
-    voters = [member for member in all_members if not member.learner]
+    voters = [member for member in all_members if not member.is_learner]
     return QuorumCounts(len(voters), sum(voter.healthy for voter in voters), len(all_members) - len(voters))
 
 
@@ -109,12 +116,19 @@ class MemberAlarm:
     member: str
 
 
-@stored_as(expected_nodes="expected", pending_maintenance="maintained", leader_requires_root="hidden_leader")
+@stored_as(
+    alarms_require_root="alarms_hidden",
+    members_require_root="members_hidden",
+    certificate_expiries="certificates",
+    expected_nodes="expected",
+    pending_maintenance="maintained",
+    leader_requires_root="hidden_leader",
+)
 @dataclass(frozen=True)
 class EtcdState:
     """The state of etcd at one point in time."""
 
-    members: tuple[Member, ...] = ()  # empty if only root may list them, see `members_hidden`
+    members: tuple[Member, ...] = ()  # empty if only root may list them, see `members_require_root`
     # nodes with a live lease, sorted by name; also empty if they could not be read
     registrations: tuple[Registration, ...] = field(default=())
     alarms: tuple[MemberAlarm, ...] = ()  # alarms reported by the members that are online
@@ -125,19 +139,21 @@ class EtcdState:
     login_refused: bool = False  # etcd rejected the user or password for reading them
     # node → last registered role, kept when it can't be read or the lease has expired
     last_roles: Mapping[str, str] = field(default_factory=dict)
-    drains: Mapping[str, Drain] = field(default_factory=dict)  # by node, as last read
-    pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)  # by node; same format as a drain marker
+    drains: Mapping[str, DrainMarker] = field(default_factory=dict)  # by node, as last read
+    pending_maintenance: Mapping[str, DrainMarker] = field(
+        default_factory=dict
+    )  # by node; same format as a drain marker
     # (endpoint or file, expiry of its certificate as Unix time), checked once an hour
-    certificates: tuple[tuple[str, float], ...] = ()
-    members_hidden: bool = False  # only root may list the members
-    alarms_hidden: bool = False  # only root may list the alarms
+    certificate_expiries: tuple[tuple[str, float], ...] = ()
+    members_require_root: bool = False  # only root may list the members
+    alarms_require_root: bool = False  # only root may list the alarms
     leader_requires_root: bool = False  # there is a leader, but only root may see which member it is
     stray_heartbeats: tuple[str, ...] = ()  # nodes that still register in etcd although Consul has replaced it
 
     @property
     def leader(self) -> Member | None:
         """The leader, or None if there is none or only root may see it. Use `has_leader` to distinguish the two."""
-        return next((member for member in self.members if member.leader), None)
+        return next((member for member in self.members if member.is_leader), None)
 
     @property
     def has_leader(self) -> bool:
@@ -149,9 +165,9 @@ class EtcdState:
         member = next((member for member in self.members if member.node == node), None)
         if member is None:
             return ""
-        if member.leader:
+        if member.is_leader:
             return "leader"
-        return "learner" if member.learner else "member"
+        return "learner" if member.is_learner else "member"
 
     @property
     def quorum(self) -> QuorumCounts:
@@ -170,34 +186,34 @@ class EtcdState:
             last_roles=self.last_roles,
             drains=self.drains,
             pending_maintenance=self.pending_maintenance,
-            stray_heartbeats=self.stray_heartbeats,
+            nodes_on_old_store=self.stray_heartbeats,
         )
 
 
 # ---- Information that only etcd's root role may see (depends on the etcd release: docs/design/etcd.md#releases)
 
 
-def hidden_info_text(state: EtcdState) -> str:
+def root_only_info_text(state: EtcdState) -> str:
     """Describe what the current user may not see, or return "" if nothing is hidden."""
-    if state.members_hidden:
-        return _("Only root may see the etcd members, the leader and the database sizes.")
-    if any(member.hidden for member in state.members):
-        return _("Only root may see the leader and the database sizes.")
+    if state.members_require_root:
+        return _("Only etcd's root user may see the members, the leader and the database sizes.")
+    if any(member.status_requires_root for member in state.members):
+        return _("Only etcd's root user may see the leader and the database sizes.")
     return ""
 
 
-def login_hint() -> str:
+def root_login_hint() -> str:
     return _("Log in as root under etcd, Access (on the command line: --as root).")
 
 
 def root_required_error(message: str) -> StoreError:
-    return StoreError(message, hint=login_hint(), permission_denied=True, request_rejected=True)
+    return StoreError(message, hint=root_login_hint(), permission_denied=True, request_rejected=True)
 
 
 def require_visible_alarms(state: EtcdState) -> tuple[MemberAlarm, ...]:
     """Return the alarms. Raises StoreError if it is unknown whether there are any."""
-    if state.alarms_hidden and not state.alarms:
-        raise root_required_error(_("Only root may see etcd alarms") + ".")
+    if state.alarms_require_root and not state.alarms:
+        raise root_required_error(_("Only etcd's root user may see alarms") + ".")
     return state.alarms
 
 
@@ -206,7 +222,7 @@ def unknown_leader_reason(state: EtcdState) -> str:
     if state.leader is not None:
         return ""
     if state.has_leader:
-        return f"{hidden_info_text(state)} {login_hint()}"
+        return f"{root_only_info_text(state)} {root_login_hint()}"
     return _("etcd currently has no leader.")
 
 

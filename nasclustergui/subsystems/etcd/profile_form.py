@@ -11,7 +11,7 @@ from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.remote.ssh.route import SshConfig
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import LinesField, PathField
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, button, col
 
@@ -39,14 +39,14 @@ def _resolve_host(config: SshConfig, node: NodeProfile) -> str:
         return node.host
 
 
-class EtcdForm(ProfilePart):
+class EtcdForm(ProfileFormSection):
     """The form for etcd's endpoints, TLS files and user."""
 
     def __init__(self) -> None:
         super().__init__()
         self.user = QLineEdit()
         self.fill_button = button(
-            _("Fill from nodes"), "quiet", "combine", small=True, on_click=self.fill_requested.emit
+            _("Fill from nodes"), "quiet", "combine", small=True, on_click=self.autofill_requested.emit
         )
         hint = _("One per line. Leave empty to use the application without etcd.")
         self.endpoints = LinesField(_("Endpoints"), 3, self.fill_button, hint)
@@ -61,13 +61,13 @@ class EtcdForm(ProfilePart):
             "etcd.user": Field(_("etcd user"), self.user, _("Required only if etcd authentication is enabled.")),
         }
         self.setLayout(col(Label(_("etcd"), "heading"), *self.fields.values(), FLEXIBLE_SPACE, gap=12))
-        self.endpoints.lines.textChanged.connect(self.edited)
+        self.endpoints.lines_edit.textChanged.connect(self.edited)
         for edit in (self.ca.edit, self.cert.edit, self.key.edit, self.user):
             edit.textChanged.connect(self.edited)
 
     def set_profile(self, profile: Profile) -> None:
         etcd = profile.etcd
-        self.endpoints.lines.set_lines(etcd.endpoints)
+        self.endpoints.lines_edit.set_lines(etcd.endpoints)
         for field, text in ((self.ca, etcd.ca), (self.cert, etcd.cert), (self.key, etcd.key)):
             field.edit.setText(text)
         self.user.setText(etcd.user)
@@ -75,16 +75,16 @@ class EtcdForm(ProfilePart):
     def apply_to(self, profile: Profile) -> Profile:
         ca, cert, key = (field.edit.text().strip() for field in (self.ca, self.cert, self.key))
         etcd = EtcdProfile(
-            endpoints=self.endpoints.lines.lines(), ca=ca, cert=cert, key=key, user=self.user.text().strip()
+            endpoints=self.endpoints.lines_edit.lines(), ca=ca, cert=cert, key=key, user=self.user.text().strip()
         )
         return replace(profile, etcd=etcd)
 
-    def look_up(self, profile: Profile) -> tuple[str, ...]:
-        """Return the endpoints for "Fill from nodes", which are then passed to `fill`. May block."""
+    def read_autofill_values(self, profile: Profile) -> tuple[str, ...]:
+        """Return the endpoints for "Fill from nodes", which are then passed to `apply_autofill_values`. May block."""
         return default_endpoints(profile)
 
-    def fill(self, discovered: Iterable[str]) -> None:
-        self.endpoints.lines.set_lines(discovered)
+    def apply_autofill_values(self, discovered: Iterable[str]) -> None:
+        self.endpoints.lines_edit.set_lines(discovered)
 
 
 PART = EtcdForm  # the profile editor finds a subsystem's form under this name

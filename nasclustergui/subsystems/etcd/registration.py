@@ -22,7 +22,7 @@ from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
-from nasclustergui.subsystems.etcd.store import Store, etcd_step
+from nasclustergui.subsystems.etcd.store import EtcdStore, etcd_step
 
 UsersAndRoles = tuple[frozenset[str], frozenset[str]]
 
@@ -31,10 +31,10 @@ def heartbeat_user(node: str) -> str:
     return f"{HEARTBEAT_ROLE}-{node}"
 
 
-def read_users_and_roles(store: Store, job: Job) -> UsersAndRoles | None:
+def read_users_and_roles(store: EtcdStore, job: Job) -> UsersAndRoles | None:
     """Return the existing users and roles, or None if the current login may not list, and hence not create, them."""
     try:
-        return etcd_users.user_names(store.admin(), job), etcd_users.role_names(store.admin(), job)
+        return etcd_users.user_names(store.admin_client(), job), etcd_users.role_names(store.admin_client(), job)
     except StoreError:
         return None
 
@@ -56,7 +56,7 @@ def create_user_steps(node: str, password: Secret, existing: UsersAndRoles) -> t
     steps.append(etcd_step(title, commands.role_grant_prefix(HEARTBEAT_ROLE, NODES_PREFIX), _("The role is kept")))
     if user in users:
         title = _("Set a new password for etcd user {user}").format(user=user)
-        steps.append(etcd_step(title, commands.user_password(user, password), _("The new password is kept")))
+        steps.append(etcd_step(title, commands.user_change_password(user, password), _("The new password is kept")))
     else:
         undo = commands.user_delete(user)
         title = _("Create etcd user {user}").format(user=user)
@@ -78,7 +78,9 @@ def read_past_events(client: EtcdClient, node: str, job: Job) -> tuple[Event, ..
     """Return the node's recent registration events, oldest first. Raises StoreError or Cancelled."""
     key = f"{NODES_PREFIX}{node}/role"  # written on registration and deleted when the lease expires
     current = client.get(key, job=job)
-    replay = client.replay(key, until=current.mod_revision if current else 0, newest=MAX_PAST_EVENTS, job=job)
+    replay = client.key_history(
+        key, until_revision=current.mod_revision if current else 0, max_events=MAX_PAST_EVENTS, job=job
+    )
     return tuple(_events(client, node, replay.events, job))
 
 
@@ -117,8 +119,8 @@ def _last_heartbeat_at(client: EtcdClient, node: str, revision: int, job: Job) -
         raise
 
 
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS = {
     "node_registered": lambda store, step, job: wait_registered(store.client, store.nodes, step, job),
     "node_unregistered": lambda store, step, job: wait_unregistered(store.client, step, job),
 }

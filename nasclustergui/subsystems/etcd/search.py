@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.keyvalue.keys.search import key_source
-from nasclustergui.keyvalue.location import IN_ETCD
+from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.subsystems.etcd.model import EtcdState, unknown_leader_reason
 from nasclustergui.subsystems.etcd.sections import tab_titles
 
@@ -28,7 +28,7 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
         (_("Certificates"), "config.access:certificates", "certificates tls"),
     ]
     for title, command, keywords in tabs:
-        yield SearchItem(title, command, SearchKind.PAGE, "key-round", subject="etcd", keywords=keywords)
+        yield SearchItem(title, command, SearchKind.PAGE, "key-round", parent_name="etcd", keywords=keywords)
     for member in state.members:
         command = f"config.members:{member.id:x}"
         yield SearchItem(member.label, command, icon="crown", category=_("etcd member"), keywords="etcd member")
@@ -43,10 +43,10 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
     ):
         yield SearchItem(
             title=title,
-            command=command,
+            action_id=command,
             kind=SearchKind.ACTION,
             icon=icon,
-            subject="etcd",
+            parent_name="etcd",
             keywords=keywords,
             unavailable_reason=unavailable_reason,
         )
@@ -54,4 +54,4 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
 
 def search_sources(state: EtcdState, manager: EtcdService) -> Iterator[SearchSource]:
     """Yield the source of the key names, which are not part of the state and must be loaded separately."""
-    yield key_source(IN_ETCD, manager.store, open_action="etcd.open")
+    yield key_source(ETCD_LOCATION, manager.store, open_action="etcd.open")

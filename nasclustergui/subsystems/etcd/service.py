@@ -17,13 +17,13 @@ from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.events import Event
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import EtcdProfile, Profile
-from nasclustergui.core.recipe import Reader
-from nasclustergui.core.store_kind import StoreKind, cluster_store
-from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
+from nasclustergui.core.recipe import PlanInputReader
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
+from nasclustergui.keyvalue.cluster_lock.guard import StoreLockGuard
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -32,9 +32,9 @@ if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.etcd.users import SecondaryLogin
     from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
-    from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
+    from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
     from nasclustergui.subsystems.etcd.manager import EtcdManager
-    from nasclustergui.subsystems.etcd.store import Store
+    from nasclustergui.subsystems.etcd.store import EtcdStore
 
 _SHOW_LOCK_ACTION = "config.coordination:operation"  # "config" is the etcd page, and "operation" the cluster lock.
 
@@ -54,7 +54,9 @@ class EtcdService(Manager[EtcdState]):
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
-        self.guard = StoreGuard(StoreKind.ETCD, self.etcd_client, user=cluster.user, show_lock_action=_SHOW_LOCK_ACTION)
+        self.guard = StoreLockGuard(
+            StoreKind.ETCD, self.etcd_client, user=cluster.user, show_lock_action=_SHOW_LOCK_ACTION
+        )
         self._has_password = False
         self._login_refused = False
         self._needs_reconnect = False
@@ -80,23 +82,23 @@ class EtcdService(Manager[EtcdState]):
 
     def read_once(self, job: Job) -> EtcdState:
         """Also read the certificates' expiry times, which a window reads in the background."""
-        if self._cluster.live or self._cluster.playback is not None:
+        if self._cluster.is_polling or self._cluster.playback is not None:
             return self.read(job)
         self.manager()  # Any password prompt comes first, and only once.
         tasks: dict[str, Callable[[Job], Any]] = {"state": self.read, "expiry": self._read_expiry_times}
-        results = gather(tasks, job)
+        results = gather_outcomes(tasks, job)
         state = results.get("state", Cancelled())
         if not isinstance(state, EtcdState):
             raise state
         expiry_times = results.get("expiry")
-        return replace(state, certificates=expiry_times) if isinstance(expiry_times, tuple) else state
+        return replace(state, certificate_expiries=expiry_times) if isinstance(expiry_times, tuple) else state
 
     def _read_expiry_times(self, job: Job) -> ExpiryTimes:
         from nasclustergui.subsystems.etcd.access.read import read_expiry_times
 
-        return read_expiry_times(self.etcd_client(), self._cluster.nodes, job, probe_all=self._cluster.live)
+        return read_expiry_times(self.etcd_client(), self._cluster.nodes, job, probe_all=self._cluster.is_polling)
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         if self._expiry_cache is not None:
             self._expiry_cache.expire()
 
@@ -130,7 +132,7 @@ class EtcdService(Manager[EtcdState]):
         except (OSError, ValueError):
             return ()
 
-    def store(self) -> Store:
+    def store(self) -> EtcdStore:
         return self.manager().store
 
     def etcd_client(self) -> EtcdClient:
@@ -161,15 +163,15 @@ class EtcdService(Manager[EtcdState]):
         self._second_login = self._second_login or SecondaryLogin(self._create_client)
         manager = EtcdManager(
             client=client,
-            node_names_by_host=profile.hosts,
+            node_names_by_host=profile.node_names_by_host,
             nodes=cluster.nodes,
-            login=self._second_login,
-            certificates=self._certificate_check(),
-            holds_cluster_keys=lambda: cluster_store(cluster.profile) is StoreKind.ETCD,
+            admin_login=self._second_login,
+            get_certificate_expiries=self._certificate_check(),
+            holds_cluster_keys=lambda: cluster_store_kind(cluster.profile) is StoreKind.ETCD,
         )
-        if cluster.live and cluster.playback is None:  # the watches end when the client is closed
+        if cluster.is_polling and cluster.playback is None:  # the watches end when the client is closed
             manager.watch(self._on_change)
-            self.guard.follow(client, self._on_change)
+            self.guard.start_watch(client, self._on_change)
         if client.recorder is not None:
             client.recorder.start(lambda job: read_tabs_for_recording(manager.store, job))
         return _Connection(client, manager)
@@ -179,11 +181,11 @@ class EtcdService(Manager[EtcdState]):
 
         A one-off command would exit before the first result and uses `read_once`.
         """
-        if not self._cluster.live:
+        if not self._cluster.is_polling:
             return lambda: ()
         from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache
 
-        self._expiry_cache = CertificateExpiryCache(lambda: self._read_expiry_times(Job("certificates", quiet=True)))
+        self._expiry_cache = CertificateExpiryCache(lambda: self._read_expiry_times(Job("certificates", unlisted=True)))
         return self._expiry_cache
 
     def _create_client(self, profile: EtcdProfile, password: Secret | None) -> EtcdClient:
@@ -207,7 +209,7 @@ class EtcdService(Manager[EtcdState]):
 
     def _on_change(self) -> None:
         """Request a refresh after the nodes' registration keys or etcd's members changed."""
-        self._cluster.changed("etcd")
+        self._cluster.request_refresh("etcd")
 
     def allow_retry(self) -> None:
         """If the login was rejected, prompt for the password again at the next read."""
@@ -245,22 +247,22 @@ class EtcdService(Manager[EtcdState]):
             event for node in self._cluster.profile.nodes for event in read_past_events(client, node.name, job)
         )
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return the functions that read a plan's inputs again when it is rebuilt, by the type of the input."""
-        from nasclustergui.subsystems.etcd.manager import readers
+        from nasclustergui.subsystems.etcd.manager import plan_input_readers
 
-        return readers(self.store)
+        return plan_input_readers(self.store)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Check the step's precondition just before it runs."""
-        self.manager().check(step, job)
+        self.manager().check_precondition(step, job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         return self.manager().run(node, command, job)
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         """Wait for the background work that the step has started."""
-        self.manager().follow(step, job)
+        self.manager().wait_for_task(step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Return "" if the step had the expected effect, and otherwise what was observed."""
@@ -274,23 +276,23 @@ class EtcdService(Manager[EtcdState]):
         if self._second_login is not None:
             self._second_login.close()
         if connection is not None:
-            self._release_and_close(connection.client, connection.manager.store.holdings)
+            self._release_and_close(connection.client, connection.manager.store.held_leases)
 
-    def _release_and_close(self, client: EtcdClient, holdings: Holdings) -> None:
+    def _release_and_close(self, client: EtcdClient, held_leases: HeldLeases) -> None:
         """Close the client, after releasing in the background whatever is still held."""
-        if not self.guard.is_held and not holdings.all():
+        if not self.guard.is_held and not held_leases.all():
             client.close()
             return
 
         def release() -> None:
             self.guard.close()
-            holdings.close()
+            held_leases.close()
             client.close()
 
         threading.Thread(target=release, name="etcd-release", daemon=True).start()
 
 
-def read_tabs_for_recording(store: Store, job: Job) -> None:
+def read_tabs_for_recording(store: EtcdStore, job: Job) -> None:
     """Read the data that only individual tabs load, so that a recording contains it. Raises Cancelled."""
     from nasclustergui.subsystems.etcd.access import read as access
     from nasclustergui.subsystems.etcd.coordination import read as coordination

@@ -12,22 +12,22 @@ from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.users import SecondaryLogin
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.commands.postconditions import postconditions_of
-from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.model import EtcdState
 
 
 @dataclass(frozen=True)
-class Store(EtcdKeySpace):
+class EtcdStore(EtcdKeySpace):
     """Access to one cluster's etcd. Every method may block, so use it in worker threads only."""
 
     nodes: Nodes  # SSH access to the profile's nodes
-    read: Callable[[Job], EtcdState]  # reads the current state
-    holdings: Holdings = field(default_factory=Holdings)  # leases and locks that end with the application
+    read_state: Callable[[Job], EtcdState]  # reads the current state
+    held_leases: HeldLeases = field(default_factory=HeldLeases)  # leases and locks that end with the application
     # a second login for administration, kept in memory only
     admin_login: SecondaryLogin = field(default_factory=SecondaryLogin)
 
-    def admin(self) -> EtcdClient:
+    def admin_client(self) -> EtcdClient:
         """Return the client for operations that require root: members, maintenance, snapshots, users and roles."""
         if not self.admin_login.user:
             return self.client
@@ -39,13 +39,13 @@ class Store(EtcdKeySpace):
 
 
 # Performs an `etcdctl …` command. Raises CommandFailed if etcd rejects it, StoreError or OutcomeUnknown.
-CommandHandler = Callable[[Store, Command, Job], Result]
+CommandHandler = Callable[[EtcdStore, Command, Job], Result]
 
 # Returns why the step cannot run now, or "" if it can. Raises NasError if that cannot be determined.
-Precondition = Callable[[Store, Step, Job], str]
+Precondition = Callable[[EtcdStore, Step, Job], str]
 
 # Waits until the operation that a step started has finished. Raises NasError if it fails.
-Follower = Callable[[Store, Step, Job], None]
+TaskWaiter = Callable[[EtcdStore, Step, Job], None]
 
 
 DRIVER = "etcd"  # the ID of the subsystem that runs these steps
@@ -55,17 +55,17 @@ def etcd_step(
     title: str,
     command: Command,
     undo_text: str = "",
-    undo: Command | None = None,
+    undo_command: Command | None = None,
     risk: Risk = Risk.SAFE,
-    check: str = "",
-    args: Mapping[str, str] | None = None,
+    precondition: str = "",
+    driver_args: Mapping[str, str] | None = None,
     *,
-    follow: str = "",
+    background_task: str = "",
     node: str = "",
 ) -> Step:
-    """Build a step that runs on `node` or, by default, on this workstation. `args` are passed to `check` and `follow`.
+    """Build a step that runs on `node` or, by default, on this workstation.
 
-    `check` names a `Precondition`, and `follow` a `Follower`.
+    `precondition` names a `Precondition`, and `background_task` a `TaskWaiter`.
     For a step that runs on this workstation, the postconditions are derived from its command.
     """
     result = Step(
@@ -75,14 +75,14 @@ def etcd_step(
         driver=DRIVER,
         risk=risk,
         undo_text=undo_text,
-        undo=undo,
-        check=check,
-        follow=follow,
-        args=args or {},
+        undo_command=undo_command,
+        precondition=precondition,
+        background_task=background_task,
+        driver_args=driver_args or {},
     )
     if node:
         return result
-    return result.verified_by(*postconditions_of(command), undo=postconditions_of(undo))
+    return result.with_postconditions(*postconditions_of(command), after_undo=postconditions_of(undo_command))
 
 
 def sort_by_severity(consequences: Iterable[Consequence]) -> list[Consequence]:
@@ -95,20 +95,20 @@ def etcd_plan(
     step_or_steps: Step | Iterable[Step],
     consequences: Iterable[Consequence],
     undo_text: str = "",
-    cancel_text: str = "",
+    cancel_effect: str = "",
     title: str = "",
     *,
     icon: str,
-    touches: tuple[str, ...] = (),
-    seconds: float | None = 1,
+    affected_resources: tuple[str, ...] = (),
+    estimated_seconds: float | None = 1,
     confirmation_name: str = "",
-    rollback: bool = False,
+    rollback_on_failure: bool = False,
     takes_cluster_lock: bool = True,
 ) -> Plan:
     """Build a plan. Its title defaults to that of the first step.
 
-    `undo_text` describes how to undo the plan, and `cancel_text` what cancelling it midway leaves behind.
-    `touches` lists the resource paths that it locks, and `seconds` is its estimated duration.
+    `undo_text` describes how to undo the plan, and `cancel_effect_text` what cancelling it midway leaves behind.
+    `affected_resources` lists the resource paths that it locks, and `estimated_seconds` is its estimated duration.
     """
     steps = (step_or_steps,) if isinstance(step_or_steps, Step) else tuple(step_or_steps)
     name = title or steps[0].title
@@ -118,12 +118,12 @@ def etcd_plan(
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name=confirmation_name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel_text,
+        affected_resources=affected_resources,
+        estimated_seconds=estimated_seconds,
+        cancel_effect_text=cancel_effect,
         icon=icon,
-        rollback=rollback,
+        rollback_on_failure=rollback_on_failure,
         takes_cluster_lock=takes_cluster_lock,
     )

@@ -13,11 +13,11 @@ from typing import Any
 from nasclustergui.core.errors import InvalidInput, NasError, StoreError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext, pgettext
-from nasclustergui.core.impact import Effect
+from nasclustergui.core.impact import FailureEffect
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.core.units import DASH, short_time
-from nasclustergui.execution.guard import Guard, NoGuard
+from nasclustergui.execution.guard import ClusterLockGuard, NullLockGuard
 from nasclustergui.keyvalue.nodes.hooks import drain_components, drain_notes, missing_heartbeats, registered_roles
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
@@ -35,7 +35,7 @@ from nasclustergui.subsystem import (
 from nasclustergui.subsystems.etcd import health
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.impact import critical_node_sets, impact
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text
 from nasclustergui.subsystems.etcd.service import EtcdService
 
 
@@ -49,19 +49,19 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
 
-    def connect(self, cluster: Cluster) -> EtcdService:
+    def create_manager(self, cluster: Cluster) -> EtcdService:
         return EtcdService(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         """Return an error if the profile has no endpoints, which means that the cluster has no etcd."""
         if profile.etcd.endpoints:
             return None
         hint = _("Install etcd with “Add service”, or add its endpoints in the cluster settings.")
         return InvalidInput(_("The cluster's profile has no etcd endpoint."), hint=hint)
 
-    def guard(self, cluster: Cluster, manager: EtcdService | None) -> Guard:
+    def create_cluster_lock(self, cluster: Cluster, manager: EtcdService | None) -> ClusterLockGuard:
         """Return the cluster lock, which is a key in etcd."""
-        return manager.guard if manager is not None else NoGuard(_("The cluster's profile has no etcd endpoint."))
+        return manager.guard if manager is not None else NullLockGuard(_("The cluster's profile has no etcd endpoint."))
 
     def problems(self, state: EtcdState, unreachable: Collection[str]) -> tuple[Problem, ...]:
         return health.problems(state, unreachable)
@@ -71,7 +71,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
 
     def check_reboot(
         self, state: EtcdState, manager: EtcdService, cluster: Cluster, nodes: frozenset[str], job: Job
-    ) -> Iterator[Effect]:
+    ) -> Iterator[FailureEffect]:
         from nasclustergui.subsystems.etcd.reboot import check_reboot
 
         return check_reboot(manager.store(), state, nodes, job)
@@ -97,7 +97,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def roles(self, state: EtcdState) -> Mapping[str, Role]:
         """Return each node's current or last registered role. A voting member that never registered is a manager."""
         members = {
-            member.node or member.name: Role("" if member.learner else NodeRole.MANAGER, is_leader=member.leader)
+            member.node or member.name: Role("" if member.is_learner else NodeRole.MANAGER, is_leader=member.is_leader)
             for member in state.members
         }
         registered = registered_roles(state.node_records)
@@ -123,7 +123,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         """Return the member charts. The Raft term increases with each leader election."""
 
         charts = (
-            Chart("etcd.latency", _("Response time"), "ms", _member_series("seconds", factor=1000)),
+            Chart("etcd.latency", _("Response time"), "ms", _member_series("response_seconds", factor=1000)),
             Chart("etcd.size", _("Database size"), "MiB", _member_series("db_size", factor=2**-20)),
             Chart("etcd.term", _("Leader elections (Raft term)"), unit="", values_of=_member_series("raft_term")),
         )
@@ -138,7 +138,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
 
     def sidebar_status(self, state: EtcdState, error: NasError | None) -> tuple[str, bool]:
         """Return the sidebar's text and whether etcd is healthy."""
-        if state.members_hidden:
+        if state.members_require_root:
             return "", error is None and state.has_leader
         healthy = 0 if error is not None else _online_members(state)
         text = _("etcd {healthy} of {members}").format(healthy=healthy, members=len(state.members))
@@ -149,7 +149,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         if state.leader is not None:
             text += " " + _("The leader is {node}.").format(node=state.leader.label)
         elif state.has_leader:
-            text = hidden_info_text(state) if state.members_hidden else f"{text} {hidden_info_text(state)}"
+            text = root_only_info_text(state) if state.members_require_root else f"{text} {root_only_info_text(state)}"
         return state.quorum.online_voters == state.quorum.voters, text
 
     def version(self, state: EtcdState) -> str:
@@ -173,17 +173,17 @@ def _member_series(attribute: str, factor: float = 1.0) -> Callable[[EtcdState],
 def _member_component(member: Member) -> NodeComponent:
     if not member.healthy:
         row = ("stale", _("Not responding"), member.error)
-    elif member.leader:
+    elif member.is_leader:
         row = ("ok", _("Leader"), "")
     else:
-        row = ("ok", _("Learner") if member.learner else _("Member"), "")
+        row = ("ok", _("Learner") if member.is_learner else _("Member"), "")
     return NodeComponent(
         member.node,
         name=_("etcd member"),
         icon="key-round",
         key=f"etcd/{member.id}",
-        row=row,
-        vital=True,
+        row_status=row,
+        outage_affects_users=True,
         unresponsive=not member.healthy,
         removal_blocker=_("{node} is an etcd member: demote it first.").format(node=member.node),
     )
@@ -202,7 +202,7 @@ def _leader_tile(state: EtcdState | None, *, stale: bool) -> OverviewTile:
     """Return the overview tile with the leader and the number of members online."""
     tile = OverviewTile("crown", _("etcd leader"), DASH)
     if state is None:
-        return tile._replace(footer=_("no data yet"), state="unknown")
+        return tile._replace(tooltip_detail=_("no data yet"), display_state="unknown")
     footer = _online_count_text(_online_members(state), len(state.members))
     all_online = _online_members(state) == len(state.members)
     status = "ok" if all_online else "warn"
@@ -211,12 +211,19 @@ def _leader_tile(state: EtcdState | None, *, stale: bool) -> OverviewTile:
         status = "stale"
     if not state.has_leader:
         return tile._replace(
-            value=pgettext("leader", "none"), footer=footer, state="stale" if stale else "critical", stale=stale
+            value=pgettext("leader", "none"),
+            tooltip_detail=footer,
+            display_state="stale" if stale else "critical",
+            stale=stale,
         )
     if state.leader is None:
-        footer = _("only root may see the members") if state.members_hidden and not stale else footer
-        return tile._replace(value=_("hidden"), unit=_("from this user"), footer=footer, state=status, stale=stale)
-    return tile._replace(value=state.leader.node or state.leader.name, footer=footer, state=status, stale=stale)
+        footer = _("only root may see the members") if state.members_require_root and not stale else footer
+        return tile._replace(
+            value=_("hidden"), unit=_("from this user"), tooltip_detail=footer, display_state=status, stale=stale
+        )
+    return tile._replace(
+        value=state.leader.node or state.leader.name, tooltip_detail=footer, display_state=status, stale=stale
+    )
 
 
 SUBSYSTEM = ETCD = Etcd()
@@ -244,11 +251,13 @@ def why_not_clean_up(state: ClusterState, node: NodeState) -> str:
 
 
 def _etcd_role(state: ClusterState, node: NodeState) -> str:
-    etcd: EtcdState | None = state.states.get("etcd")
+    etcd: EtcdState | None = state.states_by_subsystem.get("etcd")
     return etcd.role(node.name) if etcd is not None else ""
 
 
 def _etcd_unavailable_reason(state: ClusterState) -> str:
     if not state.profile.etcd.endpoints:
         return _("The profile has no etcd configured.")
-    return _("etcd is not responding.") if "etcd" in state.errors or "etcd" not in state.states else ""
+    return (
+        _("etcd is not responding.") if "etcd" in state.read_errors or "etcd" not in state.states_by_subsystem else ""
+    )

@@ -20,11 +20,11 @@ def topology_rows(state: EtcdState, scenario: FailureScenario) -> Iterator[Topol
         layer=Layer.COORDINATION,
         name="etcd",
         members=tuple(map(_member, state.members)),
-        kind=ngettext("{n} member", "{n} members", count).format(n=count) if count else "",
+        type_label=ngettext("{n} member", "{n} members", count).format(n=count) if count else "",
         icon="key-round",
         state=row_state,
         status_text=status_text,
-        action="etcd.open-members",
+        open_action_id="etcd.open-members",
     )
 
 
@@ -47,8 +47,8 @@ def _cluster_status(state: EtcdState, scenario: FailureScenario) -> tuple[str, s
 def _member(member: Member) -> TopologyMember:
     if not member.healthy:
         return TopologyMember(member.label, "critical", _("not responding"), detail=member.error)
-    if member.leader:
+    if member.is_leader:
         return TopologyMember(member.label, label=_("leader"), icon="crown")
-    if member.learner:
+    if member.is_learner:
         return TopologyMember(member.label, label=_("learner"), icon="circle-dot")
     return TopologyMember(member.label)

@@ -7,8 +7,8 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.gluster.bricks.removal import find_removal
-from nasclustergui.subsystems.gluster.bricks.replica_count import increase_blocker, reduce_blocker
+from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task
+from nasclustergui.subsystems.gluster.bricks.replica_count import why_not_increase_replicas, why_not_reduce_replicas
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
     TaskKind,
@@ -32,7 +32,7 @@ class VolumeAction(StrEnum):
     HEAL_FULL = "heal-full"
     ADD_BRICKS = "add-brick"
     RESTART_BRICKS = "start-force"
-    FAILED_DISK = "failed-disk"
+    REPLACE_FAILED_DISK = "failed-disk"
     REPLACE_BRICK = "replace-brick"
     RESET_BRICK = "reset-brick"
     INCREASE_REPLICAS = "more-copies"
@@ -64,7 +64,7 @@ def action_labels() -> Mapping[VolumeAction, ActionLabel]:
         VolumeAction.HEAL_FULL: ActionLabel(_("Full heal…"), "search"),
         VolumeAction.ADD_BRICKS: ActionLabel(_("Add bricks…"), "plus"),
         VolumeAction.RESTART_BRICKS: ActionLabel(_("Start offline bricks…"), "rotate-cw"),
-        VolumeAction.FAILED_DISK: ActionLabel(_("Replace failed disk…"), "disc"),
+        VolumeAction.REPLACE_FAILED_DISK: ActionLabel(_("Replace failed disk…"), "disc"),
         VolumeAction.REPLACE_BRICK: ActionLabel(_("Replace brick…"), "hard-drive"),
         VolumeAction.RESET_BRICK: ActionLabel(_("Reset brick…"), "undo-2"),
         VolumeAction.INCREASE_REPLICAS: ActionLabel(_("Increase replica count…"), "copy"),
@@ -93,7 +93,9 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
             _("Bricks are being removed from the volume.") if removal else _("A rebalance is running on the volume.")
         )
     rebalance_reason = stopped_reason or (
-        _("The volume has only one set, so there is nothing to rebalance.") if len(volume.sets) < 2 else task_reason
+        _("The volume has only one set of bricks, so there is nothing to rebalance.")
+        if len(volume.brick_sets) < 2
+        else task_reason
     )
     rebalancing = task is not None and task.kind is not TaskKind.REMOVE_BRICK
     heal_reason = stopped_reason or (_("A distributed volume has no replicas to heal from.") if unreplicated else "")
@@ -114,12 +116,12 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
         VolumeAction.HEAL_FULL: heal_reason,
         VolumeAction.ADD_BRICKS: task_reason,
         VolumeAction.RESTART_BRICKS: stopped_reason or (_("All bricks are online.") if none_offline else ""),
-        VolumeAction.FAILED_DISK: stopped_reason
+        VolumeAction.REPLACE_FAILED_DISK: stopped_reason
         or task_reason
         or (_("All bricks are online and no heals are pending.") if healthy else ""),
         VolumeAction.REPLACE_BRICK: stopped_reason or task_reason or replace_reason,
         VolumeAction.RESET_BRICK: stopped_reason or task_reason,
-        VolumeAction.INCREASE_REPLICAS: task_reason or increase_blocker(volume),
+        VolumeAction.INCREASE_REPLICAS: task_reason or why_not_increase_replicas(volume),
         VolumeAction.REMOVE_BRICKS: removal_blocker(volume, task_reason),
         VolumeAction.REMOVAL_FINISH: stopped_reason or finish_reason,
         VolumeAction.REMOVAL_RETRY: stopped_reason or retry_reason,
@@ -155,11 +157,11 @@ def has_failed_disk(volume: Volume, state: GlusterState) -> bool:
 
 def removal_blocker(volume: Volume, busy: str) -> str:
     """Return why neither sets nor replicas can be removed, or "". `busy` describes a running task, if any."""
-    if find_removal(volume.tasks) is not None:
+    if find_remove_brick_task(volume.tasks) is not None:
         return _("Bricks are being removed from the volume.")
-    if busy or not reduce_blocker(volume):
+    if busy or not why_not_reduce_replicas(volume):
         return busy
-    if len(volume.sets) < 2:
+    if len(volume.brick_sets) < 2:
         return _("The only set cannot be removed, because its files would have nowhere to go.")
     stopped = volume.status is not VolumeStatus.STARTED
     return _("The volume is stopped, so its files cannot be migrated.") if stopped else ""
@@ -167,7 +169,7 @@ def removal_blocker(volume: Volume, busy: str) -> str:
 
 def removal_action_blockers(volume: Volume) -> tuple[str, str, str]:
     """Return why a brick removal cannot be committed, retried and stopped; "" for each that is possible."""
-    task = find_removal(volume.tasks)
+    task = find_remove_brick_task(volume.tasks)
     if task is None:
         no_removal = _("No bricks are being removed from the volume.")
         return no_removal, no_removal, no_removal

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.subsystems.gluster.commands.heal import HealIndex
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST
-from nasclustergui.subsystems.gluster.commands.status import SELF_HEAL, StatusReport
+from nasclustergui.subsystems.gluster.commands.status import SELF_HEAL_DAEMON, StatusReport
 from nasclustergui.subsystems.gluster.missing_changes import find_missing_changes
 from nasclustergui.subsystems.gluster.model import Brick, Peer, PeerState, Task, Volume, VolumeStatus
 
@@ -104,7 +104,7 @@ def with_split_brain(volumes: Sequence[Volume], counts: Mapping[BrickKey, int]) 
 
     def with_counts(volume: Volume) -> Volume:
         bricks = (
-            replace(brick, split_brain=counts.get((volume.name, brick.name))) if brick.online else brick
+            replace(brick, split_brain_count=counts.get((volume.name, brick.name))) if brick.online else brick
             for brick in volume.bricks
         )
         return replace(volume, bricks=tuple(bricks))
@@ -157,7 +157,7 @@ def _merge_volume(
     if volume.status is not VolumeStatus.STARTED:
         return replace(volume, bricks=tuple(replace(brick, online=False) for brick in volume.bricks))
     report = reading.reports.get(volume.name, StatusReport(volume.name))
-    detail = reading.details.get(volume.name, StatusReport(volume.name))
+    detail = reading.detail_reports.get(volume.name, StatusReport(volume.name))
     bricks = []
     indices: dict[str, HealIndex] = {}
     for brick in volume.bricks:
@@ -174,20 +174,20 @@ def _merge_volume(
         if merged.online is None and (disconnected or key not in reading.queried_bricks):
             merged = replace(merged, status_pending=True)
         if merged.online is False and not disconnected and key in reading.untracked_bricks:
-            merged = replace(merged, orphaned=True)
+            merged = replace(merged, has_orphaned_process=True)
         if merged.online:
-            if (index := reading.backlog.get(key)) is not None:
+            if (index := reading.heal_backlog.get(key)) is not None:
                 indices[brick.name] = index
-            merged = replace(merged, heal_pending=None if index is None else index.entries)
+            merged = replace(merged, heal_pending=None if index is None else index.entry_count)
         bricks.append(merged)
     previous_indices = {
         name: index
-        for (volume_name, name), index in reading.previous_backlog.items()
+        for (volume_name, name), index in reading.previous_heal_backlog.items()
         if volume_name == volume.name and index
     }
     missing = (
         find_missing_changes(volume, indices, previous_indices)
-        if any(index.marks for index in indices.values())
+        if any(index.xattr_markers for index in indices.values())
         else {}
     )
     return replace(
@@ -237,7 +237,7 @@ def _self_heal_daemons(report: StatusReport, peers: Sequence[Peer]) -> dict[str,
     return {
         nodes.get(daemon.host_uuid, daemon.host): daemon.online
         for daemon in report.daemons
-        if daemon.kind == SELF_HEAL and daemon.online is not None
+        if daemon.kind == SELF_HEAL_DAEMON and daemon.online is not None
     }
 
 
@@ -247,12 +247,12 @@ class StatusReading:
 
     Attributes:
         read_at: Unix time of `reports`; 0 if never read.
-        details_read_at: Unix time of `details`; 0 if never read.
+        details_read_at: Unix time of `detail_reports`; 0 if never read.
         reports: The status report of each volume, without sizes.
-        details: The status report of each volume, with sizes.
+        detail_reports: The status report of each volume, with sizes.
         task_progress: Each volume's running or just finished task, with the progress per node.
-        backlog: Each brick's heal index; None if it could not be read.
-        previous_backlog: The `backlog` of the previous reading.
+        heal_backlog: Each brick's heal index; None if it could not be read.
+        previous_heal_backlog: The `heal_backlog` of the previous reading.
         heal_errors: Why part of the backlog is unknown, by volume.
         running_brick_paths: The paths of the running bricks on each disconnected peer (only its glusterd may be down).
             Empty for an unreachable node.
@@ -264,16 +264,16 @@ class StatusReading:
         error: Why the latest attempt failed, or "". `hint` says what to do.
         blocking_nodes: The nodes that GlusterFS was waiting for.
         hung_nodes: The nodes of `blocking_nodes` on which only glusterd hangs.
-        lock_seconds: How long the reading held glusterd's lock; None if unknown.
+        lock_held_seconds: How long the reading held glusterd's lock; None if unknown.
     """
 
     read_at: float = 0.0
     details_read_at: float = 0.0
     reports: Mapping[str, StatusReport] = field(default_factory=dict)
-    details: Mapping[str, StatusReport] = field(default_factory=dict)
+    detail_reports: Mapping[str, StatusReport] = field(default_factory=dict)
     task_progress: Mapping[str, Task] = field(default_factory=dict)
-    backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
-    previous_backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
+    heal_backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
+    previous_heal_backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
     heal_errors: Mapping[str, str] = field(default_factory=dict)
     running_brick_paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
     versions: Mapping[str, str] = field(default_factory=dict)
@@ -286,7 +286,7 @@ class StatusReading:
     hint: str = ""
     blocking_nodes: tuple[str, ...] = ()
     hung_nodes: tuple[str, ...] = ()
-    lock_seconds: float | None = None
+    lock_held_seconds: float | None = None
 
 
 def brick_keys(volumes: Iterable[Volume]) -> frozenset[BrickKey]:

@@ -14,13 +14,13 @@ from nasclustergui.subsystems.gluster.commands.heal import HealIndex, parse_heal
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample
 from nasclustergui.subsystems.gluster.commands.status import StatusReport
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 
 HealIndices = dict[tuple[str, str], HealIndex | None]  # by (volume, brick name); None if unreadable
 VolumeBrick = tuple[str, Brick]  # volume name, brick
 
 
-def read_backlog(
+def read_heal_backlog(
     client: GlusterClient,
     started_volumes: Sequence[Volume],
     reports: Mapping[str, StatusReport],
@@ -37,14 +37,14 @@ def read_backlog(
     counts: HealIndices = {}
     for volume in started_volumes:
         for brick in _online_bricks(volume, reports):
-            if brick.node in samples and brick.path in samples[brick.node].empty_indices:
+            if brick.node in samples and brick.path in samples[brick.node].paths_with_empty_heal_index:
                 counts[volume.name, brick.name] = HealIndex(0)
             else:
                 by_node.setdefault(brick.node, []).append((volume.name, brick))
     errors: dict[str, str] = {}
     remaining = by_node.pop("", [])  # the bricks on nodes that are not in the profile
     queries = {node: partial(_read_node_indices, client, node, bricks, job) for node, bricks in by_node.items()}
-    for node, answer in gather(queries).items():
+    for node, answer in gather_results_or_errors(queries).items():
         if isinstance(answer, NasError):
             errors.update({name: str(answer) for name, _brick in by_node[node]})
             remaining.extend(by_node[node])
@@ -59,7 +59,7 @@ def read_backlog(
 
 def _read_node_indices(client: GlusterClient, node: str, bricks: Sequence[VolumeBrick], job: Job) -> HealIndices:
     paths = [brick.path for _volume, brick in bricks]
-    indices = client.query_node(node, commands.heal_indices(paths), partial(parse_indices, count=len(paths)), job)
+    indices = client.query_node(node, commands.heal_indices(paths), partial(parse_indices, brick_count=len(paths)), job)
     return {(name, brick.name): index for (name, brick), index in zip(bricks, indices, strict=True)}
 
 

@@ -13,10 +13,10 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors
 from nasclustergui.subsystems.gluster.commands.status import StatusReport
 from nasclustergui.subsystems.gluster.model import Brick, Volume
-from nasclustergui.subsystems.gluster.pool import query_each, script_output
+from nasclustergui.subsystems.gluster.pool import checked_script_output, query_in_parallel
 
 # Run by a shell, like the script that samples a node's metrics, so that it needs no additional sudo rule.
 MOUNTS_SCRIPT = 'exec df --output=fstype,source -- "$@"'
@@ -39,10 +39,10 @@ def read_brick_details(
 
     def read_mounts(node: str) -> dict[str, BrickMount]:
         paths = list(samples[node].space_by_path)
-        command = Command(("sh", "-c", MOUNTS_SCRIPT, "sh", *paths), timeout=6.0, recorded=False)
+        command = Command(("sh", "-c", MOUNTS_SCRIPT, "sh", *paths), timeout=6.0, include_in_recording=False)
         return client.query_node(node, command, lambda response: _parse_mounts(response, paths), job)
 
-    mounts, errors = query_each({brick.node for brick in bricks}, read_mounts)
+    mounts, errors = query_in_parallel({brick.node for brick in bricks}, read_mounts)
     if errors:
         return None
 
@@ -55,6 +55,6 @@ def read_brick_details(
 
 
 def _parse_mounts(response: GlusterResponse, paths: Sequence[str]) -> dict[str, BrickMount]:
-    rows = (line.split(maxsplit=1) for line in script_output(response).splitlines()[1:])
-    with parsing(response):
+    rows = (line.split(maxsplit=1) for line in checked_script_output(response).splitlines()[1:])
+    with translate_parse_errors(response):
         return {path: BrickMount(filesystem, device) for path, (filesystem, device) in zip(paths, rows, strict=True)}

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.gluster.quorum_rules import (
     Access,
     brick_set_access,
     has_server_quorum_enabled,
-    peers_needed,
+    peers_needed_for_quorum,
     volume_access,
 )
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
@@ -33,7 +33,7 @@ def volume_problem(
     severity: Severity,
     title: str,
     text: str,
-    todo: tuple[str, ...],
+    advice: tuple[str, ...],
     action: Action,
     *,
     urgency: Urgency = Urgency.NORMAL,
@@ -42,7 +42,7 @@ def volume_problem(
 ) -> Problem:
     """Create a problem for a volume. `values` fills the placeholders of the title other than `{volume}`.
 
-    `todo` lists the recommended steps.
+    `advice` lists the recommended steps.
     """
     title = title.format(volume=volume.name, **values)
     key = f"gluster/{volume.name}/{key}"
@@ -51,11 +51,11 @@ def volume_problem(
         severity=severity,
         title=title,
         text=text,
-        todo=todo,
+        advice=advice,
         action=action,
         subject=volume.name,
         urgency=urgency,
-        hidden_if_unreachable=hidden_if_unreachable,
+        hidden_by_outage_of=hidden_if_unreachable,
     )
 
 
@@ -66,7 +66,7 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
         return []
     connected = len(state.peers) - len(_disconnected_peers(state))
     peers = len(state.peers)
-    if has_server_quorum_enabled(volume) and peers and connected < peers_needed(peers, volume.options):
+    if has_server_quorum_enabled(volume) and peers and connected < peers_needed_for_quorum(peers, volume.options):
         # glusterd stopped the bricks itself
         absent = [peer.name for peer in _disconnected_peers(state)]
         return [_with_causes(_quorum_problem(volume, state), absent)]
@@ -74,7 +74,7 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
     if len(access) > 1 and all(set_state is Access.NONE for set_state in access):
         return [_with_causes(_no_access_problem(volume, offline_bricks, state), _hosts(offline_bricks))]
     problems = []
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         offline = [brick for brick in brick_set if brick.online is False]
         if offline:
             tolerates_another_failure = tolerated_failures(volume, number - 1, state.peers) > 0
@@ -103,7 +103,7 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
     disconnected = _disconnected_peers(state)
     peers = len(state.peers)
     nodes = ", ".join(peer.name for peer in disconnected)
-    needed = peers_needed(peers, volume.options)
+    needed = peers_needed_for_quorum(peers, volume.options)
     title = _("Volume {volume}: server quorum lost, clients have no access")
     text = _(
         "{connected} of {peers} peers are connected, but {needed} are required. "
@@ -120,7 +120,7 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=todo,
+        advice=todo,
         action=action,
         urgency=Urgency.SERVICE_OUTAGE,
     )
@@ -136,7 +136,7 @@ def _no_access_problem(volume: Volume, offline_bricks: list[Brick], state: Glust
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=todo,
+        advice=todo,
         action=action,
         urgency=Urgency.SERVICE_OUTAGE,
     )
@@ -171,7 +171,7 @@ def _recovery_advice(
             len(hung),
         )
         todo.append(text.format(bricks=_brick_names(hung)))
-    elif orphaned := [brick for brick in offline_bricks if brick.orphaned]:
+    elif orphaned := [brick for brick in offline_bricks if brick.has_orphaned_process]:
         text = ngettext(
             "{bricks} is running, but glusterd has lost track of it. Start the offline bricks to reconnect it.",
             "{bricks} are running, but glusterd has lost track of them. Start the offline bricks to reconnect them.",
@@ -196,7 +196,7 @@ def _set_problem(
     todo: tuple[str, ...],
     action: Action,
 ) -> Problem:
-    brick_set = volume.sets[number - 1]
+    brick_set = volume.brick_sets[number - 1]
     key = f"set/{number}"
     up = [brick.online is not False for brick in brick_set]
     access = brick_set_access(volume, up)
@@ -209,7 +209,7 @@ def _set_problem(
             severity=Severity.CRITICAL,
             title=title,
             text=text,
-            todo=todo,
+            advice=todo,
             action=action,
             urgency=Urgency.SERVICE_OUTAGE,
         )
@@ -221,7 +221,7 @@ def _set_problem(
     offline_text = _("Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
     text = " ".join((_("Clients are unaffected."), tolerance, offline_text))
     severity = Severity.WARN if tolerates_another_failure else Severity.CRITICAL
-    online, total = online_replicas(volume, brick_set)
+    online, total = online_and_total_replicas(volume, brick_set)
     title = _degraded_title(volume, all_replicas_online=online == total)
     problem = volume_problem(
         volume,
@@ -229,17 +229,17 @@ def _set_problem(
         severity,
         title,
         text=text,
-        todo=todo,
+        advice=todo,
         action=action,
         up=str(online),
         total=str(total),
         number=str(number),
     )
-    return replace(problem, nodes=tuple(sorted({brick.node for brick in offline_bricks})))
+    return replace(problem, responsible_nodes=tuple(sorted({brick.node for brick in offline_bricks})))
 
 
 def _lost_access_title(volume: Volume, access: Access) -> str:
-    if len(volume.sets) > 1:
+    if len(volume.brick_sets) > 1:
         return _("Volume {volume}: clients cannot access some of the files")
     if access is Access.NONE:
         return _("Volume {volume}: clients have no access")
@@ -256,7 +256,7 @@ def _lost_access_text(number: int, up: list[bool], offline_bricks: list[Brick]) 
     )
 
 
-def online_replicas(volume: Volume, brick_set: Sequence[Brick]) -> tuple[int, int]:
+def online_and_total_replicas(volume: Volume, brick_set: Sequence[Brick]) -> tuple[int, int]:
     """Return the online and total number of replicas or fragments in a set. An arbiter does not count."""
     data_bricks = brick_set[: len(brick_set) - volume.arbiter]
     return sum(brick.online is not False for brick in data_bricks), len(data_bricks)
@@ -267,7 +267,7 @@ def _degraded_title(volume: Volume, all_replicas_online: bool) -> str:
         return _("Volume {volume}: an arbiter is offline, all replicas are online")
     if volume.type is VolumeType.DISPERSE:
         return _("Volume {volume}: {up} of {total} fragments online in set {number}")
-    if len(volume.sets) == 1:
+    if len(volume.brick_sets) == 1:
         return _("Volume {volume}: {up} of {total} replicas online")
     return _("Volume {volume}: {up} of {total} replicas online in one set")
 
@@ -296,7 +296,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
     """
     unknown = [brick.name for brick in volume.bricks if brick.online is None]
     nodes = {brick.node for brick in volume.bricks if brick.online is None}
-    if not unknown or state.status_error or not state.status_at:
+    if not unknown or state.status_error or not state.status_read_at:
         return []
     worst = worst_case_problem(volume, state)
     text = join_sentences(
@@ -319,7 +319,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
         severity=severity,
         title=title,
         text=text,
-        todo=(advice,),
+        advice=(advice,),
         action=action,
         hidden_if_unreachable=hidden_if_unreachable,
     )
@@ -333,7 +333,7 @@ def rejected_peers_with_unknown_bricks(volume: Volume, state: GlusterState) -> l
 
 
 def _worst_case_text(worst: Problem | None) -> str:
-    return _("If they are offline: {effects}.").format(effects=worst.title) if worst else ""
+    return _("If these bricks are offline: {effects}.").format(effects=worst.title) if worst else ""
 
 
 def _unknown_status_advice(bricks: list[str]) -> str:
@@ -354,8 +354,8 @@ def status_read_problems(state: GlusterState) -> list[Problem]:
     """Report a failed or slow status reading, once for all volumes."""
     if not state.status_error:
         return []
-    if state.status_at:
-        since = _("Brick status as of {time}.").format(time=short_time(state.status_at))
+    if state.status_read_at:
+        since = _("Brick status as of {time}.").format(time=short_time(state.status_read_at))
     else:
         since = _("The brick status has not been read yet.")
     blocking_nodes = ", ".join(state.blocking_nodes)
@@ -375,7 +375,7 @@ def status_read_problems(state: GlusterState) -> list[Problem]:
             severity=severity,
             title=title,
             text=text,
-            todo=todo,
+            advice=todo,
             action=_status_read_action(state),
             subject=blocking_nodes or "gluster",
             caused_by_nodes=tuple(state.blocking_nodes),

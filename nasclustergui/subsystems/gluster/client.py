@@ -14,8 +14,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.gluster.commands.changes import check_change
-from nasclustergui.subsystems.gluster.commands.response import TIMED_OUT, GlusterResponse
+from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
+from nasclustergui.subsystems.gluster.commands.response import TIMEOUT_PATTERN, GlusterResponse
 
 T = TypeVar("T")
 
@@ -52,11 +52,11 @@ class GlusterClient:
         self._last_good = ""
 
     @property
-    def faults(self) -> Mapping[str, NodeFault]:
+    def faults_by_node(self) -> Mapping[str, NodeFault]:
         """A copy of the latest failure of each node. A successful command clears the node's entry."""
         return dict(self._faults)
 
-    def candidates(self, preferred_node: str = "") -> tuple[str, ...]:
+    def nodes_by_preference(self, preferred_node: str = "") -> tuple[str, ...]:
         """Return all nodes in the order to try them: the preferred one, the last good one, connected ones, recently
         failed ones.
         """
@@ -69,12 +69,12 @@ class GlusterClient:
             )
         )
 
-    def prefer(self, name: str) -> None:
+    def prefer_node(self, name: str) -> None:
         self._last_good = name
 
     def prefer_other_than(self, name: str) -> None:
         """Start the following queries on the next best node, if there is one."""
-        self.prefer(next((other for other in self.candidates() if other != name), name))
+        self.prefer_node(next((other for other in self.nodes_by_preference() if other != name), name))
 
     def query(
         self, command: Command, parse: Callable[[GlusterResponse], T], job: Job, *, preferred_node: str = ""
@@ -90,14 +90,14 @@ class GlusterClient:
             Cancelled: The job was cancelled.
         """
         errors: dict[str, NasError] = {}
-        for name in self.candidates(preferred_node):
+        for name in self.nodes_by_preference(preferred_node):
             try:
                 parsed = self._run_with_retries(
                     name, command=command.as_read_only(), parse=parse, job=job, attempts=READ_ATTEMPTS
                 )
             except (NodeError, ServiceDown) as error:
-                job.check()
-                if command.lock and is_glusterd_timeout(error):
+                job.raise_if_cancelled()
+                if command.lock_name and is_glusterd_timeout(error):
                     raise  # glusterd is waiting for another node, so any other node would block too
                 self._record_fault(name, error)
                 errors[name] = error
@@ -124,11 +124,11 @@ class GlusterClient:
             OutcomeUnknown: No response arrived.
         """
         errors: dict[str, NasError] = {}
-        for node in self.candidates(name):
+        for node in self.nodes_by_preference(name):
             if node != name and node in self.non_pool_nodes:
                 continue
             if node != name:
-                job.write(node, _("{node} is unavailable; using {other} instead.").format(node=name, other=node))
+                job.write_output(node, _("{node} is unavailable; using {other} instead.").format(node=name, other=node))
             try:
                 return self._run_with_retries(
                     name=node, command=command, parse=_check_accepted, job=job, attempts=CHANGE_ATTEMPTS
@@ -137,7 +137,7 @@ class GlusterClient:
                 if is_glusterd_timeout(error):
                     raise OutcomeUnknown(str(error), hint=error.hint, details=error.details) from error
                 self._record_fault(node, error)
-                if isinstance(error, NodeError) and error.sent:
+                if isinstance(error, NodeError) and error.may_have_been_sent:
                     raise
                 errors[node] = error
         raise self._combine_errors(errors)
@@ -147,15 +147,9 @@ class GlusterClient:
 
         Raises:
             CommandFailed: The exit status reports a failure.
-            OutcomeUnknown: The command was sent, but no response arrived.
-            NodeError: The node could not be used.
+            NodeError: The node could not be used. `may_have_been_sent` tells whether the outcome is unknown.
         """
-        try:
-            return check_result(name, command, self._nodes[name].run(command, job))
-        except NodeError as error:
-            if is_glusterd_timeout(error):
-                raise OutcomeUnknown(str(error), hint=error.hint, details=error.details) from error
-            raise
+        return check_result(name, command, self._nodes[name].run(command, job))
 
     def _run_with_retries(
         self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job, attempts: int
@@ -171,8 +165,8 @@ class GlusterClient:
         raise AssertionError("unreachable")
 
     def _run_once(self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
-        if command.lock:
-            with self._locking_slot.held(job):
+        if command.lock_name:
+            with self._locking_slot.hold_slot(job):
                 result = self._nodes[name].run(command, job)
         else:
             result = self._nodes[name].run(command, job)
@@ -210,9 +204,9 @@ def _group_reasons(errors: Mapping[str, NasError]) -> str:
 
 def is_glusterd_timeout(error: NasError) -> bool:
     """Return whether glusterd accepted the command but did not respond in time, possibly waiting for another node."""
-    return isinstance(error, ServiceDown) and bool(TIMED_OUT.search(error.details))
+    return isinstance(error, ServiceDown) and bool(TIMEOUT_PATTERN.search(error.details))
 
 
 def _check_accepted(answer: GlusterResponse) -> Result:
-    check_change(answer)
+    require_change_succeeded(answer)
     return answer.result

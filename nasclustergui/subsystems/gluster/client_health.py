@@ -10,15 +10,15 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
-from nasclustergui.subsystems.gluster.model import GlusterState, PartialClient, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, PartlyConnectedClient, Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 from nasclustergui.subsystems.gluster.safety import node_loss_impact
 
 
 def client_problems(volume: Volume) -> list[Problem]:
-    clients = volume.partial_clients
+    clients = volume.partly_connected_clients
     if not clients:
         return []
     title = ngettext(
@@ -28,10 +28,13 @@ def client_problems(volume: Volume) -> list[Problem]:
     )
     if any(volume_access(_as_seen_by(client, volume)) != volume_access(volume) for client in clients):
         severity = Severity.CRITICAL
-        consequence = _("Without these bricks, some files are inaccessible from there.")
+        consequence = _("Without these bricks, the affected clients cannot access some files.")
     else:
         severity = Severity.WARN
-        consequence = _("Writes from there do not reach these bricks, and one more node failure may interrupt access.")
+        consequence = _(
+            "Writes from the affected clients do not reach these bricks, and one more node failure may interrupt "
+            "access."
+        )
     text = join_sentences(_describe_missing_connections(clients), consequence)
     action = Action("gluster.clients", volume.name, _("Show clients"))
     names = summarize_names([client.name for client in clients])
@@ -42,19 +45,19 @@ def client_problems(volume: Volume) -> list[Problem]:
             severity=severity,
             title=title,
             text=text,
-            todo=(_advice(volume, clients),),
+            advice=(_advice(volume, clients),),
             action=action,
             clients=names,
         )
     ]
 
 
-def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenario) -> Iterator[Effect]:
+def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     """Yield an effect for clients that would lose access in the scenario although other clients keep it."""
     clients = [
         client
-        for client in volume.partial_clients
-        if client.host not in scenario.nodes and _loses_access(client, volume, state, scenario)
+        for client in volume.partly_connected_clients
+        if client.host not in scenario.failed_nodes and _loses_access(client, volume, state, scenario)
     ]
     if not clients:
         return
@@ -67,33 +70,37 @@ def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenari
     text = join_sentences(
         _describe_missing_connections(clients), _("Each client evaluates quorum using only the bricks it can reach.")
     )
-    yield Effect(Harm.OUTAGE, title, text, _advice(volume, clients))
+    yield FailureEffect(Harm.OUTAGE, title, text, _advice(volume, clients))
 
 
-def _loses_access(client: PartialClient, volume: Volume, state: GlusterState, scenario: FailureScenario) -> bool:
+def _loses_access(
+    client: PartlyConnectedClient, volume: Volume, state: GlusterState, scenario: FailureScenario
+) -> bool:
     def access(view: Volume, offline_nodes: frozenset[str]) -> list[Access]:
         (outcome,) = node_loss_impact(replace(state, volumes=(view,)), offline_nodes).volumes
-        return [min(set_outcome.access, set_outcome.unhealed_access) for set_outcome in outcome.sets]
+        return [min(set_outcome.access, set_outcome.unhealed_file_access) for set_outcome in outcome.sets]
 
     view = _as_seen_by(client, volume)
     per_set = zip(
         access(view, scenario.offline_nodes),
-        access(view, scenario.unreachable),
+        access(view, scenario.already_unreachable_nodes),
         access(volume, scenario.offline_nodes),
         strict=True,
     )
     return any(afterwards < min(current, for_others) for afterwards, current, for_others in per_set)
 
 
-def _as_seen_by(client: PartialClient, volume: Volume) -> Volume:
-    bricks = (replace(brick, online=False) if brick.name in client.missing else brick for brick in volume.bricks)
+def _as_seen_by(client: PartlyConnectedClient, volume: Volume) -> Volume:
+    bricks = (
+        replace(brick, online=False) if brick.name in client.disconnected_bricks else brick for brick in volume.bricks
+    )
     return replace(volume, bricks=tuple(bricks))
 
 
-def _describe_missing_connections(clients: Sequence[PartialClient]) -> str:
+def _describe_missing_connections(clients: Sequence[PartlyConnectedClient]) -> str:
     by_bricks: dict[tuple[str, ...], list[str]] = {}
     for client in clients:
-        by_bricks.setdefault(client.missing, []).append(client.name)
+        by_bricks.setdefault(client.disconnected_bricks, []).append(client.name)
     text = _("No connection from {clients} to {bricks}.")
     return join_sentences(
         *(
@@ -103,8 +110,8 @@ def _describe_missing_connections(clients: Sequence[PartialClient]) -> str:
     )
 
 
-def _advice(volume: Volume, clients: Sequence[PartialClient]) -> str:
-    missing = {name for client in clients for name in client.missing}
+def _advice(volume: Volume, clients: Sequence[PartlyConnectedClient]) -> str:
+    missing = {name for client in clients for name in client.disconnected_bricks}
     endpoints = [f"{brick.host}:{brick.port}" for brick in volume.bricks if brick.name in missing and brick.port]
     text = _(
         "Check the firewall, routing and name resolution from the client to {endpoints}. "

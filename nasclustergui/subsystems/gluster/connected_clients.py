@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 
 MAX_LISTED_HOSTS = 6
 
@@ -29,7 +29,7 @@ class ConnectedClients:
     volume: str = field(default="", compare=False)
 
 
-def unqueried_clients(volume: str) -> ConnectedClients:
+def clients_placeholder(volume: str) -> ConnectedClients:
     """Return a placeholder for the clients, to be replaced when the plan is rebuilt before it is shown."""
     return ConnectedClients(unknown_reason=_("GlusterFS was not queried."), volume=volume)
 
@@ -47,7 +47,7 @@ def client_consequences(volume: str, connected: ConnectedClients | None) -> tupl
     shown = ", ".join(connected.hosts[:MAX_LISTED_HOSTS])
     unlisted = len(connected.hosts) - MAX_LISTED_HOSTS
     if unlisted > 0:
-        shown += " " + _("and {n} more").format(n=count(unlisted))
+        shown += " " + _("and {n} more").format(n=format_count(unlisted))
     title = ngettext("{n} client is connected: {hosts}", "{n} clients are connected: {hosts}", connected.client_count)
     text = _("Programs on these hosts will get errors for every open file. Unmount the volume there first.")
-    return (Consequence(Severity.CRITICAL, title.format(n=count(connected.client_count), hosts=shown), text),)
+    return (Consequence(Severity.CRITICAL, title.format(n=format_count(connected.client_count), hosts=shown), text),)

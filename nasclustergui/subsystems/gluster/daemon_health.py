@@ -9,7 +9,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
+from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 
 
 def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
@@ -27,13 +27,13 @@ def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
                 "Other peers still reach these nodes. Changes made on one of them may fail or not reach the others, "
                 "and self-heal between them may not work."
             ),
-            todo=(
+            advice=(
                 _("Run “gluster peer status” on each of these nodes."),
                 _("Check the network, name resolution and firewall (TCP port 24007) between them."),
             ),
             action=Action("gluster.peers", name, _("Show peer")),
             subject=name,
-            hidden_if_unreachable=name,
+            hidden_by_outage_of=name,
         )
 
 
@@ -55,18 +55,18 @@ def blocked_port_problems(state: GlusterState) -> Iterator[Problem]:
             "New mounts and self-heal may be unable to use these bricks."
         )
         remedy = _(
-            "In the firewall on {node} and on the way there, allow the TCP ports from base-port to max-port in "
-            "glusterd.vol (by default 49152-60999) for all nodes and clients."
+            "In the firewall on {node} and in any network firewalls, allow the TCP ports from base-port to max-port "
+            "in glusterd.vol (by default 49152-60999) for all nodes and clients."
         )
         yield Problem(
             key=f"gluster/brick-ports/{node}",
             severity=Severity.WARN,
             title=title.format(ports=summarize_names([str(port) for port in ports]), node=node),
             text=text.format(sources=sources, node=node, volumes=summarize_names(volumes)),
-            todo=(remedy.format(node=node),),
+            advice=(remedy.format(node=node),),
             action=Action("gluster.peers", node, _("Show peer")),
             subject=node,
-            hidden_if_unreachable=node,
+            hidden_by_outage_of=node,
         )
 
 
@@ -76,23 +76,23 @@ def heal_daemon_problems(state: GlusterState) -> Iterator[Problem]:
         volumes = [volume.name for volume in state.volumes if _lacks_heal_daemon(volume, node)]
         if not volumes:
             continue
-        text = _("Pending heals that its bricks of {volumes} record are not processed automatically.")
+        text = _("Pending heals recorded on this node's bricks of {volumes} are not processed automatically.")
         start = _("Start the self-heal daemon on {nodes}: gluster volume start {volume} force.")
         yield Problem(
             key=f"gluster/heal-daemon/{node}",
             severity=Severity.WARN,
             title=_("The self-heal daemon on {node} is not running").format(node=node),
             text=text.format(volumes=summarize_names(volumes)),
-            todo=(
+            advice=(
                 start.format(nodes=node, volume=volumes[0]),
                 _("If it exits again, check /var/log/glusterfs/glustershd.log."),
             ),
             action=Action("gluster.healing", volumes[0], _("Show self-heal")),
             subject=node,
-            hidden_if_unreachable=node,
+            hidden_by_outage_of=node,
         )
 
 
 def _lacks_heal_daemon(volume: Volume, node: str) -> bool:
     has_online_brick = any(brick.online and brick.node_or_host == node for brick in volume.bricks)
-    return has_online_brick and volume.shd_online.get(node) is False and not is_daemon_disabled(volume)
+    return has_online_brick and volume.shd_online.get(node) is False and not is_heal_daemon_disabled(volume)

@@ -13,13 +13,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeService
 from nasclustergui.machines.daemons.catalog import GLUSTERFS
 from nasclustergui.machines.daemons.coverage import (
+    CoverageGap,
     DaemonInventory,
-    Gap,
     missing_node_gap,
     unchecked_service_gap,
     with_container_note,
 )
-from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer
+from nasclustergui.machines.daemons.detection import DetectedPeer, ProfileProposal, ServiceDetection
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.commands import pool_list
@@ -31,21 +31,21 @@ SERVICES = (GLUSTERFS,)
 _STANDALONE_SERVICES = frozenset({"ceph", "drbd", "kubernetes"})  # Clusters of these often have no GlusterFS.
 
 
-def find_gaps(state: GlusterState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+def find_gaps(state: GlusterState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     """Report peers that are missing from the profile, and bricks that belong to another pool."""
     if not inventory.profile.gluster:
         reason = _("GlusterFS is turned off in the cluster profile.")
-        todo = _("Select “Uses GlusterFS” in the cluster settings.")
+        advice = _("Select “Uses GlusterFS” in the cluster settings.")
         for node, _daemons in inventory.nodes_running(GLUSTERFS):
-            yield unchecked_service_gap(GLUSTERFS, node, reason, todo, profile_can_fix=True)
+            yield unchecked_service_gap(GLUSTERFS, node, reason, advice, profile_can_fix=True)
     if state is None or not state.peers:
         return
     peer_nodes = [peer.node for peer in state.peers]
     for node, daemons in inventory.nodes_running(GLUSTERFS):
-        bricks = [daemon for daemon in daemons if daemon.process == "glusterfsd"]
+        bricks = [daemon for daemon in daemons if daemon.process_name == "glusterfsd"]
         if bricks and node not in peer_nodes:
             reason = with_container_note(
-                _("Its bricks belong to a different trusted storage pool than the one shown."), bricks
+                _("This node's bricks belong to a different trusted storage pool than the one shown."), bricks
             )
             yield unchecked_service_gap(GLUSTERFS, node, reason, _("Create a separate profile for each pool."))
     # An offline node of the profile cannot be matched to its peer, so that peer would wrongly be reported as missing.
@@ -56,33 +56,35 @@ def find_gaps(state: GlusterState | None, inventory: DaemonInventory) -> Iterato
             yield _missing_peer(state, peer)
 
 
-def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detection]) -> ProfileOffer:
+def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, ServiceDetection]) -> ProfileProposal:
     """Offer to turn GlusterFS on if it runs, or off if a newly discovered cluster is built on something else."""
     profile = inventory.profile
-    running = {daemon.service for scan in inventory.scans.values() for daemon in scan.daemons}
+    running = {daemon.service_id for scan in inventory.scans.values() for daemon in scan.daemons}
     if GLUSTERFS.id in running:
-        return ProfileOffer(replace(profile, gluster=True), additions=() if profile.gluster else (GLUSTERFS.name,))
+        return ProfileProposal(replace(profile, gluster=True), additions=() if profile.gluster else (GLUSTERFS.name,))
     all_scanned = all(node.name in inventory.scans and not inventory.scans[node.name].error for node in profile.nodes)
     is_first_discovery = not any(profile.service(service).nodes for service in NodeService)
     if profile.gluster and all_scanned and is_first_discovery and running & _STANDALONE_SERVICES:
-        return ProfileOffer(replace(profile, gluster=False), (_("GlusterFS: turned off, because no node runs it"),))
-    return ProfileOffer(profile)
+        return ProfileProposal(replace(profile, gluster=False), (_("GlusterFS: turned off, because no node runs it"),))
+    return ProfileProposal(profile)
 
 
-def _missing_peer(state: GlusterState, peer: Peer) -> Gap:
+def _missing_peer(state: GlusterState, peer: Peer) -> CoverageGap:
     """Report a peer without SSH access. It is then unknown whether its bricks can cover for those of another node."""
     name = next(iter(peer.hostnames), peer.uuid)
     volumes = [volume for volume in state.volumes if any(brick.host in peer.hostnames for brick in volume.bricks)]
     partners = {brick.node for volume in volumes for brick in volume.bricks if brick.node}
     if not volumes:
         return missing_node_gap(GLUSTERFS, name, _("These peers of the trusted storage pool host no bricks."))
-    reason = _("Their bricks, disks and services cannot be checked.")
+    reason = _("The bricks, disks and services of these peers cannot be checked.")
     # `blocks` are the nodes that the reboot check refuses as a result: those that share a volume with the peer.
-    return missing_node_gap(GLUSTERFS, name, reason, blocks=partners or {state.queried_node})
+    return missing_node_gap(GLUSTERFS, name, reason, blocks_reboot_of=partners or {state.queried_node})
 
 
-def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
+def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Query glusterd for its peers."""
     command = pool_list().as_read_only()
     peers = parse_peers(GlusterResponse(command, node.run(command, job), node.name))
-    return Detection(neighbours=tuple(Neighbour(peer.hostnames) for peer in peers if LOCALHOST not in peer.hostnames))
+    return ServiceDetection(
+        peers=tuple(DetectedPeer(peer.hostnames) for peer in peers if LOCALHOST not in peer.hostnames)
+    )

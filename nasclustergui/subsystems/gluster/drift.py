@@ -10,7 +10,7 @@ from nasclustergui.core.drift import Drift
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.gluster.boot.glusterd import differing_info_files, read_stores
+from nasclustergui.subsystems.gluster.boot.glusterd import differing_info_files, read_glusterd_stores
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis, diagnose_peers
 from nasclustergui.subsystems.gluster.peers.plans import plan_repair_peer
@@ -28,7 +28,7 @@ def drifts(state: GlusterState, manager: GlusterManager, cluster: Cluster, job: 
         drift.key: drift for drift in checksum_drifts(state, diagnose_peers(survey_pool(manager.pool, job), state))
     }
     yield from by_checksum.values()
-    stores = read_stores(manager.pool, state, job) if cluster.playback is None else {}
+    stores = read_glusterd_stores(manager.pool, state, job) if cluster.playback is None else {}
     for node in stores:
         for volume, reason in differing_info_files(node, stores):
             key = f"gluster/{volume}/{node}"
@@ -38,13 +38,15 @@ def drifts(state: GlusterState, manager: GlusterManager, cluster: Cluster, job: 
 
 def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[Drift]:
     reason = _("Volume changes do not reach this node.")
-    for volume in diagnosis.volumes:
+    for volume in diagnosis.volume_differences:
         subject = _("Configuration of volume {volume}").format(volume=volume.volume)
         desired = _("same as on {node}")
-        for node in volume.nodes:
-            lines = ((line.key, value, nodes) for line in volume.settings for value, nodes in line.values.items())
+        for node in volume.differing_nodes:
+            lines = (
+                (line.key, value, nodes) for line in volume.settings for value, nodes in line.nodes_by_value.items()
+            )
             differences = summarize_names((f"{key} {value}" for key, value, nodes in lines if node in nodes), limit=2)
-            actual = _("missing") if node in volume.missing else differences
+            actual = _("missing") if node in volume.missing_on_nodes else differences
             key = f"gluster/{volume.volume}/{node}"
             enforce = partial(plan_repair_peer, node, diagnosis, state)
             yield Drift(
@@ -55,5 +57,5 @@ def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[D
                 file_value=actual,
                 running_value="",
                 explanation=reason,
-                enforce=enforce,
+                enforce_plan_factory=enforce,
             )

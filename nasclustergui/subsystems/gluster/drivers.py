@@ -3,10 +3,10 @@
 A step refers to these functions by name, so that plans can be stored. A feature lists its own in three tables of its
 `driver` module, each of which is optional:
 
-- `CHECKS`: preconditions, named in `Step.check`. They run just before the command, and return why it must not run,
+- `PRECONDITIONS`: checks named in `Step.precondition`. They run just before the command and return why it must not run,
   or "".
-- `FOLLOWS`: functions that wait for the background work that the command started, such as a heal. They are named in
-  `Step.follow` without their `follow_` prefix, and raise NasError if the work fails.
+- `TASK_WAITERS`: functions that wait for the command's background work, such as a heal. They are named in
+  `Step.background_task` without their `follow_` prefix, and raise NasError if the work fails.
 - `VERIFIERS`: functions that read back the command's effect, named in `Postcondition.verifier`. They return "" if it
   is present, and otherwise what they observed.
 """
@@ -18,7 +18,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any
 
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool, Verifier
+from nasclustergui.subsystems.gluster.pool import Pool, PostconditionVerifier, PreconditionCheck, TaskWaiter
 
 FEATURES_WITH_DRIVER: tuple[str, ...] = (
     "benchmark",
@@ -38,23 +38,30 @@ FEATURES_WITH_DRIVER: tuple[str, ...] = (
     "verification",
 )
 
-__all__ = ["Check", "Follow", "Pool", "checks", "follows", "verifiers"]
+__all__ = [
+    "Pool",
+    "PreconditionCheck",
+    "TaskWaiter",
+    "preconditions_by_name",
+    "task_waiters_by_name",
+    "verifiers_by_name",
+]
 
 
 @cache
-def checks() -> Mapping[str, Check]:
+def preconditions_by_name() -> Mapping[str, PreconditionCheck]:
     """Return the precondition checks of all features, by name."""
-    return _functions_by_name("CHECKS")
+    return _functions_by_name("PRECONDITIONS")
 
 
 @cache
-def follows() -> Mapping[str, Follow]:
+def task_waiters_by_name() -> Mapping[str, TaskWaiter]:
     """Return all functions that wait for a step's background work, by name."""
-    return _functions_by_name("FOLLOWS")
+    return _functions_by_name("TASK_WAITERS")
 
 
 @cache
-def verifiers() -> Mapping[str, Verifier]:
+def verifiers_by_name() -> Mapping[str, PostconditionVerifier]:
     """Return all functions that read back a step's effect, by name."""
     return _functions_by_name("VERIFIERS")
 

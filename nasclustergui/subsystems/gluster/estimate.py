@@ -13,15 +13,15 @@ WARM_UP_FRACTION = 0.05  # the time until this fraction of the work so far was d
 MIN_DONE = 10.0
 MIN_DONE_FRACTION = 0.1
 SLOWDOWN_FACTOR = 1.1  # heals slow down near the end; this is the median overrun of five recorded heals
-MIN_MEASURING_TIME = 3.0  # seconds of samples before the first estimate
+MIN_MEASURING_SECONDS = 3.0  # seconds of samples before the first estimate
 
 
 @dataclass(frozen=True)
 class ProgressEstimate:
-    """A progress estimate. `progress` is 0 to 1, `seconds_left` is (low, likely, high), and `rate` is per second."""
+    """A progress estimate. `progress` is 0 to 1, `seconds_left_range` is (low, likely, high), `rate` is per second."""
 
     progress: float | None = None
-    seconds_left: tuple[float, float, float] | None = None
+    seconds_left_range: tuple[float, float, float] | None = None
     rate: float | None = None
 
 
@@ -45,7 +45,7 @@ class BacklogMeter:
             self._rates = RateEstimator()
         self._rates.add(at, self.peak - pending)
         if self.peak:
-            seconds_left = self._rates.time_for(SLOWDOWN_FACTOR * pending)
+            seconds_left = self._rates.estimate_seconds_range(SLOWDOWN_FACTOR * pending)
             self.estimate = ProgressEstimate(1 - pending / self.peak, seconds_left, self._rates.rate)
         return self.estimate
 
@@ -76,12 +76,12 @@ class RateEstimator:
     @property
     def rate(self) -> float | None:
         """The rate per second, or None until there are enough samples."""
-        return _average_rate(self._relevant_samples(), MIN_MEASURING_TIME)
+        return _average_rate(self._relevant_samples(), MIN_MEASURING_SECONDS)
 
-    def time_for(self, remaining: float) -> tuple[float, float, float] | None:
+    def estimate_seconds_range(self, remaining: float) -> tuple[float, float, float] | None:
         """Return the seconds needed for the remaining work as (low, likely, high), or None if too little is done."""
         samples = self._relevant_samples()
-        rate = _average_rate(samples, MIN_MEASURING_TIME)
+        rate = _average_rate(samples, MIN_MEASURING_SECONDS)
         if not rate or samples[-1].done - samples[0].done < min(
             MIN_DONE, MIN_DONE_FRACTION * (remaining + samples[-1].done)
         ):

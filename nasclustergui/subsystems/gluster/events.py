@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
     PeerState,
@@ -59,7 +59,7 @@ def _volume_events(old: GlusterState, new: GlusterState) -> Iterator[Event]:
         if previous is None:
             yield _event(new, Severity.OK, _("Volume {volume} was created").format(volume=volume.name), volume.name)
             continue
-        if previous.without_free_space == volume.without_free_space:
+        if previous.key_ignoring_free_space == volume.key_ignoring_free_space:
             continue  # at most the free space has changed
         yield from _status_events(previous, volume, new)
         yield from _brick_events(previous, volume, new)
@@ -165,12 +165,12 @@ def _heal_events(previous: Volume, volume: Volume, new: GlusterState) -> Iterato
     before = previous.heal_pending
     after = volume.heal_pending
     if before and volume.is_healed:
-        healed = max(before, previous.heal_peak)
+        healed = max(before, previous.peak_heal_backlog)
         text = ngettext("{volume}: {n} file healed", "{volume}: {n} files healed", healed)
-        yield _event(new, Severity.OK, text.format(volume=volume.name, n=count(healed)), volume.name)
+        yield _event(new, Severity.OK, text.format(volume=volume.name, n=format_count(healed)), volume.name)
     elif before == 0 and after:
         text = ngettext("{volume}: {n} file pending heal", "{volume}: {n} files pending heal", after)
-        yield _event(new, Severity.BUSY, text.format(volume=volume.name, n=count(after)), volume.name)
+        yield _event(new, Severity.BUSY, text.format(volume=volume.name, n=format_count(after)), volume.name)
 
 
 def _event(new: GlusterState, severity: Severity, title: str, subject: str) -> Event:

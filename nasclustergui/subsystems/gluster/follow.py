@@ -14,7 +14,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, decimal, size
+from nasclustergui.core.units import format_count, format_decimal, format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.heal import parse_crawls
@@ -22,7 +22,12 @@ from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_rebalance, reports_no_task
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, ProgressEstimate
 from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, StallDetector, meter_for, node_key
+from nasclustergui.subsystems.gluster.rebalance.meter import (
+    RebalanceMeter,
+    StallDetector,
+    create_rebalance_meter,
+    node_key,
+)
 
 POLL_INTERVAL = 1.0  # seconds
 # rebalance status takes glusterd's lock, so poll after this fraction of the run time
@@ -38,7 +43,7 @@ StateReader = Callable[[Job], GlusterState]
 T = TypeVar("T")
 
 
-class ProgressFollower:
+class TaskProgressWaiter:
     """Follows the work of one step. `read` returns the pool state including brick status and heal backlogs."""
 
     def __init__(self, client: GlusterClient, read: StateReader, clock: Callable[[], float] = time.monotonic) -> None:
@@ -53,7 +58,7 @@ class ProgressFollower:
         stall_detector = StallDetector()
         polls_without_task = 0
         while True:
-            task = error_log.attempt(lambda: self._rebalance_task(volume, job))
+            task = error_log.try_query(lambda: self._rebalance_task(volume, job))
             if isinstance(task, Task):
                 polls_without_task = 0
                 meter = meter or self._create_meter(volume, task, job)
@@ -61,7 +66,7 @@ class ProgressFollower:
                 if _check_finished(volume, task):
                     return
                 _raise_if_rebalance_stalled(volume, task, stall_detector.add(self._clock(), task))
-            elif error_log.succeeded:
+            elif error_log.last_query_succeeded:
                 polls_without_task += 1
                 if polls_without_task >= MAX_MISSING_POLLS:
                     raise _rebalance_vanished_error(volume)
@@ -77,19 +82,19 @@ class ProgressFollower:
         clean_readings = 0
         seen_at = 0.0
         while True:
-            state = error_log.attempt(lambda: self._read(job))
+            state = error_log.try_query(lambda: self._read(job))
             current = state.volume(volume) if state else None
             if state and current is None:
                 raise NasError(_("Volume {volume} no longer exists.").format(volume=volume))
-            if state and current and state.status_at > max(started_at, seen_at) and not state.status_error:
-                seen_at = state.status_at
+            if state and current and state.status_read_at > max(started_at, seen_at) and not state.status_error:
+                seen_at = state.status_read_at
                 pending = current.heal_pending
                 estimate = ProgressEstimate() if pending is None else meter.add(self._clock(), pending)
                 _report_heal(current, estimate, job)
                 is_healed = current.status is VolumeStatus.STARTED and current.is_healed
                 clean_readings = clean_readings + 1 if is_healed else 0
                 if clean_readings >= REQUIRED_CLEAN_READINGS and not (full and self._is_crawling(current, job)):
-                    job.write("", _("No more heals are pending."))
+                    job.write_output("", _("No more heals are pending."))
                     return
                 if pending is not None and pending != last_pending:
                     last_pending = pending
@@ -103,12 +108,12 @@ class ProgressFollower:
         deadline = self._clock() + BRICK_START_TIMEOUT
         down: list[str] | None = None
         while self._clock() < deadline:
-            offline = error_log.attempt(lambda: self._offline_bricks(volume, job))
+            offline = error_log.try_query(lambda: self._offline_bricks(volume, job))
             if offline is not None:
                 down = offline
                 if not down:
                     return
-                job.report(_("Waiting for {bricks}").format(bricks=", ".join(down)))
+                job.report_progress(_("Waiting for {bricks}").format(bricks=", ".join(down)))
             job.sleep(POLL_INTERVAL)
         raise _bricks_not_started_error(volume, down)
 
@@ -125,7 +130,7 @@ class ProgressFollower:
             current = self._read(job).volume(volume)
         except NasError:
             current = None
-        return meter_for(current, task) if current else RebalanceMeter(None)
+        return create_rebalance_meter(current, task) if current else RebalanceMeter(None)
 
     def _offline_bricks(self, volume: str, job: Job) -> list[str]:
         """Return the names of the bricks that glusterd reports as offline. It omits those of disconnected peers."""
@@ -145,7 +150,7 @@ class ProgressFollower:
 
 def _raise_if_rebalance_stalled(volume: str, task: Task, stalled: tuple[str, ...]) -> None:
     """Raise NasError if all nodes that are still marked as running have stalled."""
-    working = [node for node in task.nodes if node.state is TaskState.RUNNING]
+    working = [node for node in task.node_progress if node.state is TaskState.RUNNING]
     if working and all(node_key(node) in stalled for node in working):
         names = ", ".join(node.node for node in working)
         hint = _(
@@ -157,7 +162,7 @@ def _raise_if_rebalance_stalled(volume: str, task: Task, stalled: tuple[str, ...
 
 
 def _poll_interval(task: Task | None) -> float:
-    run_time = max((node.seconds for node in task.nodes), default=0.0) if task is not None else 0.0
+    run_time = max((node.run_time_seconds for node in task.node_progress), default=0.0) if task is not None else 0.0
     return min(max(POLL_INTERVAL, run_time * POLL_RUN_TIME_FRACTION), MAX_POLL_INTERVAL)
 
 
@@ -169,17 +174,17 @@ class QueryErrorLog:
         self._last_error = ""
 
     @property
-    def succeeded(self) -> bool:
+    def last_query_succeeded(self) -> bool:
         """Whether the last attempt succeeded."""
         return not self._last_error
 
-    def attempt(self, work: Callable[[], T]) -> T | None:
+    def try_query(self, work: Callable[[], T]) -> T | None:
         """Return the result of `work`, or None if it failed with a possibly temporary error."""
         try:
             result = work()
         except NasError as error:
             if str(error) != self._last_error:
-                self._job.write(
+                self._job.write_output(
                     "",
                     _("{error} The operation continues in the cluster; retrying the query.").format(
                         error=_as_sentence(error)
@@ -188,19 +193,19 @@ class QueryErrorLog:
             self._last_error = str(error)
             return None
         if self._last_error:
-            self._job.write("", _("The cluster is responding again."))
+            self._job.write_output("", _("The cluster is responding again."))
         self._last_error = ""
         return result
 
 
 def _check_finished(volume: str, task: Task) -> bool:
-    failures = sum(node.failures for node in task.nodes)
+    failures = sum(node.failures for node in task.node_progress)
     if task.state is TaskState.COMPLETED and failures:
         text = ngettext(
             "The rebalance of {volume} finished, but {n} file could not be migrated.",
             "The rebalance of {volume} finished, but {n} files could not be migrated.",
             failures,
-        ).format(volume=volume, n=count(failures))
+        ).format(volume=volume, n=format_count(failures))
         hint = _(
             "They remain on their previous bricks. See /var/log/glusterfs/{volume}-rebalance.log for the reasons."
         ).format(volume=volume)
@@ -208,7 +213,7 @@ def _check_finished(volume: str, task: Task) -> bool:
     if task.state is TaskState.FAILED:
         text = _("The rebalance of {volume} failed.").format(volume=volume)
         hint = _("A brick or node went offline. Bring it back online, then rebalance again. No files were lost.")
-        raise NasError(text, hint=hint, details="\n".join(f"{node.node}: {node.state}" for node in task.nodes))
+        raise NasError(text, hint=hint, details="\n".join(f"{node.node}: {node.state}" for node in task.node_progress))
     if task.state is TaskState.STOPPED:
         raise NasError(_("The rebalance of {volume} was stopped by someone else.").format(volume=volume))
     return task.state is TaskState.COMPLETED
@@ -239,22 +244,24 @@ def _rebalance_vanished_error(volume: str) -> NasError:
 
 
 def _report_rebalance(volume: str, task: Task, estimate: ProgressEstimate, job: Job) -> None:
-    files = sum(node.files for node in task.nodes)
-    moved = sum(node.bytes for node in task.nodes)
-    lookups = sum(node.lookups for node in task.nodes)
-    skipped = sum(node.skipped for node in task.nodes)
+    files = sum(node.files for node in task.node_progress)
+    moved = sum(node.bytes for node in task.node_progress)
+    lookups = sum(node.lookups for node in task.node_progress)
+    skipped = sum(node.skipped for node in task.node_progress)
     text = _("{files} files moved ({size}), {scanned} scanned").format(
-        files=count(files), size=size(moved), scanned=count(lookups)
+        files=format_count(files), size=format_size(moved), scanned=format_count(lookups)
     )
     if estimate.rate:
-        text += ", " + _("{rate} files per second").format(rate=decimal(estimate.rate, 0 if estimate.rate >= 10 else 1))
-    job.report(_("Rebalance {volume}: {text}").format(volume=volume, text=text), estimate.progress)
-    job.seconds_left = estimate.seconds_left
+        text += ", " + _("{rate} files per second").format(
+            rate=format_decimal(estimate.rate, 0 if estimate.rate >= 10 else 1)
+        )
+    job.report_progress(_("Rebalance {volume}: {text}").format(volume=volume, text=text), estimate.progress)
+    job.seconds_left_range = estimate.seconds_left_range
     if task.state is not TaskState.RUNNING:
         ended = _("{text}, {skipped} skipped: {state}").format(
-            text=text, skipped=count(skipped), state=task.state.label
+            text=text, skipped=format_count(skipped), state=task.state.label
         )
-        job.write("", ended)
+        job.write_output("", ended)
 
 
 def _is_backlog_unknown(volume: Volume) -> bool:
@@ -268,11 +275,11 @@ def _report_heal(volume: Volume, estimate: ProgressEstimate, job: Job) -> None:
     if pending is None or _is_backlog_unknown(volume):
         text = _("backlog unknown")
     else:
-        text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
+        text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=format_count(pending))
     if down:
         text += ", " + _("not online: {bricks}").format(bricks=", ".join(down))
-    job.report(_("Heal {volume}: {text}").format(volume=volume.name, text=text), estimate.progress)
-    job.seconds_left = estimate.seconds_left
+    job.report_progress(_("Heal {volume}: {text}").format(volume=volume.name, text=text), estimate.progress)
+    job.seconds_left_range = estimate.seconds_left_range
 
 
 def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
@@ -280,7 +287,7 @@ def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
     if split and volume.heal_pending and volume.heal_pending <= split:
         text = ngettext(
             "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
-        ).format(n=count(split), volume=volume.name)
+        ).format(n=format_count(split), volume=volume.name)
         hint = _(
             "GlusterFS cannot decide which replica is correct. Select a source for each file. "
             "Everything else has been healed."

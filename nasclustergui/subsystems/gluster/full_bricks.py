@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
@@ -33,16 +33,21 @@ def _is_writable(volume: Volume, brick_set: tuple[Brick, ...], online: list[Bric
     return brick_set_access(volume, [brick in online and brick not in full for brick in brick_set]) is Access.FULL
 
 
-def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Effect]:
+def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[FailureEffect]:
     """Yield an effect if a writable set would keep its quorum only by counting a full brick."""
     blocking: list[str] = []
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         full = [brick for brick in brick_set if is_full(volume, brick)]
-        running = [brick for brick in brick_set if brick.online is not False and brick.node not in scenario.unreachable]
+        running = [
+            brick
+            for brick in brick_set
+            if brick.online is not False and brick.node not in scenario.already_unreachable_nodes
+        ]
         remaining = [
             brick
             for brick in running
-            if brick.node_or_host not in scenario.nodes and (brick.node, brick.device) not in scenario.disks
+            if brick.node_or_host not in scenario.failed_nodes
+            and (brick.node, brick.device) not in scenario.failed_disks
         ]
         writable_now = _is_writable(volume, brick_set, online=running, full=full)
         writable_afterwards = _is_writable(volume, brick_set, online=remaining, full=full)
@@ -50,7 +55,7 @@ def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Ef
         if writable_now and writable_if_none_full and not writable_afterwards:
             blocking += [brick.name for brick in full if brick in remaining]
     if blocking:
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _("Writes to {volume} would fail").format(volume=volume.name),
             _("Write quorum would depend on {bricks}, where there is no space left.").format(

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.units import count, percent, size
+from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
     rejected_peers_with_unknown_bricks,
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
 )
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
-from nasclustergui.subsystems.gluster.space import fullest_set
+from nasclustergui.subsystems.gluster.space import fullest_set_usage
 from nasclustergui.subsystems.gluster.versions import format_versions, group_by_version, major_versions, upgrade_advice
 
 
@@ -64,7 +64,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
 
 def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
     name = peer.name
-    todo: tuple[str, ...] = ()
+    advice: tuple[str, ...] = ()
     severity = Severity.WARN
     label = _("Show peer")
     hidden_if_unreachable = name  # the problem is not shown separately while this node is unreachable
@@ -73,8 +73,8 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
             return None
         case PeerState.REJECTED:
             title = _("Peer {node} is rejected by the pool")
-            text = _("Its configuration differs from that of the other peers, so changes do not reach it.")
-            todo = (
+            text = _("This peer's configuration differs from that of the other peers, so changes do not reach it.")
+            advice = (
                 _("Check which settings differ from those of the other peers."),
                 _("Repair the peer. It will adopt the configuration that most peers have."),
             )
@@ -82,7 +82,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         case PeerState.DISCONNECTED:
             title = _("Peer {node} is disconnected")
             text = _disconnected_text(peer, state)
-            todo = (_("Bring {node} back online, or start glusterd there.").format(node=name),)
+            advice = (_("Bring {node} back online, or start glusterd there.").format(node=name),)
         case PeerState.JOINING:
             severity = Severity.BUSY
             title = _("Peer {node} is joining the pool")
@@ -95,17 +95,17 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         case PeerState.HALF_ACCEPTED:
             title = _("Peer {node} and the pool have not accepted each other")
             hidden_if_unreachable = ""
-            text, todo = _explain_half_accepted(peer, state)
+            text, advice = _explain_half_accepted(peer, state)
     action = Action("gluster.peers", name, label)
     problem = Problem(
         key=f"gluster/peer/{name}",
         severity=severity,
         title=title.format(node=name),
         text=text,
-        todo=todo,
+        advice=advice,
         action=action,
         subject=name,
-        hidden_if_unreachable=hidden_if_unreachable,
+        hidden_by_outage_of=hidden_if_unreachable,
     )
     return _with_unknown_bricks(problem, peer, state) if peer.state is PeerState.REJECTED else problem
 
@@ -121,7 +121,7 @@ def _with_unknown_bricks(problem: Problem, peer: Peer, state: GlusterState) -> P
     if not consequences:
         return problem
     names = summarize_names(volume.name for volume in volumes)
-    text = _("GlusterFS reports no status for its bricks of {volumes}.").format(volumes=names)
+    text = _("GlusterFS reports no status for this peer's bricks of {volumes}.").format(volumes=names)
     severity = max(problem.severity, *(consequence.severity for consequence in consequences))
     return replace(
         problem, severity=severity, text=join_sentences(problem.text, text), urgency=Urgency.CAUSES_OTHER_PROBLEMS
@@ -134,8 +134,8 @@ def _explain_half_accepted(peer: Peer, state: GlusterState) -> tuple[str, tuple[
     others = {version for node, version in state.versions.items() if version and node != peer.node}
     if peer_version and others - {peer_version}:
         text = _(
-            "It runs GlusterFS {version} while other peers run {other_version}, so their volume "
-            "configuration files may differ."
+            "This peer runs GlusterFS {version} while others run {other_version}, so their volume configuration "
+            "files may differ."
         )
         other_versions = ", ".join(sorted(others - {peer_version}))
         return text.format(version=peer_version, other_version=other_versions), (
@@ -155,7 +155,7 @@ def _no_pool_problems(state: GlusterState) -> list[Problem]:
     text = _("glusterd is running on {nodes}, but each node is in a separate pool.").format(
         nodes=summarize_names(state.standalone_nodes)
     )
-    todo = (_("Join them one at a time: nasclustergui node join {node}").format(node=node),)
+    advice = (_("Join them one at a time: nasclustergui node join {node}").format(node=node),)
     join = Action("node.join", node, _("Join {node}…").format(node=node))
     return [
         Problem(
@@ -163,7 +163,7 @@ def _no_pool_problems(state: GlusterState) -> list[Problem]:
             severity=Severity.WARN,
             title=title,
             text=text,
-            todo=todo,
+            advice=advice,
             action=join,
             subject="gluster",
         )
@@ -190,7 +190,7 @@ def _version_problems(state: GlusterState) -> list[Problem]:
             severity=severity,
             title=title,
             text=text,
-            todo=upgrade_advice(),
+            advice=upgrade_advice(),
             action=action,
             subject="gluster",
         )
@@ -207,13 +207,15 @@ def _disconnected_text(peer: Peer, state: GlusterState) -> str:
     ]
     if bricks and all(brick.online for brick in bricks):
         text = _(
-            "Its bricks are still serving files, but GlusterFS rejects some changes until its glusterd is "
-            "running again."
+            "The peer's bricks are still serving files, but GlusterFS rejects some configuration changes until "
+            "glusterd is running there again."
         )
     elif any(brick.online is not False for brick in bricks):
-        text = _("Its bricks may be offline, and GlusterFS rejects some changes until it reconnects.")
+        text = _(
+            "The peer's bricks may be offline, and GlusterFS rejects some configuration changes until it reconnects."
+        )
     else:
-        text = _("Its bricks are offline, and GlusterFS rejects some changes until it reconnects.")
+        text = _("The peer's bricks are offline, and GlusterFS rejects some configuration changes until it reconnects.")
     reason = state.node_errors.get(peer.node, "").removeprefix(f"{peer.node}: ")
     return f"{text} ({reason})" if reason else text
 
@@ -232,7 +234,7 @@ def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
             "Volume {volume}: {n} file is in split-brain", "Volume {volume}: {n} files are in split-brain", n
         )
         text = _("The replicas differ and GlusterFS cannot tell which is correct. Clients get errors for these files.")
-        todo = (_("Compare the replicas of each file and select the one to keep."),)
+        advice = (_("Compare the replicas of each file and select the one to keep."),)
         resolve = Action("gluster.split-brain", volume.name, _("Resolve split-brain…"))
         return volume_problem(
             volume,
@@ -240,14 +242,14 @@ def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
             severity=Severity.CRITICAL,
             title=title,
             text=text,
-            todo=todo,
+            advice=advice,
             action=resolve,
-            n=count(n),
+            n=format_count(n),
         )
     if n := volume.heal_pending or 0:
         title = ngettext("Volume {volume}: {n} entry pending heal", "Volume {volume}: {n} entries pending heal", n)
         text = _("Until they are healed, these files have fewer good replicas.")
-        if advice := heal_daemon_advice(volume, volume.bricks):
+        if daemon_advice := heal_daemon_advice(volume, volume.bricks):
             text = join_sentences(_("Automatic self-heal is not running."), text)
             return volume_problem(
                 volume,
@@ -255,19 +257,26 @@ def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=(advice,),
+                advice=(daemon_advice,),
                 action=show_heal,
-                n=count(n),
+                n=format_count(n),
             )
-        todo = (_("Do not reboot other nodes until the heal has finished."),)
+        advice = (_("Do not reboot other nodes until the heal has finished."),)
         return volume_problem(
-            volume, key="heal", severity=Severity.BUSY, title=title, text=text, todo=todo, action=show_heal, n=count(n)
+            volume,
+            key="heal",
+            severity=Severity.BUSY,
+            title=title,
+            text=text,
+            advice=advice,
+            action=show_heal,
+            n=format_count(n),
         )
     if volume.name in state.heal_errors:
         title = _("Volume {volume}: heal backlog is unknown")
         reason = state.heal_errors[volume.name]
         return volume_problem(
-            volume, key="heal", severity=Severity.UNKNOWN, title=title, text=reason, todo=(), action=show_heal
+            volume, key="heal", severity=Severity.UNKNOWN, title=title, text=reason, advice=(), action=show_heal
         )
     return None
 
@@ -295,14 +304,14 @@ def task_problem(volume: Volume, task: Task) -> Problem | None:
     }[task.kind]
     if task.state is TaskState.RUNNING:
         text = _("Files remain readable and writable, but the bricks are under higher load.")
-        todo: tuple[str, ...] = (_("Do not reboot nodes of this volume until it has finished."),)
+        advice: tuple[str, ...] = (_("Do not reboot nodes of this volume until the operation has finished."),)
         return volume_problem(
             volume,
             key,
             severity=Severity.BUSY,
             title=running,
             text=text,
-            todo=todo,
+            advice=advice,
             action=_monitor_action(volume, task),
         )
     if task.state not in (TaskState.FAILED, TaskState.STALE):
@@ -311,13 +320,13 @@ def task_problem(volume: Volume, task: Task) -> Problem | None:
         "A node or brick went offline during the operation. Each file is on either its old or its new brick; "
         "none were lost."
     )
-    todo = (
+    advice = (
         _("Bring all bricks of {volume} back online, then start the operation again.").format(volume=volume.name),
         _("If GlusterFS reports that it is already running, the volume's “Rebalance” tab offers a repair."),
     )
     action = Action("gluster.rebalancing", volume.name, _("Start again…"))
     title = failed if task.state is TaskState.FAILED else stalled
-    return volume_problem(volume, key, severity=Severity.WARN, title=title, text=text, todo=todo, action=action)
+    return volume_problem(volume, key, severity=Severity.WARN, title=title, text=text, advice=advice, action=action)
 
 
 def _monitor_action(volume: Volume, task: Task) -> Action:
@@ -331,19 +340,19 @@ def _pending_removal_problem(volume: Volume, task: Task, key: str) -> Problem:
     blocks_rebalance = _("No rebalance can run until the removal is committed or stopped.")
     if task.state is TaskState.COMPLETED and not task.files_not_migrated:
         title = _("Volume {volume}: brick removal is ready to commit")
-        todo: tuple[str, ...] = (_("Commit the removal, or stop it and keep the bricks."),)
+        advice: tuple[str, ...] = (_("Commit the removal, or stop it and keep the bricks."),)
         return volume_problem(
             volume,
             key,
             severity=Severity.INFO,
             title=title,
             text=blocks_rebalance,
-            todo=todo,
+            advice=advice,
             action=_monitor_action(volume, task),
         )
     if task.state is TaskState.NOT_STARTED:
         title = _("Volume {volume}: brick removal is paused because the nodes are offline")
-        todo = (
+        advice = (
             _(
                 "Bring the nodes back online and GlusterFS resumes automatically, or stop the removal and "
                 "keep the bricks."
@@ -351,36 +360,36 @@ def _pending_removal_problem(volume: Volume, task: Task, key: str) -> Problem:
         )
         stop = Action("gluster.remove-brick-stop", volume.name, _("Stop removal…"))
         return volume_problem(
-            volume, key, severity=Severity.WARN, title=title, text=blocks_rebalance, todo=todo, action=stop
+            volume, key, severity=Severity.WARN, title=title, text=blocks_rebalance, advice=advice, action=stop
         )
     title = _("Volume {volume}: brick removal did not migrate all files")
     text = (
         _("The remaining files are still on their bricks and accessible to clients. None were lost.")
         + f" {blocks_rebalance}"
     )
-    todo = (
+    advice = (
         _("Bring all bricks of {volume} back online, and free up space on the remaining bricks.").format(
             volume=volume.name
         ),
         _("Then retry the removal, or stop it and keep the bricks."),
     )
     retry = Action("gluster.remove-brick-retry", volume.name, _("Retry removal…"))
-    return volume_problem(volume, key, severity=Severity.WARN, title=title, text=text, todo=todo, action=retry)
+    return volume_problem(volume, key, severity=Severity.WARN, title=title, text=text, advice=advice, action=retry)
 
 
 def _oversized_set_problems(volume: Volume) -> list[Problem]:
     """Report a volume that no client can mount, although glusterd creates and starts it without complaint."""
-    if volume.data_brick_count <= MAX_DATA_BRICKS:
+    if volume.data_bricks_per_set <= MAX_DATA_BRICKS:
         return []
     title = _("Volume {volume} cannot be mounted")
     text = _("Its sets have {n} data bricks, but clients support at most {maximum}.").format(
-        n=volume.data_brick_count, maximum=MAX_DATA_BRICKS
+        n=volume.data_bricks_per_set, maximum=MAX_DATA_BRICKS
     )
-    todo = (_("Delete it and create it again with smaller sets."),)
+    advice = (_("Delete it and create it again with smaller sets."),)
     action = Action("gluster.show", volume.name, _("Show volume"))
     return [
         volume_problem(
-            volume, key="too-wide", severity=Severity.CRITICAL, title=title, text=text, todo=todo, action=action
+            volume, key="too-wide", severity=Severity.CRITICAL, title=title, text=text, advice=advice, action=action
         )
     ]
 
@@ -395,28 +404,34 @@ def _thin_arbiter_problem(volume: Volume) -> Problem | None:
         key="thin-arbiter",
         severity=Severity.WARN,
         title=_("Volume {volume}: no connection to the thin arbiter"),
-        text=_("Without it, both replicas are required."),
-        todo=(_("Check whether glusterfsd is running on {nodes}.").format(nodes=host),),
+        text=_("Without the thin arbiter, both replicas must be online."),
+        advice=(_("Check whether glusterfsd is running on {nodes}.").format(nodes=host),),
         action=Action("gluster.quorum", volume.name, _("Show quorum")),
     )
     return replace(problem, caused_by_nodes=(volume.thin_arbiter_node or host,))
 
 
 def _space_problem(volume: Volume) -> Problem | None:
-    usage = fullest_set(volume)
+    usage = fullest_set_usage(volume)
     if usage is None or not usage.nearly_full:
         return None
     text = _("{brick} is the fullest brick, with {percent} used. Writes will fail once it is full.").format(
-        brick=usage.brick.name, percent=percent(100 * usage.used_fraction)
+        brick=usage.brick.name, percent=format_percent(100 * usage.used_fraction)
     )
     title = _("Volume {volume} is nearly full")
-    if len(volume.sets) > 1:
+    if len(volume.brick_sets) > 1:
         title = _("A set of volume {volume} is nearly full")
-        if volume.available is not None:
-            text += " " + _("The volume has {free} free in total.").format(free=size(volume.available))
-    todo = (_("Add bricks and rebalance, or delete files."),)
+        if volume.available_bytes is not None:
+            text += " " + _("The volume has {free} free in total.").format(free=format_size(volume.available_bytes))
+    advice = (_("Add bricks and rebalance, or delete files."),)
     return volume_problem(
-        volume, key="full", severity=Severity.WARN, title=title, text=text, todo=todo, action=_add_space_action(volume)
+        volume,
+        key="full",
+        severity=Severity.WARN,
+        title=title,
+        text=text,
+        advice=advice,
+        action=_add_space_action(volume),
     )
 
 

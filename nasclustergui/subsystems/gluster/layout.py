@@ -9,7 +9,7 @@ from typing import NoReturn
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, PartiallyCreated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.model import (
     REPLICATED_TYPES,
     Brick,
@@ -39,7 +39,7 @@ class BrickSpec:
         path: The brick directory.
         node: The node's name in the profile, or "" if unknown.
         rack: The node's rack in the profile, or "" if unknown.
-        mount: The mount point of its file system, or "" if unknown. "/" is the system disk.
+        mount_point: The mount point of its file system, or "" if unknown. "/" is the system disk.
         size: The size of that file system in bytes, or None if unknown; likewise `free`.
     """
 
@@ -47,7 +47,7 @@ class BrickSpec:
     path: str
     node: str = ""
     rack: str = ""
-    mount: str = ""
+    mount_point: str = ""
     size: int | None = None
     free: int | None = None
 
@@ -91,17 +91,17 @@ class VolumeSpec:
         return tuple(self.bricks[i : i + set_size] for i in range(0, len(self.bricks), set_size))
 
     @property
-    def replica(self) -> int:
+    def replica_count(self) -> int:
         """The number of bricks per replica set; 1 if not replicated."""
         return self.set_size if self.type in REPLICATED_TYPES else 1
 
     @property
-    def arbiter(self) -> int:
+    def arbiter_count(self) -> int:
         """The number of arbiter bricks per set."""
         return int(self.type is VolumeType.ARBITER)
 
     @property
-    def disperse(self) -> int:
+    def disperse_count(self) -> int:
         """The number of bricks per disperse set; 0 if not dispersed."""
         return self.set_size if self.type is VolumeType.DISPERSE else 0
 
@@ -122,10 +122,10 @@ def preview_volume(spec: VolumeSpec) -> Volume:
             brick.host,
             brick.path,
             node=brick.node,
-            arbiter=bool(spec.arbiter) and i % spec.set_size == spec.set_size - 1,
+            arbiter=bool(spec.arbiter_count) and i % spec.set_size == spec.set_size - 1,
             size=brick.size,
             free=brick.free,
-            device=brick.mount,  # bricks on the same file system share its space
+            device=brick.mount_point,  # bricks on the same file system share its space
         )
         for i, brick in enumerate(spec.bricks)
     )
@@ -135,11 +135,11 @@ def preview_volume(spec: VolumeSpec) -> Volume:
         type=spec.type,
         status=VolumeStatus.CREATED,
         bricks=bricks,
-        replica=spec.replica,
-        arbiter=spec.arbiter,
+        replica=spec.replica_count,
+        arbiter=spec.arbiter_count,
         thin_arbiter=spec.thin_arbiter,
-        disperse=spec.disperse,
-        redundancy=spec.redundancy if spec.disperse else 0,
+        disperse=spec.disperse_count,
+        redundancy=spec.redundancy if spec.disperse_count else 0,
     )
 
 
@@ -242,9 +242,9 @@ def raise_name_conflict(spec: VolumeSpec, existing: Volume) -> NoReturn:
     if not matches_spec(spec, existing):
         raise NameTaken(text, field="name", hint=_("Use a different name."))
     if spec.start and existing.status is not VolumeStatus.STARTED:
-        hint = _("It has the same bricks and type, and only needs to be started.")
+        hint = _("The existing volume has the same bricks and type, and only needs to be started.")
         raise PartiallyCreated(text, field="name", hint=hint)
-    raise AlreadyInEffect(text, field="name", hint=_("It has the same bricks and type."))
+    raise AlreadyInEffect(text, field="name", hint=_("The existing volume has the same bricks and type."))
 
 
 def matches_spec(spec: VolumeSpec, volume: Volume) -> bool:
@@ -287,19 +287,19 @@ def _brick_set_findings(spec: VolumeSpec, number: int, brick_set: Sequence[Brick
             findings.append(
                 LayoutFinding(Severity.WARN, text.format(set=number, n=nodes.count(node), node=node), needs_force=True)
             )
-    data = [brick for i, brick in enumerate(brick_set) if not (spec.arbiter and i == spec.set_size - 1)]
+    data = [brick for i, brick in enumerate(brick_set) if not (spec.arbiter_count and i == spec.set_size - 1)]
     sizes = [brick.free for brick in data if brick.free]
     if sizes and max(sizes) > MAX_FREE_SPACE_RATIO * min(sizes):
         text = _("The disks of set {set} differ in free space, so only {size} of each can be used.")
-        findings.append(LayoutFinding(Severity.INFO, text.format(set=number, size=size(min(sizes)))))
+        findings.append(LayoutFinding(Severity.INFO, text.format(set=number, size=format_size(min(sizes)))))
     return findings
 
 
 def _location_findings(brick: BrickSpec) -> list[LayoutFinding]:
-    if brick.mount and brick.path.rstrip("/") == brick.mount.rstrip("/"):
+    if brick.mount_point and brick.path.rstrip("/") == brick.mount_point.rstrip("/"):
         text = _("{brick} is itself a mount point. If the disk is not mounted, files are written to the system disk.")
         return [LayoutFinding(Severity.WARN, text.format(brick=brick.name), needs_force=True)]
-    if brick.mount == "/":
+    if brick.mount_point == "/":
         text = _("{brick} is on the system disk. If that fills up, the node stops working.")
         return [LayoutFinding(Severity.WARN, text.format(brick=brick.name), needs_force=True)]
     return []

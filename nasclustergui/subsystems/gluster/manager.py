@@ -16,10 +16,10 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.recording.states import record_and_replay
-from nasclustergui.remote.conditional_reading import ConditionalReading, FullReading
+from nasclustergui.remote.conditional_reading import ChecksumCachedReader, FullReading
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystems.gluster import assemble, commands
@@ -30,18 +30,24 @@ from nasclustergui.subsystems.gluster.commands.peers import parse_peers
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.volumes import parse_volumes, parse_volumes_plain
-from nasclustergui.subsystems.gluster.drivers import Pool, checks, follows, verifiers
+from nasclustergui.subsystems.gluster.drivers import (
+    Pool,
+    preconditions_by_name,
+    task_waiters_by_name,
+    verifiers_by_name,
+)
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter
-from nasclustergui.subsystems.gluster.follow import ProgressFollower
+from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
 from nasclustergui.subsystems.gluster.liveness.watch import LivenessWatch
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 from nasclustergui.subsystems.gluster.peer_resolver import IDENTIFY_INTERVAL, PeerResolver
-from nasclustergui.subsystems.gluster.performance.read import read_profile
-from nasclustergui.subsystems.gluster.preconditions import CHECKS_NEEDING_STATUS, PRECONDITIONS, first_violation
+from nasclustergui.subsystems.gluster.performance.read import read_profile_counters
+from nasclustergui.subsystems.gluster.preconditions import PRECONDITIONS, PRECONDITIONS_NEEDING_STATUS, first_violation
 from nasclustergui.subsystems.gluster.split_brain.watch import SplitBrainWatch
-from nasclustergui.subsystems.gluster.status_cache import LATE_AFTER, StatusCache
+from nasclustergui.subsystems.gluster.status_cache import OVERDUE_AFTER_SECONDS, StatusCache
 from nasclustergui.subsystems.gluster.status_reader import StatusReader
+from nasclustergui.subsystems.gluster.step_conditions import WaitFor
 from nasclustergui.subsystems.gluster.thin_arbiter import ThinArbiterCache
 from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
 
@@ -62,7 +68,7 @@ class GlusterManager(Manager[GlusterState]):
     """The thread-safe GlusterFS manager of one cluster.
 
     Attributes:
-        cluster: The profile name.
+        cluster_name: The profile name.
         pool: The handle through which features access the pool from worker threads.
     """
 
@@ -78,14 +84,14 @@ class GlusterManager(Manager[GlusterState]):
 
         While `is_polled`, `read` first checks whether the volumes and peers have changed, which pays off over time.
         """
-        self.cluster = cluster
+        self.cluster_name = cluster
         self._profile_nodes = tuple(nodes)
         self._node_by_host = (
             {name: name for name in nodes} | {nodes[node].host: node for node in nodes} | dict(node_names)
         )
         self._client = GlusterClient(nodes)
         self._is_polled = is_polled
-        self._definitions = ConditionalReading[Definitions](
+        self._definitions = ChecksumCachedReader[Definitions](
             commands.definitions_checksum(), on_timeout=self._client.prefer_other_than
         )
         self._resolve_brick_nodes = reuse_last_result(assemble.resolve_brick_nodes)
@@ -103,36 +109,40 @@ class GlusterManager(Manager[GlusterState]):
         self.pool = Pool(
             client=self._client,
             nodes=nodes,
-            read_info=self._read_without_status,
-            read=partial(self._read_with_liveness, status_timeout=STATUS_TIMEOUT),
-            version=self._version,
+            read_volumes_and_peers=self._read_without_status,
+            read_full_state=partial(self._read_with_liveness, status_timeout=STATUS_TIMEOUT),
+            gluster_version_of=self._version,
         )
-        self._traffic = TrafficMonitor(partial(read_profile, self.pool))
+        self._traffic = TrafficMonitor(partial(read_profile_counters, self.pool))
         self._liveness = LivenessWatch(self.pool)
 
     @record_and_replay
     def read(self, job: Job, status_timeout: float = POLL_STATUS_TIMEOUT) -> GlusterState:
-        """Read the pool state. Volumes and peers are current; the brick status dates from `status_at`.
+        """Read the pool state. Volumes and peers are current; the brick status dates from `status_read_at`.
 
         Reading the brick status needs glusterd's lock, so it is done in the background at most every few seconds. This
         call waits up to `status_timeout` seconds for it. Raises NasError if no node can be queried, or Cancelled.
         """
         volumes, peers, queried_node = self._poll_volumes_and_peers(job)
         peers = self._peer_resolver.resolve(peers, queried_node, job)
-        resolved = self._thin_arbiters.annotate(self._resolve_brick_nodes(volumes, peers, self._node_by_host), job)
+        resolved = self._thin_arbiters.fill_in_thin_arbiters(
+            self._resolve_brick_nodes(volumes, peers, self._node_by_host), job
+        )
         disconnected = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.DISCONNECTED)
         self._reader.pool_nodes = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.CONNECTED)
-        self._status_cache.refresh(resolved, disconnected, self._client.faults)
+        self._status_cache.refresh(resolved, disconnected, self._client.faults_by_node)
         self._status_cache.wait(status_timeout, job)
-        reading = self._status_cache.reading
+        reading = self._status_cache.latest_reading
         late = self._status_cache.is_overdue
-        faults = self._client.faults
+        faults = self._client.faults_by_node
         unreachable = {name for name, fault in faults.items() if fault.unreachable} if reading.error or late else set()
         refreshing = late and not reading.error
         merged = self._merge_status(
             volumes=resolved,
             peers=peers,
-            reading=replace(reading, read_at=0.0, lock_seconds=None),  # these differ every time, but are not merged
+            reading=replace(
+                reading, read_at=0.0, lock_held_seconds=None
+            ),  # these differ every time, but are not merged
             unreachable_nodes=unreachable,
             refreshing=refreshing,
         )
@@ -152,7 +162,7 @@ class GlusterManager(Manager[GlusterState]):
             versions=reading.versions,
             queried_node=queried_node,
             read_at=wall_time(),
-            status_at=reading.read_at,
+            status_read_at=reading.read_at,
             status_error=reading.error or (_("GlusterFS is slow to report the brick status.") if late else ""),
             status_hint=reading.hint
             or (_("Another tool may be holding the glusterd lock, or a node may be hung.") if late else ""),
@@ -175,7 +185,7 @@ class GlusterManager(Manager[GlusterState]):
 
     def _read_awaiting_status(self, job: Job) -> GlusterState:
         """Read the state, waiting until the brick status has either arrived or counts as overdue."""
-        return self._read_with_liveness(job, status_timeout=LATE_AFTER + 0.5)
+        return self._read_with_liveness(job, status_timeout=OVERDUE_AFTER_SECONDS + 0.5)
 
     def _with_split_brain(self, state: GlusterState, job: Job) -> GlusterState:
         """Find out which pending heals are split-brain, which does not heal by itself, and add the counts."""
@@ -196,40 +206,46 @@ class GlusterManager(Manager[GlusterState]):
             peer.node for peer in self._read_without_status(job).peers if peer.state is PeerState.DISCONNECTED
         )
 
-    def with_details(self, state: GlusterState, job: Job) -> GlusterState:
+    def read_slow_details(self, state: GlusterState, job: Job) -> GlusterState:
         """Read again if the brick status is incomplete, because the lock was busy or a node has just booted."""
         started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
-        incomplete = not state.status_at or any(brick.online is None for volume in started for brick in volume.bricks)
-        return self._with_split_brain(self.pool.read(job), job) if incomplete else state
+        incomplete = not state.status_read_at or any(
+            brick.online is None for volume in started for brick in volume.bricks
+        )
+        return self._with_split_brain(self.pool.read_full_state(job), job) if incomplete else state
 
     def read_for_planning(self, job: Job) -> GlusterState:
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""
         started_at = wall_time()
-        self._definitions.expire()
+        self._definitions.invalidate_cache()
         for _attempt in range(2):  # the first reading may have started before this call
             self._status_cache.mark_due()
             state = self._read_awaiting_status(job)
-            if state.status_error or state.status_at >= started_at:
+            if state.status_error or state.status_read_at >= started_at:
                 break
         return state
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Raise PlanOutdated if a precondition named in `step.check` does not hold now."""
-        names = step.check.split()
+        names = step.precondition.split()
         shared_names = [name for name in names if name in PRECONDITIONS]
         # evaluate all preconditions against the same reading
-        pool = replace(self.pool, read_info=cache(self._read_without_status))
-        reason = self._first_violation(" ".join(shared_names), step, pool.read_info(job), job) if shared_names else ""
+        pool = replace(self.pool, read_volumes_and_peers=cache(self._read_without_status))
+        reason = (
+            self._first_violation(" ".join(shared_names), step, pool.read_volumes_and_peers(job), job)
+            if shared_names
+            else ""
+        )
         for name in names:
             if not reason and name not in PRECONDITIONS:
-                reason = checks()[name](pool, step, job)
+                reason = preconditions_by_name()[name](pool, step, job)
         if reason:
             raise PlanOutdated(reason, hint=_("Check the current state and create the plan again."))
 
     def _first_violation(self, check: str, step: Step, state: GlusterState, job: Job) -> str:
-        if CHECKS_NEEDING_STATUS & set(check.split()):
-            state = replace(state, volumes=self._with_tasks(state.volumes, step.args["volume"], job))
-        return first_violation(check, step.args, state)
+        if PRECONDITIONS_NEEDING_STATUS & set(check.split()):
+            state = replace(state, volumes=self._with_tasks(state.volumes, step.driver_args["volume"], job))
+        return first_violation(check, step.driver_args, state)
 
     def _read_without_status(self, job: Job) -> GlusterState:
         """Read only the volumes and peers, which does not need glusterd's lock."""
@@ -259,7 +275,7 @@ class GlusterManager(Manager[GlusterState]):
                 job.sleep(HEAL_RETRY_DELAY)  # the self-heal daemons do not know a brick that has just started yet
             return self._client.run_change(node, command, job)
         except OutcomeUnknown as error:
-            blocked = self._reader.find_blocking_nodes(Job("probe", quiet=True))
+            blocked = self._reader.find_blocking_nodes(Job("probe", unlisted=True))
             error.hint = join_sentences(blocked.message if blocked else "", error.hint)
             raise
         finally:
@@ -268,49 +284,49 @@ class GlusterManager(Manager[GlusterState]):
     def describe_result(self, command: Command, result: Result) -> tuple[str, ...]:
         return summarize_output(command, result)
 
-    def follow(self, step: Step, job: Job) -> None:
-        """Wait for the work named in `step.follow` to end. Raises NasError if it failed."""
-        follower = ProgressFollower(self._client, partial(self.read, status_timeout=STATUS_TIMEOUT))
-        volume = step.args.get("volume", "")
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        """Wait for the work named in `step.background_task` to end. Raises NasError if it failed."""
+        follower = TaskProgressWaiter(self._client, partial(self.read, status_timeout=STATUS_TIMEOUT))
+        volume = step.driver_args.get("volume", "")
         try:
-            match step.follow:
-                case "rebalance":
+            match step.background_task:
+                case WaitFor.REBALANCE_FINISHED:
                     follower.wait_for_rebalance(volume, job)
-                case "heal":
-                    follower.wait_for_heal(volume, full=bool(step.args.get("full")), job=job)
-                case "bricks_up":
+                case WaitFor.HEAL_FINISHED:
+                    follower.wait_for_heal(volume, full=bool(step.driver_args.get("full")), job=job)
+                case WaitFor.BRICKS_ONLINE:
                     follower.wait_for_bricks(volume, job)
-                case other if other in follows():
-                    follows()[other](self.pool, step, job)
+                case other if other in task_waiters_by_name():
+                    task_waiters_by_name()[other](self.pool, step, job)
                 case other:
                     raise InvalidInput(_("Cannot follow the progress of “{work}”.").format(work=other))
         finally:
-            self._expire_after_change(is_volume_change="volume" in step.args)
+            self._expire_after_change(is_volume_change="volume" in step.driver_args)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Return "" if the step had the expected effect, and otherwise what was observed."""
-        if condition.verifier not in verifiers():
+        if condition.verifier not in verifiers_by_name():
             return super().verify(condition, step, job)
-        return verifiers()[condition.verifier](self.pool, condition.args, step, job)
+        return verifiers_by_name()[condition.verifier](self.pool, condition.args, step, job)
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return the functions that read a plan's inputs again when it is rebuilt, by the type of the input."""
         from nasclustergui.subsystems.gluster.readers import plan_input_readers
 
         return plan_input_readers(self.pool, self.read_for_planning)
 
-    def expire(self) -> None:
-        self._definitions.expire()
+    def invalidate_cache(self) -> None:
+        self._definitions.invalidate_cache()
         self._status_cache.expire()
         self._peer_resolver.expire()
-        self._liveness.expire()
+        self._liveness.mark_due()
 
     def _expire_after_change(self, *, is_volume_change: bool) -> None:
         """Expire the cached status after a command.
 
         The cached peer names expire too, except after a `volume` command, which cannot rename peers.
         """
-        self._definitions.expire()
+        self._definitions.invalidate_cache()
         self._status_cache.expire()
         if not is_volume_change:
             self._peer_resolver.expire()
@@ -331,9 +347,9 @@ class GlusterManager(Manager[GlusterState]):
 
     def _poll_volumes_and_peers(self, job: Job) -> Definitions:
         """Like `_query_volumes_and_peers`, but reuse the last result if the node confirms that it is unchanged."""
-        node = next(iter(self._client.candidates()), "")
-        if not (self._is_polled() and node) or node in self._client.faults:
-            self._definitions.expire()
+        node = next(iter(self._client.nodes_by_preference()), "")
+        if not (self._is_polled() and node) or node in self._client.faults_by_node:
+            self._definitions.invalidate_cache()
             return self._query_volumes_and_peers(job).value
         return self._definitions.read(self.pool.nodes[node], partial(self._query_volumes_and_peers, job), job)
 
@@ -358,22 +374,26 @@ class GlusterManager(Manager[GlusterState]):
         assert volumes is not None
         if volume_source != queried_node:  # the first node failed between the two queries
             peers, queried_node = query(commands.pool_list(), parse_peers, volume_source)
-        return FullReading((volumes, peers, queried_node), queried_node, results, reusable=not is_alone)
+        return FullReading((volumes, peers, queried_node), queried_node, results, cacheable=not is_alone)
 
     def _find_largest_pool(self, peers: tuple[Peer, ...], queried_node: str, job: Job) -> tuple[tuple[Peer, ...], str]:
         """Find the largest pool among all nodes, because a node without peers may simply not have joined yet."""
         others = [
-            name for name in self._client.candidates() if name != queried_node and name not in self._client.faults
+            name
+            for name in self._client.nodes_by_preference()
+            if name != queried_node and name not in self._client.faults_by_node
         ]
         command = commands.pool_list()
-        answers = gather({node: partial(self._client.query_node, node, command, parse_peers, job) for node in others})
+        answers = gather_results_or_errors(
+            {node: partial(self._client.query_node, node, command, parse_peers, job) for node in others}
+        )
         pools = {queried_node: peers} | {
             node: answer for node, answer in answers.items() if not isinstance(answer, NasError)
         }
         largest = max(pools, key=lambda name: len(pools[name]))
         self._pool_searched_at = time.monotonic() if len(pools[largest]) < 2 else -IDENTIFY_INTERVAL
         self._standalone = tuple(name for name in self._profile_nodes if name in pools)
-        self._client.prefer(largest)
+        self._client.prefer_node(largest)
         return pools[largest], largest
 
     def _peer_sort_key(self, peer: Peer) -> tuple[int, str]:
@@ -390,11 +410,11 @@ class GlusterManager(Manager[GlusterState]):
         for uuid, meter in self._heal_meters.items():
             if at > meter.updated_at:  # skip a reading that was already added
                 meter.add(at, pending[uuid])
-        progress = {uuid: (meter.peak, meter.estimate.seconds_left) for uuid, meter in self._heal_meters.items()}
+        progress = {uuid: (meter.peak, meter.estimate.seconds_left_range) for uuid, meter in self._heal_meters.items()}
 
         def with_progress(volume: Volume) -> Volume:
             peak, seconds_left = progress[volume.uuid]
-            return replace(volume, heal_peak=peak, heal_seconds_left=seconds_left)
+            return replace(volume, peak_heal_backlog=peak, heal_seconds_left=seconds_left)
 
         return tuple(with_progress(volume) if volume.uuid in progress else volume for volume in volumes)
 

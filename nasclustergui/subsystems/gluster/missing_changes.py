@@ -28,20 +28,20 @@ def find_missing_changes(volume: Volume, indices: IndexByBrick, before: IndexByB
     the brick with the longest index is assumed to be complete.
     """
     missing: dict[str, MissingChanges] = {}
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         known, earlier = (
             {brick.name: reading[brick.name] for brick in brick_set if brick.name in reading}
             for reading in (indices, before)
         )
-        if any(index.marks for index in known.values()):
+        if any(index.xattr_markers for index in known.values()):
             missing |= (
                 _missing_in_disperse_set(known, earlier)
                 if volume.type is VolumeType.DISPERSE
                 else _missing_in_replica_set(known)
             )
-            longest = max(index.entries or 0 for index in known.values())
+            longest = max(index.entry_count or 0 for index in known.values())
             if longest > MAX_INSPECTED_ENTRIES:
-                missing |= {name: MissingChanges.ENTRY for name, index in known.items() if index.entries != longest}
+                missing |= {name: MissingChanges.ENTRY for name, index in known.items() if index.entry_count != longest}
     return missing
 
 
@@ -61,7 +61,7 @@ def _missing_in_replica_set(indices: IndexByBrick) -> dict[str, MissingChanges]:
 
 
 def _blamed_bricks(index: HealIndex, kind: MissingChanges) -> frozenset[str]:
-    return frozenset(mark.partition(":")[0] for mark in index.marks if kind.value in mark.split(":"))
+    return frozenset(mark.partition(":")[0] for mark in index.xattr_markers if kind.value in mark.split(":"))
 
 
 def _missing_in_disperse_set(indices: IndexByBrick, before: IndexByBrick) -> dict[str, MissingChanges]:
@@ -74,7 +74,7 @@ def _missing_in_disperse_set(indices: IndexByBrick, before: IndexByBrick) -> dic
     last_inspected = [
         max(versions[name], default="")
         for name, index in indices.items()
-        if (index.entries or 0) > MAX_INSPECTED_ENTRIES
+        if (index.entry_count or 0) > MAX_INSPECTED_ENTRIES
     ]
     listed = {gfid for known in versions.values() for gfid in known if gfid <= min(last_inspected, default=gfid)}
     newest: dict[str, str] = {}
@@ -89,4 +89,4 @@ def _missing_in_disperse_set(indices: IndexByBrick, before: IndexByBrick) -> dic
 
 
 def _fragment_versions(index: HealIndex) -> dict[str, str]:
-    return dict(mark.split("=") for mark in index.marks if "=" in mark)
+    return dict(mark.split("=") for mark in index.xattr_markers if "=" in mark)

@@ -113,7 +113,9 @@ class Peer:
         return self.node or self.hostnames[0]
 
 
-@stored_as(orphaned="lost", status_pending="awaited", missing_changes="lacks")
+@stored_as(
+    has_orphaned_process="lost", split_brain_count="split_brain", status_pending="awaited", missing_changes="lacks"
+)
 @dataclass(frozen=True)
 class Brick:
     """A directory on a node that stores part of a volume.
@@ -126,11 +128,11 @@ class Brick:
         online: Whether the brick process is running. None is never shown as online or offline.
         status_pending: Its status has not been read yet: the brick is new, or the first reading is still running.
         port: The port of its process; None while it is offline, like `pid`.
-        orphaned: The process is running but glusterd reports it as offline, so new clients cannot connect.
+        has_orphaned_process: The process is running but glusterd reports it as offline, so new clients cannot connect.
         hung: glusterd reports it as online but it ignores pings. Clients cannot use it, so `online` is False.
         size: The size of its file system in bytes. `free`, `inodes` and `inodes_free` also describe the file system.
         heal_pending: The number of entries pending heal that this brick lists.
-        split_brain: The number of entries in split-brain.
+        split_brain_count: The number of entries in split-brain.
         missing_changes: The kind of changes it is missing; None if only entry counts are available.
     """
 
@@ -143,7 +145,7 @@ class Brick:
     status_pending: bool = False
     port: int | None = None
     pid: int | None = None
-    orphaned: bool = False
+    has_orphaned_process: bool = False
     size: int | None = None
     free: int | None = None
     filesystem: str = ""
@@ -151,7 +153,7 @@ class Brick:
     inodes: int | None = None
     inodes_free: int | None = None
     heal_pending: int | None = None
-    split_brain: int | None = None
+    split_brain_count: int | None = None
     missing_changes: MissingChanges | None = None
     hung: bool = False
 
@@ -181,19 +183,20 @@ class Brick:
         return (self.host_uuid or self.host, self.device) if self.device and self.device != "tmpfs" else None
 
 
+@stored_as(disconnected_bricks="missing")
 @dataclass(frozen=True)
-class PartialClient:
+class PartlyConnectedClient:
     """A client that is not connected to all online bricks of a volume.
 
     Attributes:
         host: The node name, or else the host name or address.
         process: The mount point or program, or "" if unknown.
-        missing: The names of the bricks it is not connected to.
+        disconnected_bricks: The names of the bricks it is not connected to.
     """
 
     host: str
     process: str
-    missing: tuple[str, ...]
+    disconnected_bricks: tuple[str, ...]
 
     @property
     def name(self) -> str:
@@ -210,6 +213,7 @@ class BlockedPort:
     tested_from: str
 
 
+@stored_as(run_time_seconds="seconds")
 @dataclass(frozen=True)
 class NodeProgress:
     """The progress of a rebalance or remove-brick on one node, from `… status --xml`.
@@ -220,7 +224,7 @@ class NodeProgress:
         lookups: Files scanned.
         failures: Files that could not be moved.
         skipped: Files skipped.
-        seconds: Run time.
+        run_time_seconds: Run time.
     """
 
     node: str
@@ -231,31 +235,37 @@ class NodeProgress:
     failures: int
     skipped: int
     state: TaskState
-    seconds: float
+    run_time_seconds: float
 
 
+@stored_as(node_progress="nodes")
 @dataclass(frozen=True)
 class Task:
     """A background task that GlusterFS runs on a volume.
 
     Attributes:
         id: The task ID assigned by GlusterFS.
-        nodes: The progress per node; empty if only `volume status` was read.
+        node_progress: The progress per node; empty if only `volume status` was read.
         bricks: The bricks being removed, for remove-brick.
     """
 
     kind: TaskKind
     state: TaskState
     id: str = ""
-    nodes: tuple[NodeProgress, ...] = ()
+    node_progress: tuple[NodeProgress, ...] = ()
     bricks: tuple[str, ...] = ()
 
     @property
     def files_not_migrated(self) -> int:
-        return sum(node.failures + node.skipped for node in self.nodes)
+        return sum(node.failures + node.skipped for node in self.node_progress)
 
 
-@stored_as(heal_seconds_left="heal_left", thin_arbiter_online="thin_arbiter_up")
+@stored_as(
+    partly_connected_clients="partial_clients",
+    peak_heal_backlog="heal_peak",
+    heal_seconds_left="heal_left",
+    thin_arbiter_online="thin_arbiter_up",
+)
 @dataclass(frozen=True)
 class Volume:
     """A volume from `volume info`, combined with the brick status from `volume status`.
@@ -270,7 +280,7 @@ class Volume:
         disperse: Bricks per disperse set; 0 if not dispersed.
         redundancy: How many bricks of a disperse set may fail; 0 if not dispersed.
         options: The options that were set explicitly. Defaults are not included.
-        heal_peak: The largest heal backlog since it was last empty; 0 while it is empty.
+        peak_heal_backlog: The largest heal backlog since it was last empty; 0 while it is empty.
         heal_seconds_left: The estimated remaining heal time in seconds as (low, likely, high); None if unknown.
         shd_online: Whether the self-heal daemon is running, by node name (or host name), where known.
     """
@@ -290,11 +300,11 @@ class Volume:
     tasks: tuple[Task, ...] = ()
     shd_online: Mapping[str, bool] = field(default_factory=dict)
     snapshot_count: int = 0
-    heal_peak: int = 0
+    peak_heal_backlog: int = 0
     heal_seconds_left: tuple[float, float, float] | None = None
     thin_arbiter_node: str = ""
     thin_arbiter_online: bool | None = None
-    partial_clients: tuple[PartialClient, ...] = ()
+    partly_connected_clients: tuple[PartlyConnectedClient, ...] = ()
 
     @property
     def set_size(self) -> int:
@@ -302,19 +312,21 @@ class Volume:
         return self.disperse or self.replica or 1
 
     @cached_property
-    def sets(self) -> tuple[tuple[Brick, ...], ...]:
+    def brick_sets(self) -> tuple[tuple[Brick, ...], ...]:
         """The subvolumes: groups of bricks that hold the same files or their fragments."""
         size = self.set_size
         return tuple(self.bricks[i : i + size] for i in range(0, len(self.bricks), size))
 
     @property
-    def data_brick_count(self) -> int:
+    def data_bricks_per_set(self) -> int:
         """The capacity of a set, in multiples of one brick."""
         return self.disperse - self.redundancy if self.disperse else 1
 
-    def set_of(self, brick: str) -> tuple[Brick, ...]:
+    def brick_set_of(self, brick: str) -> tuple[Brick, ...]:
         """Return the set that contains the named brick, or () if there is none."""
-        return next((brick_set for brick_set in self.sets if any(member.name == brick for member in brick_set)), ())
+        return next(
+            (brick_set for brick_set in self.brick_sets if any(member.name == brick for member in brick_set)), ()
+        )
 
     @property
     def active_task(self) -> Task | None:
@@ -330,7 +342,8 @@ class Volume:
         Every good brick of a set lists the same entries, so only the largest count of each set is added up.
         """
         per_set = [
-            [brick.heal_pending for brick in brick_set if brick.heal_pending is not None] for brick_set in self.sets
+            [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
+            for brick_set in self.brick_sets
         ]
         known = [max(counts) for counts in per_set if counts]
         return sum(known) if known else None
@@ -338,7 +351,7 @@ class Volume:
     @property
     def is_backlog_known(self) -> bool:
         """Whether enough bricks were counted to trust `heal_pending`."""
-        return all(self.is_set_backlog_known(brick_set) for brick_set in self.sets)
+        return all(self.is_set_backlog_known(brick_set) for brick_set in self.brick_sets)
 
     def is_set_backlog_known(self, brick_set: Sequence[Brick]) -> bool:
         """Return whether enough bricks of the set were counted. A brick that is behind lists nothing itself.
@@ -356,15 +369,15 @@ class Volume:
     @cached_property
     def split_brain_count(self) -> int:
         """The number of entries known to be in split-brain. The bricks of a set list the same ones."""
-        return sum(max(brick.split_brain or 0 for brick in brick_set) for brick_set in self.sets)
+        return sum(max(brick.split_brain_count or 0 for brick in brick_set) for brick_set in self.brick_sets)
 
     @cached_property
-    def usable(self) -> int | None:
+    def usable_bytes(self) -> int | None:
         """The usable capacity in bytes, or None if the size of any set is unknown."""
         return self._total("size")
 
     @cached_property
-    def available(self) -> int | None:
+    def available_bytes(self) -> int | None:
         """The free space in bytes, or None if the free space of any set is unknown.
 
         This is also the real capacity of a planned volume, because a new file system reserves part of its size.
@@ -381,11 +394,11 @@ class Volume:
             if started and (brick.online is None or (brick.size is None and not brick.arbiter))
         )
 
-    def known_total(self, attribute: str) -> int | None:
+    def total_of_known_sets(self, attribute: str) -> int | None:
         """Return the total "size" or "free" of those sets for which it is known, or None if there are none."""
         return self._total(attribute, skip_unknown=True)
 
-    def shared_total(self, attribute: str, volume_counts: Mapping[tuple[str, str], int]) -> int | None:
+    def apportioned_total(self, attribute: str, volume_counts: Mapping[tuple[str, str], int]) -> int | None:
         """Return the total "size" or "free" if each file system is split evenly among that many volumes."""
         return self._total(attribute, volume_counts=volume_counts)
 
@@ -395,7 +408,7 @@ class Volume:
         return Counter(brick.file_system_id for brick in self.bricks if brick.file_system_id)
 
     @cached_property
-    def without_free_space(self) -> tuple[object, ...]:
+    def key_ignoring_free_space(self) -> tuple[object, ...]:
         """A value that is equal for volumes that differ at most in the free bytes and inodes of their bricks."""
         return _volume_values(self), *map(_brick_values, self.bricks)
 
@@ -405,7 +418,7 @@ class Volume:
         """Sum an attribute over all sets. Bricks that share a file system split it evenly, as in GlusterFS itself."""
         total = 0
         any_known = False
-        for brick_set in self.sets:
+        for brick_set in self.brick_sets:
             known = []
             for brick in brick_set:
                 value = getattr(brick, attribute)
@@ -419,7 +432,7 @@ class Volume:
             if not known:
                 return None
             any_known = True
-            total += min(known) * self.data_brick_count
+            total += min(known) * self.data_bricks_per_set
         return total if any_known or not skip_unknown else None
 
 
@@ -435,7 +448,13 @@ class VolumeTraffic(NamedTuple):
     latency: float | None
 
 
-@stored_as(standalone_nodes="standalone", queried_node="asked", blocking_nodes="waits_for", hung_nodes="hung")
+@stored_as(
+    status_read_at="status_at",
+    standalone_nodes="standalone",
+    queried_node="asked",
+    blocking_nodes="waits_for",
+    hung_nodes="hung",
+)
 @dataclass(frozen=True)
 class GlusterState:
     """The state of the pool, as read at one time.
@@ -445,7 +464,7 @@ class GlusterState:
         versions: The GlusterFS version of each node, where known.
         queried_node: The name of the node that answered the query.
         read_at: Unix time of the last complete reading.
-        status_at: When brick status, tasks and sizes were read. This is earlier than `read_at` if `volume status`
+        status_read_at: When brick status, tasks and sizes were read. This is earlier than `read_at` if `volume status`
             failed or was not due.
         status_error: Why the brick status is stale or missing, as one sentence; "" if it is current.
         status_hint: What to do about `status_error`.
@@ -465,7 +484,7 @@ class GlusterState:
     version: str = ""
     queried_node: str = ""
     read_at: float = 0.0
-    status_at: float = 0.0
+    status_read_at: float = 0.0
     status_error: str = ""
     status_hint: str = ""
     blocking_nodes: tuple[str, ...] = ()
@@ -482,7 +501,7 @@ class GlusterState:
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)
 
-    def possible_hosts(self, node: str) -> tuple[str, ...]:
+    def candidate_brick_hosts(self, node: str) -> tuple[str, ...]:
         """Return the disconnected, unidentified brick hosts that this node might be, if it matches no peer."""
         if any(peer.node == node for peer in self.peers):
             return ()

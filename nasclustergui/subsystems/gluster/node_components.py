@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 from nasclustergui.core.events import Action
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.profile import NodeRole, Profile
-from nasclustergui.core.units import size_parts
+from nasclustergui.core.units import format_size_pair
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
@@ -75,7 +75,7 @@ def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, 
     return tuple(
         volume.name
         for volume in volumes
-        if any(_brick_set_depends_on(volume, brick_set, node) for brick_set in volume.sets)
+        if any(_brick_set_depends_on(volume, brick_set, node) for brick_set in volume.brick_sets)
     )
 
 
@@ -91,21 +91,21 @@ def _brick_set_depends_on(volume: Volume, brick_set: Collection[Brick], node: st
 def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: bool) -> NodeComponent:
     used = ""
     if brick.size is not None and brick.free is not None:
-        amount, total = size_parts(brick.size - brick.free, brick.size)
+        amount, total = format_size_pair(brick.size - brick.free, brick.size)
         used = _("{used} of {size}").format(used=amount, size=total)
     return NodeComponent(
         node,
         name=brick.path,
         icon="hard-drive",
         key=f"brick/{volume.name}/{brick.name}",
-        row=(*_brick_status(volume, brick, indispensable), ""),
+        row_status=(*_brick_status(volume, brick, indispensable), ""),
         belongs_to=volume.name,
         path=brick.path,
         device=brick.device,
         usage_text=used,
         tooltip=f"{node}:{brick.path}",
         repair_action=_replacement_action(volume, brick),
-        vital=True,
+        outage_affects_users=True,
         removal_blocker=_("{node} hosts bricks. Remove it from the cluster instead.").format(node=node),
     )
 
@@ -117,7 +117,7 @@ def _brick_status(volume: Volume, brick: Brick, indispensable: bool) -> tuple[st
         return "unknown", _("Unknown")
     if brick.hung:
         return "critical", _("Not responding")
-    if brick.orphaned:
+    if brick.has_orphaned_process:
         return "warn", _("Orphaned")
     if not brick.online:
         return "critical", _("Offline")
@@ -150,17 +150,19 @@ def describe_file_impact(state: GlusterState | None, node: NodeState, offline_no
     if not volumes:
         return _("No files are affected, because no started volume has a brick on this node.")
     if node.name not in offline_nodes:
-        return _("Its bricks are still serving files. Only SSH access is unavailable.")
+        return _("This node's bricks are still serving files. Only SSH access is unavailable.")
     unknown = ", ".join(dict.fromkeys(v.name for v, brick in volumes if brick.online is None))
     caveat = (
-        _("It is unknown whether its bricks of {volumes} are serving files.").format(volumes=unknown) if unknown else ""
+        _("It is unknown whether this node's bricks of {volumes} are serving files.").format(volumes=unknown)
+        if unknown
+        else ""
     )
     return join_sentences(caveat, *_describe_access_without(state, offline_nodes, {v.name for v, _brick in volumes}))
 
 
 def identity_caveat(state: GlusterState, node: str) -> str:
     """Return a caveat if the node may host bricks under an unidentified host name, or else ""."""
-    hosts = state.possible_hosts(node)
+    hosts = state.candidate_brick_hosts(node)
     text = _("It is unknown whether {node} hosts bricks. GlusterFS may know it as {hosts}.")
     return text.format(node=node, hosts=", ".join(hosts)) if hosts else ""
 
@@ -169,7 +171,11 @@ def is_still_serving(state: GlusterState, node: NodeState) -> bool:
     """Return whether the peers saw all of the node's bricks online after it stopped responding."""
     bricks = [brick for _volume, brick in _started_bricks_on(state, node.name)]
     all_online = bool(bricks) and all(brick.online for brick in bricks)
-    return all_online and not state.status_error and state.status_at > (node.seen_at or 0.0) + READING_GRACE_PERIOD
+    return (
+        all_online
+        and not state.status_error
+        and state.status_read_at > (node.last_seen_at or 0.0) + READING_GRACE_PERIOD
+    )
 
 
 def _started_bricks_on(state: GlusterState, node: str) -> list[tuple[Volume, Brick]]:
@@ -182,10 +188,10 @@ def _describe_access_without(
 ) -> list[str]:
     """Describe client access to these volumes without those nodes, worst first."""
     texts = {
-        Availability.NONE: _("Without it, all files of {volumes} are inaccessible."),
-        Availability.PARTIAL: _("Without it, some files of {volumes} are inaccessible."),
-        Availability.READ: _("Without it, the files of {volumes} are read-only."),
-        Availability.FULL: _("The files of {volumes} remain accessible without it."),
+        Availability.NONE: _("Without this node, all files of {volumes} are inaccessible."),
+        Availability.PARTIAL: _("Without this node, some files of {volumes} are inaccessible."),
+        Availability.READ: _("Without this node, the files of {volumes} are read-only."),
+        Availability.FULL: _("The files of {volumes} remain accessible without this node."),
     }
     by_availability: dict[Availability, list[str]] = {availability: [] for availability in texts}
     for volume_impact in node_loss_impact(state, offline_nodes).volumes:

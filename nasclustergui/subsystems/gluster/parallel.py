@@ -13,7 +13,7 @@ K = TypeVar("K")
 T = TypeVar("T")
 
 
-def gather(tasks: Mapping[K, Callable[[], T]]) -> dict[K, T | NasError]:
+def gather_results_or_errors(tasks: Mapping[K, Callable[[], T]]) -> dict[K, T | NasError]:
     """Run all tasks in parallel and return each one's result, or the NasError it raised.
 
     Every task must end on its own, which the timeout of its command ensures. Raises Cancelled if a task was cancelled.

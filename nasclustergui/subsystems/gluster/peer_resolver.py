@@ -15,14 +15,14 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
 from nasclustergui.subsystems.gluster.model import Peer, PeerState
-from nasclustergui.subsystems.gluster.parallel import gather
-from nasclustergui.subsystems.gluster.peers.commands import NAMES_SCRIPT, parse_names
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
+from nasclustergui.subsystems.gluster.peers.commands import RESOLVE_NAMES_SCRIPT, parse_resolved_names
 from nasclustergui.subsystems.gluster.pool import shell_command
 
 IDENTIFY_INTERVAL = 60.0  # seconds between attempts to identify a peer or its host names
@@ -31,7 +31,7 @@ MAX_NAME_SOURCES = 3  # how many peers are queried for another peer's names
 
 # Prints the candidate names of a node without peers, best first: the names and non-loopback addresses that resolve to
 # the node itself. GlusterFS accepts any of them for a brick, but nodes that join later must be able to resolve it too.
-OWN_NAMES_SCRIPT = f"""own=" $({OWN_ADDRESSES}) "
+OWN_NAMES_SCRIPT = f"""own=" $({NODE_ADDRESSES_SCRIPT}) "
 set -- "$1" $(echo "$SSH_CONNECTION" | awk '{{print $3}}') $own "$(hostname -f 2>/dev/null)" "$(hostname)" "$2"
 for name do
   address=$(getent ahosts "$name" 2>/dev/null | awk 'NR == 1 {{print $1}}')
@@ -68,7 +68,7 @@ class PeerResolver:
         self._nodes_by_uuid.update({peer.uuid: queried_node for peer in peers if LOCALHOST in peer.hostnames})
         resolved = self._with_nodes(peers, queried_node)
         if any(not peer.node for peer in resolved):
-            with self._identify_lock.held(job):  # a concurrent reading must not see a partial result
+            with self._identify_lock.hold_slot(job):  # a concurrent reading must not see a partial result
                 if time.monotonic() - self._identified_at >= IDENTIFY_INTERVAL:
                     self._identify_by_uuid(set(self._nodes) - {peer.node for peer in resolved}, job)
                     self._identify_by_address(self._with_nodes(peers, queried_node), queried_node, job)
@@ -101,8 +101,8 @@ class PeerResolver:
             return
         names = (*hosts.values(), *(name for peer in unidentified for name in peer.hostnames))
         try:
-            resolved = parse_names(
-                self._nodes[queried_node].run(shell_command(NAMES_SCRIPT, *names, timeout=LOOKUP_TIMEOUT), job)
+            resolved = parse_resolved_names(
+                self._nodes[queried_node].run(shell_command(RESOLVE_NAMES_SCRIPT, *names, timeout=LOOKUP_TIMEOUT), job)
             )
         except NasError:
             return
@@ -114,7 +114,9 @@ class PeerResolver:
 
     def _query_peer_lists(self, nodes: set[str], job: Job) -> dict[str, tuple[Peer, ...]]:
         command = commands.pool_list()
-        answers = gather({node: partial(self._client.query_node, node, command, parse_peers, job) for node in nodes})
+        answers = gather_results_or_errors(
+            {node: partial(self._client.query_node, node, command, parse_peers, job) for node in nodes}
+        )
         return {node: answer for node, answer in answers.items() if not isinstance(answer, NasError)}
 
     def _names_of(self, local_peer: Peer, peers: Sequence[Peer], job: Job) -> tuple[str, ...]:
@@ -131,7 +133,7 @@ class PeerResolver:
 
     def _names_from_peers(self, local_peer: Peer, peers: Sequence[Peer], job: Job) -> tuple[str, ...]:
         """Return the names that other peers use for this one, or () if none of them can be queried."""
-        faults = self._client.faults
+        faults = self._client.faults_by_node
         available = [
             peer.node
             for peer in peers

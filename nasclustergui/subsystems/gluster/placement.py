@@ -43,7 +43,7 @@ def brick_on_disk(disk: Disk, volume: str, state: GlusterState) -> BrickSpec:
         path=disk.path_of(volume),
         node=disk.node,
         rack=disk.rack,
-        mount=disk.mount or disk.planned_mount,
+        mount_point=disk.mount or disk.planned_mount,
         size=disk.size,
         free=disk.free,
     )
@@ -56,7 +56,7 @@ def arrange_disks(disks: Sequence[Disk], set_size: int, sets: int = 0) -> tuple[
     used. Fewer sets are returned if there are not enough nodes.
     """
     unassigned = sorted(
-        (disk for disk in disks if disk.usable and disk.mount and not disk.used_by),
+        (disk for disk in disks if disk.usable and disk.mount and not disk.used_by_volumes),
         key=lambda disk: (-disk.free, disk.key),
     )
     arranged: list[tuple[Disk, ...]] = []

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.commands import CHANGE_TIMEOUT, gluster
 from nasclustergui.subsystems.gluster.commands.misc import OptionHelp
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, rejection_error
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 
 K = TypeVar("K")
 T = TypeVar("T")
@@ -32,17 +32,17 @@ class Pool:
     Attributes:
         client: Runs gluster commands on any available node, or on a specific one with `query_node`.
         nodes: The profile's nodes, for commands other than gluster.
-        read_info: Reads volumes and peers without glusterd's lock, and so without brick status, tasks and sizes.
-        read: Reads the full state, waiting for the brick status and heal backlogs.
-        version: Returns a node's cached GlusterFS version, such as "10.3", or "" if it is unavailable.
+        read_volumes_and_peers: Reads without glusterd's lock, and so without brick status, tasks and sizes.
+        read_full_state: Reads the full state, waiting for the brick status and heal backlogs.
+        gluster_version_of: Returns a node's cached GlusterFS version, such as "10.3", or "" if it is unavailable.
         option_help: The cached option catalogue of each release; see `options/read.py`.
     """
 
     client: GlusterClient
     nodes: Nodes
-    read_info: Callable[[Job], GlusterState]
-    read: Callable[[Job], GlusterState]
-    version: Callable[[str, Job], str] = lambda _node, _job: ""
+    read_volumes_and_peers: Callable[[Job], GlusterState]
+    read_full_state: Callable[[Job], GlusterState]
+    gluster_version_of: Callable[[str, Job], str] = lambda _node, _job: ""
     option_help: dict[str, Mapping[str, OptionHelp]] = field(default_factory=dict, compare=False)
 
     def query(self, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
@@ -58,33 +58,33 @@ class Pool:
         """Run a read-only command on this node and return the parsed response."""
         return parse(GlusterResponse(command, self.run_on_node(node, command, job), node))
 
-    def volume(self, name: str, job: Job) -> Volume:
+    def read_volume(self, name: str, job: Job) -> Volume:
         """Read the volume without its brick status. Raises NasError if it no longer exists."""
-        volume = self.read_info(job).volume(name)
+        volume = self.read_volumes_and_peers(job).volume(name)
         if volume is None:
             raise NasError(_("Volume {volume} no longer exists.").format(volume=name))
         return volume
 
 
-Check = Callable[[Pool, Step, Job], str]
+PreconditionCheck = Callable[[Pool, Step, Job], str]
 """Returns why a precondition of the step is not met, or "" if it is. Raises NasError if that cannot be determined."""
 
-Follow = Callable[[Pool, Step, Job], None]
+TaskWaiter = Callable[[Pool, Step, Job], None]
 """Waits for the operation that the step started. Raises NasError if it fails."""
 
-Arguments = Mapping[str, str]
-Verifier = Callable[[Pool, Arguments, Step, Job], str]
+VerifierArgs = Mapping[str, str]
+PostconditionVerifier = Callable[[Pool, VerifierArgs, Step, Job], str]
 """Returns what was observed if a postcondition is not met, or "" if it is. Raises NasError."""
 
 
-def query_each(keys: Iterable[K], query: Callable[[K], T]) -> tuple[dict[K, T], dict[K, str]]:
+def query_in_parallel(keys: Iterable[K], query: Callable[[K], T]) -> tuple[dict[K, T], dict[K, str]]:
     """Run the query for all keys in parallel. Return the results and the error messages. Raises Cancelled."""
-    responses = gather({key: partial(query, key) for key in keys})
+    responses = gather_results_or_errors({key: partial(query, key) for key in keys})
     results = {key: response for key, response in responses.items() if not isinstance(response, NasError)}
     return results, {key: str(response) for key, response in responses.items() if isinstance(response, NasError)}
 
 
-def change_command(*args: str, xml: bool = True) -> Command:
+def gluster_change_command(*args: str, xml: bool = True) -> Command:
     """Build a gluster command that changes something under glusterd's lock."""
     return gluster(*args, timeout=CHANGE_TIMEOUT, locks_glusterd=True, xml=xml)
 
@@ -102,7 +102,7 @@ def shell_command(script: str, *args: str, timeout: float | None = DEFAULT_TIMEO
     return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin)
 
 
-def script_output(response: GlusterResponse) -> str:
+def checked_script_output(response: GlusterResponse) -> str:
     """Return a script's output. Raises CommandFailed if its exit status is not 0."""
     if response.result.status:
         raise rejection_error(response)

@@ -9,7 +9,8 @@ from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.postcondition import Postcondition, command_succeeds, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, command_succeeds, verified_by_task_waiter
+from nasclustergui.subsystems.gluster.step_conditions import WaitFor
 
 BRICK_START_TIMEOUT = 45.0  # seconds
 
@@ -96,31 +97,31 @@ def path_is_free(path: str) -> Postcondition:
     return command_succeeds(_("{path} does not exist").format(path=path), Command(("test", "!", "-e", path)))
 
 
-def observed_by(follow: str, args: Mapping[str, str]) -> Postcondition:
-    """Return the postcondition that holds once the step's `follow` function has waited for its work successfully.
+def task_postcondition(background_task: str, args: Mapping[str, str]) -> Postcondition:
+    """Return the postcondition that holds once the step's `background_task` has finished successfully.
 
     `args` are those of the step.
     """
     results = {
-        "bitrot_healed": _("The rebuilt replicas match the good ones"),
-        "bricks_up": _("All bricks of {volume} on connected peers are online"),
-        "disk_heal": _("No heals are pending in the set of {brick}"),
-        "disk_up": _("{brick} is online"),
-        "disk_verify": _("{brick} has the same files as the other bricks of its set"),
-        "georep_paused": _("All workers of the session are paused"),
-        "georep_started": _("All workers of the session are active or passive"),
-        "georep_stopped": _("All workers of the session are stopped"),
-        "glusterd_answers": _("glusterd on {node} is responding and its bricks are online"),
-        "heal": _("No heals are pending in {volume}"),
-        "option_applied": _("{option} has the new value"),
-        "peer_joined": _("All peers report {host} as connected"),
-        "peer_left": _("No peer lists {peer} any longer"),
-        "peer_mended": _("{node} is a connected peer with the pool's configuration"),
-        "peer_named": _("All peers know the name {host}"),
-        "rebalance": _("The rebalance of {volume} has completed without failures"),
-        "rebalance_left_over": _("No rebalance process for {volume} is running on {node}"),
-        "removal": _("All files have been moved off the bricks"),
-        "split_brain_equal": _("All replicas of the entries are identical"),
-        "split_brain_resolved": _("The entry is no longer in split-brain"),
+        WaitFor.BITROT_HEALED: _("The rebuilt replicas match the good ones"),
+        WaitFor.BRICKS_ONLINE: _("All bricks of {volume} on connected peers are online"),
+        WaitFor.NEW_BRICK_HEALED: _("No heals are pending in the set of {brick}"),
+        WaitFor.NEW_BRICK_ONLINE: _("{brick} is online"),
+        WaitFor.NEW_BRICK_VERIFIED: _("{brick} has the same files as the other bricks of its set"),
+        WaitFor.GEO_SESSION_PAUSED: _("All workers of the session are paused"),
+        WaitFor.GEO_SESSION_STARTED: _("All workers of the session are active or passive"),
+        WaitFor.GEO_SESSION_STOPPED: _("All workers of the session are stopped"),
+        WaitFor.GLUSTERD_RESPONDING: _("glusterd on {node} is responding and its bricks are online"),
+        WaitFor.HEAL_FINISHED: _("No heals are pending in {volume}"),
+        WaitFor.OPTION_APPLIED: _("{option} has the new value"),
+        WaitFor.PEER_JOINED: _("All peers report {host} as connected"),
+        WaitFor.PEER_LEFT: _("No peer lists {peer} any longer"),
+        WaitFor.PEER_REPAIRED: _("{node} is a connected peer with the pool's configuration"),
+        WaitFor.PEER_HOSTNAME_KNOWN: _("All peers know the name {host}"),
+        WaitFor.REBALANCE_FINISHED: _("The rebalance of {volume} has completed without failures"),
+        WaitFor.ORPHANED_REBALANCE_FINISHED: _("No rebalance process for {volume} is running on {node}"),
+        WaitFor.BRICKS_DRAINED: _("All files have been moved off the bricks"),
+        WaitFor.COPIES_IDENTICAL: _("All replicas of the entries are identical"),
+        WaitFor.SPLIT_BRAIN_RESOLVED: _("The entry is no longer in split-brain"),
     }
-    return observed_by_follow(results[follow].format_map(args))
+    return verified_by_task_waiter(results[background_task].format_map(args))

@@ -7,19 +7,22 @@ from collections.abc import Callable, Mapping
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.model import GlusterState, TaskKind, TaskState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.step_conditions import Require
 
-CHECKS_NEEDING_STATUS = frozenset({"no_task", "rebalance_running"})  # they need `volume status`, and so glusterd's lock
+PRECONDITIONS_NEEDING_STATUS = frozenset(
+    {Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.REBALANCE_RUNNING}
+)  # they need `volume status`, and so glusterd's lock
 CheckArgs = Mapping[str, str]
 
 
-def first_violation(check: str, args: CheckArgs, state: GlusterState) -> str:
+def first_violation(precondition: str, args: CheckArgs, state: GlusterState) -> str:
     """Return why the first failing precondition fails, as one sentence, or "" if all hold.
 
     Args:
-        check: The names of the preconditions, separated by spaces.
+        precondition: The names of the preconditions, separated by spaces.
         args: "volume", "id" (the volume's UUID) and "bricks" (one per line).
     """
-    for name in check.split():
+    for name in precondition.split():
         reason = PRECONDITIONS[name](args, state)
         if reason:
             return reason.format(volume=args.get("volume", ""))
@@ -103,13 +106,13 @@ def _escape_braces(text: str) -> str:
 
 
 PRECONDITIONS: dict[str, Callable[[CheckArgs, GlusterState], str]] = {
-    "volume_absent": _check_absent,
-    "volume_exists": _check_exists,
-    "same_volume": _check_same_volume,
-    "volume_started": _check_started,
-    "volume_not_started": _check_not_started,
-    "no_task": _check_no_task,
-    "rebalance_running": _check_rebalance_running,
-    "bricks_unused": _check_bricks_unused,
-    "peers_connected": _check_peers_connected,
+    Require.VOLUME_ABSENT: _check_absent,
+    Require.VOLUME_EXISTS: _check_exists,
+    Require.VOLUME_UUID_UNCHANGED: _check_same_volume,
+    Require.VOLUME_STARTED: _check_started,
+    Require.VOLUME_NOT_STARTED: _check_not_started,
+    Require.NO_REBALANCE_OR_REMOVAL_RUNNING: _check_no_task,
+    Require.REBALANCE_RUNNING: _check_rebalance_running,
+    Require.BRICKS_UNUSED: _check_bricks_unused,
+    Require.PEERS_CONNECTED: _check_peers_connected,
 }

@@ -27,7 +27,9 @@ class Access(IntEnum):
 
 def volume_access(volume: Volume) -> list[Access]:
     """Return the current client access to each set. A brick with unknown status counts as online."""
-    return [brick_set_access(volume, [brick.online is not False for brick in brick_set]) for brick_set in volume.sets]
+    return [
+        brick_set_access(volume, [brick.online is not False for brick in brick_set]) for brick_set in volume.brick_sets
+    ]
 
 
 def brick_set_access(volume: Volume, up: Sequence[bool]) -> Access:
@@ -69,7 +71,7 @@ def has_server_quorum_enabled(volume: Volume) -> bool:
     return volume.options.get("cluster.server-quorum-type") == "server"
 
 
-def peers_needed(peers: int, options: Mapping[str, str]) -> int:
+def peers_needed_for_quorum(peers: int, options: Mapping[str, str]) -> int:
     """Return how many peers, including itself, a node must be connected to for server quorum."""
     try:
         ratio = float(options.get("cluster.server-quorum-ratio", "").rstrip("% "))

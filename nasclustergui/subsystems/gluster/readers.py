@@ -17,7 +17,7 @@ from typing import TypeVar
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.subsystems.gluster.benchmark.model import FioStatus
 from nasclustergui.subsystems.gluster.benchmark.read import read_fio_status
 from nasclustergui.subsystems.gluster.clients.read import read_connected_clients
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession
 from nasclustergui.subsystems.gluster.geo_replication.read import read_sessions
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume
-from nasclustergui.subsystems.gluster.options.model import POOL, OptionSet
+from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE, OptionSet
 from nasclustergui.subsystems.gluster.options.read import read_options
 from nasclustergui.subsystems.gluster.peers import diagnosis
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight
@@ -36,12 +36,12 @@ from nasclustergui.subsystems.gluster.quota.read import read_quota
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus, read_schedules
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import schedule_peers
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
 
 T = TypeVar("T")
 
 
-def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mapping[type, Reader]:
+def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mapping[type, PlanInputReader]:
     """Return the function that re-reads each input type. `read` returns the full state including brick status."""
 
     def state(replanner: Replanner) -> GlusterState:
@@ -60,7 +60,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         return _require(current, _("{host} is no longer a member of the pool.").format(host=old.hostnames[0]))
 
     def options(old: OptionSet, replanner: Replanner) -> OptionSet:
-        explicit = {} if old.scope == POOL else volume(old.scope, replanner).options
+        explicit = {} if old.scope == POOL_SCOPE else volume(old.scope, replanner).options
         return read_options(pool, old.scope, explicit, replanner.job)
 
     def quota(old: QuotaTarget, replanner: Replanner) -> QuotaTarget:
@@ -78,7 +78,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         return _require(matching, _("Snapshot {snapshot} no longer exists.").format(snapshot=old.name))
 
     def schedule(old: ScheduleStatus, replanner: Replanner) -> ScheduleStatus:
-        current = read_schedules(pool, [peer.node for peer in schedule_peers(state(replanner))], replanner.job)
+        current = read_schedules(pool, [peer.node for peer in peers_in_failover_order(state(replanner))], replanner.job)
         matching = (
             candidate for candidate in current if (candidate.volume, candidate.period) == (old.volume, old.period)
         )

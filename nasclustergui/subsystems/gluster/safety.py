@@ -25,7 +25,7 @@ from nasclustergui.subsystems.gluster.quorum_rules import (
     Access,
     brick_set_access,
     has_server_quorum_enabled,
-    peers_needed,
+    peers_needed_for_quorum,
 )
 
 
@@ -37,24 +37,24 @@ class Availability(StrEnum):
 
 
 @dataclass(frozen=True)
-class SetImpact:
+class BrickSetImpact:
     """The effect of a failure on one set.
 
     Attributes:
         number: The set's number, starting at 1.
-        up: How many of its bricks would be online.
-        bricks: How many bricks it has.
+        up_count: How many of its bricks would be online.
+        brick_count: How many bricks it has.
         access: Client access to fully healed files.
-        unhealed_access: Client access to files pending heal, counting only bricks with up-to-date data.
-        pending: The number of entries pending heal, or None if unknown.
+        unhealed_file_access: Client access to files pending heal, counting only bricks with up-to-date data.
+        heal_pending: The number of entries pending heal, or None if unknown.
     """
 
     number: int
-    up: int
-    bricks: int
+    up_count: int
+    brick_count: int
     access: Access
-    unhealed_access: Access
-    pending: int | None
+    unhealed_file_access: Access
+    heal_pending: int | None
 
 
 @stored_as(availability="reach", lost_fraction="lost_share")
@@ -65,13 +65,13 @@ class VolumeImpact:
     volume: str
     availability: Availability
     lost_fraction: float
-    sets: tuple[SetImpact, ...]
+    sets: tuple[BrickSetImpact, ...]
     server_quorum_lost: bool = False
 
     @property
     def loses_unhealed_files(self) -> bool:
         """Whether files pending heal would be inaccessible even though their set is accessible."""
-        return any(brick_set.access > brick_set.unhealed_access for brick_set in self.sets)
+        return any(brick_set.access > brick_set.unhealed_file_access for brick_set in self.sets)
 
 
 @dataclass(frozen=True)
@@ -114,19 +114,19 @@ def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> Pool
     )
 
 
-def worst_availability(volume: Volume, losses: int) -> Availability:
-    """Return the worst availability after any `losses` nodes fail, assuming that all bricks are online.
+def worst_availability(volume: Volume, failed_node_count: int) -> Availability:
+    """Return the worst availability after any `failed_node_count` nodes fail, assuming that all bricks are online.
 
     Sets share no files and depend only on their own nodes, so each is evaluated separately.
     """
     availability = Availability.FULL
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         brick_nodes = node_ids(brick_set)
         nodes = sorted(set(brick_nodes))
-        for failed in combinations(nodes, min(losses, len(nodes))):
+        for failed in combinations(nodes, min(failed_node_count, len(nodes))):
             access = brick_set_access(volume, [node not in failed for node in brick_nodes])
             if access is Access.NONE:
-                return Availability.NONE if len(volume.sets) == 1 else Availability.PARTIAL
+                return Availability.NONE if len(volume.brick_sets) == 1 else Availability.PARTIAL
             if access is Access.READ:
                 availability = Availability.READ
     return availability
@@ -139,7 +139,7 @@ def tolerated_failures(volume: Volume, set_index: int, peers: Sequence[Peer] = (
     worst failure is that of the node with the most bricks in the set. Among equals it is the first one, because the
     first brick breaks ties and the arbiter comes last.
     """
-    brick_set = volume.sets[set_index]
+    brick_set = volume.brick_sets[set_index]
     brick_nodes = node_ids(brick_set)
     up = [brick.online is not False for brick in brick_set]
     losses = -1
@@ -149,18 +149,20 @@ def tolerated_failures(volume: Volume, set_index: int, peers: Sequence[Peer] = (
         worst = max(remaining, key=remaining.count)
         up = [is_up and node != worst for node, is_up in zip(brick_nodes, up, strict=True)]
     if has_server_quorum_enabled(volume) and peers:
-        losses = min(losses, sum(peer.connected for peer in peers) - peers_needed(len(peers), volume.options))
+        losses = min(
+            losses, sum(peer.connected for peer in peers) - peers_needed_for_quorum(len(peers), volume.options)
+        )
     return max(losses, 0)
 
 
-def breaking_combinations(state: GlusterState, losses: int) -> Iterator[frozenset[str]]:
+def outage_node_combinations(state: GlusterState, losses: int) -> Iterator[frozenset[str]]:
     """Yield the combinations of at most `losses` nodes whose failure makes files inaccessible.
 
     This feeds the cluster-wide failure diagrams. A set depends only on its own nodes, so no others are tried.
     """
     connected = [peer.name for peer in state.peers if peer.connected]
     for volume in (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED):
-        for number, brick_set in enumerate(volume.sets, 1):
+        for number, brick_set in enumerate(volume.brick_sets, 1):
             brick_nodes = {brick.node_or_host for brick in brick_set if brick.online is not False}
             brick_nodes |= {volume.thin_arbiter_node} - {""}
             minimal: list[frozenset[str]] = []
@@ -169,23 +171,23 @@ def breaking_combinations(state: GlusterState, losses: int) -> Iterator[frozense
             ):
                 if not any(subset <= failed for subset in minimal):
                     set_impact = _set_impact(volume, number, brick_set, failed, lost_quorum=False)
-                    if min(set_impact.access, set_impact.unhealed_access) is not Access.FULL:
+                    if min(set_impact.access, set_impact.unhealed_file_access) is not Access.FULL:
                         minimal.append(failed)
             yield from minimal
         if has_server_quorum_enabled(volume):
             yield from quorum_breaking_sets(
-                connected, len(connected) - peers_needed(len(state.peers), volume.options), losses
+                connected, len(connected) - peers_needed_for_quorum(len(state.peers), volume.options), losses
             )
 
 
-def critical_combinations(volume: Volume) -> tuple[frozenset[str], ...]:
+def minimal_outage_node_sets(volume: Volume) -> tuple[frozenset[str], ...]:
     """Return the smallest combinations of one or two nodes whose failure makes files inaccessible.
 
     The volume is assumed to be fully online and healed.
     """
     bricks = tuple(replace(brick, online=None, heal_pending=None, missing_changes=None) for brick in volume.bricks)
     return minimal_sets(
-        breaking_combinations(GlusterState((replace(volume, status=VolumeStatus.STARTED, bricks=bricks),)), losses=2)
+        outage_node_combinations(GlusterState((replace(volume, status=VolumeStatus.STARTED, bricks=bricks),)), losses=2)
     )
 
 
@@ -204,11 +206,11 @@ def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, 
     lost_quorum = (
         has_server_quorum_enabled(volume)
         and bool(peer_count)
-        and connected_count < peers_needed(peer_count, volume.options)
+        and connected_count < peers_needed_for_quorum(peer_count, volume.options)
     )
     sets = tuple(
         _set_impact(volume, number=n, brick_set=group, failed_ids=failed_ids, lost_quorum=lost_quorum)
-        for n, group in enumerate(volume.sets, 1)
+        for n, group in enumerate(volume.brick_sets, 1)
     )
     unavailable = sum(brick_set.access is Access.NONE for brick_set in sets)
     if unavailable:
@@ -228,7 +230,7 @@ def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, 
 
 def _set_impact(
     volume: Volume, number: int, brick_set: tuple[Brick, ...], failed_ids: frozenset[str], lost_quorum: bool
-) -> SetImpact:
+) -> BrickSetImpact:
     """Evaluate one set. Without server quorum, glusterd stops the volume's bricks on all remaining nodes."""
     if volume.thin_arbiter_node in failed_ids:
         volume = replace(volume, thin_arbiter_online=False)
@@ -237,13 +239,13 @@ def _set_impact(
         for brick in brick_set
     ]
     counts = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
-    return SetImpact(
+    return BrickSetImpact(
         number=number,
-        up=sum(up),
-        bricks=len(brick_set),
+        up_count=sum(up),
+        brick_count=len(brick_set),
         access=brick_set_access(volume, up),
-        unhealed_access=_unhealed_access(volume, brick_set, up),
-        pending=max(counts) if counts else None,
+        unhealed_file_access=_unhealed_access(volume, brick_set, up),
+        heal_pending=max(counts) if counts else None,
     )
 
 

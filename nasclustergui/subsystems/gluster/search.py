@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.actions import (
 )
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.model import POOL
+from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE
 from nasclustergui.subsystems.gluster.options.read import read_options
 from nasclustergui.subsystems.gluster.sections import SectionSpec, pool_sections, volume_sections
 
@@ -36,7 +36,7 @@ _ACTION_KEYWORDS = {
     VolumeAction.HEAL_FULL: "full heal",
     VolumeAction.ADD_BRICKS: "add bricks expand grow",
     VolumeAction.RESTART_BRICKS: "start offline bricks force",
-    VolumeAction.FAILED_DISK: "replace failed disk",
+    VolumeAction.REPLACE_FAILED_DISK: "replace failed disk",
     VolumeAction.REPLACE_BRICK: "replace brick",
     VolumeAction.RESET_BRICK: "reset brick",
     VolumeAction.INCREASE_REPLICAS: "increase replica count",
@@ -65,10 +65,10 @@ def _volume_items(volume: Volume, state: GlusterState) -> Iterator[SearchItem]:
     yield SearchItem(name, f"gluster.open:{name}", icon="database", category=_("Volume"), keywords="volume")
     yield SearchItem(
         title=_("Show mount instructions"),
-        command=f"gluster.{MOUNT_ACTION}:{name}",
+        action_id=f"gluster.{MOUNT_ACTION}:{name}",
         kind=SearchKind.ACTION,
         icon="link",
-        subject=name,
+        parent_name=name,
         keywords="how to mount fstab systemd client",
     )
     reasons = disabled_reasons(volume, state)
@@ -77,10 +77,10 @@ def _volume_items(volume: Volume, state: GlusterState) -> Iterator[SearchItem]:
             continue
         yield SearchItem(
             title=title,
-            command=f"gluster.{action}:{name}",
+            action_id=f"gluster.{action}:{name}",
             kind=SearchKind.ACTION,
             icon=icon,
-            subject=name,
+            parent_name=name,
             keywords=f"{_ACTION_KEYWORDS[action]} volume",
             unavailable_reason=reasons[action],
             destructive=action in (VolumeAction.STOP, VolumeAction.DELETE, VolumeAction.REMOVE_BRICKS),
@@ -104,7 +104,7 @@ def _load_options(state: GlusterState, pool: Pool, job: Job) -> Iterator[SearchI
             command,
             SearchKind.SETTING,
             icon="sliders-horizontal",
-            subject=subject,
+            parent_name=subject,
             category=category,
             keywords="option",
         )
@@ -112,7 +112,7 @@ def _load_options(state: GlusterState, pool: Pool, job: Job) -> Iterator[SearchI
     for volume in state.volumes:
         for name in volume.options:
             yield option_item(name, f"gluster.options:{volume.name}/{name}", volume.name)
-    for name in read_options(pool, POOL, {}, job).by_name:
+    for name in read_options(pool, POOL_SCOPE, {}, job).by_name:
         yield option_item(name, f"gluster.pool-options:{name}", _("Pool options"))
     if not state.volumes:
         return

@@ -12,13 +12,13 @@ class SectionSpec(NamedTuple):
 
     Attributes:
         id: Used in action IDs such as "gluster.options:data".
-        location: "module:Class", relative to the gluster package.
+        class_path: "module:Class", relative to the gluster package.
     """
 
     id: str
     icon: str
     title: str
-    location: str
+    class_path: str
 
 
 def volume_sections() -> tuple[SectionSpec, ...]:

@@ -10,13 +10,13 @@ from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
 OFF_VALUES = frozenset({"off", "no", "false", "disable", "disabled", "0"})
 
 
-def daemon_option(volume: Volume) -> str:
+def heal_daemon_option(volume: Volume) -> str:
     disperse = volume.type is VolumeType.DISPERSE
     return "cluster.disperse-self-heal-daemon" if disperse else "cluster.self-heal-daemon"
 
 
-def is_daemon_disabled(volume: Volume) -> bool:
-    return volume.options.get(daemon_option(volume), "on").casefold() in OFF_VALUES
+def is_heal_daemon_disabled(volume: Volume) -> bool:
+    return volume.options.get(heal_daemon_option(volume), "on").casefold() in OFF_VALUES
 
 
 def heal_daemon_advice(volume: Volume, bricks: Iterable[Brick]) -> str:
@@ -24,7 +24,7 @@ def heal_daemon_advice(volume: Volume, bricks: Iterable[Brick]) -> str:
 
     Each daemon heals only the entries listed by the bricks of its own node.
     """
-    if is_daemon_disabled(volume):
+    if is_heal_daemon_disabled(volume):
         return _("Enable the self-heal daemon: gluster volume heal {volume} enable.").format(volume=volume.name)
     nodes = list(dict.fromkeys(brick.node_or_host for brick in bricks if brick.heal_pending))
     if nodes and all(volume.shd_online.get(node) is False for node in nodes):

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from nasclustergui.core.state_cache import cached_while_unchanged, state_content
+from nasclustergui.core.state_cache import cached_while_unchanged, comparable_fields
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 
 NEARLY_FULL_FRACTION = 0.85
@@ -24,13 +24,13 @@ class SetUsage:
         return self.used_fraction >= NEARLY_FULL_FRACTION
 
 
-def fullest_set(volume: Volume) -> SetUsage | None:
+def fullest_set_usage(volume: Volume) -> SetUsage | None:
     """Return the usage of the fullest set, or None if no sizes are known.
 
     Files are written to their assigned set no matter how much space the other sets have.
     """
     usages = []
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         known = [
             (brick.free, brick.size, brick)
             for brick in brick_set
@@ -47,7 +47,7 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
 
     A file system that several volumes share is counted once.
     """
-    known = [volume for volume in volumes if volume.usable is not None and volume.available is not None]
+    known = [volume for volume in volumes if volume.usable_bytes is not None and volume.available_bytes is not None]
     if not known:
         return None
     total, free = _cached_total_and_free(tuple(known))
@@ -60,17 +60,20 @@ def _total_and_free(volumes: tuple[Volume, ...]) -> tuple[int, int]:
     free = 0
     for volume in volumes:
         is_shared = any(volume_counts[file_system] > 1 for file_system in volume.bricks_per_file_system)
-        total += (volume.shared_total("size", volume_counts) if is_shared else volume.usable) or 0
-        free += (volume.shared_total("free", volume_counts) if is_shared else volume.available) or 0
+        total += (volume.apportioned_total("size", volume_counts) if is_shared else volume.usable_bytes) or 0
+        free += (volume.apportioned_total("free", volume_counts) if is_shared else volume.available_bytes) or 0
     return total, free
 
 
 _cached_total_and_free = cached_while_unchanged(_total_and_free, key=lambda volumes: volumes)
 
 
-def health_inputs(state: GlusterState) -> dict[str, object]:
+def health_cache_key(state: GlusterState) -> dict[str, object]:
     """Return a cache key for results that depend only on the pool's health.
 
     It is the state without the free space and the traffic, which change all the time on a busy pool.
     """
-    return state_content(state) | {"volumes": [volume.without_free_space for volume in state.volumes], "traffic": None}
+    return comparable_fields(state) | {
+        "volumes": [volume.key_ignoring_free_space for volume in state.volumes],
+        "traffic": None,
+    }

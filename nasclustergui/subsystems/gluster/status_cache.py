@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.status_reader import StatusReader
 MIN_INTERVAL = 2.0
 MAX_INTERVAL = 15.0
 MAX_LOCK_FRACTION = 0.05  # the largest fraction of time spent holding the lock
-LATE_AFTER = 3.0  # seconds after which a running reading counts as late
+OVERDUE_AFTER_SECONDS = 3.0  # seconds after which a running reading counts as late
 ERROR_BACKOFF = (4.0, 8.0, 15.0, 30.0)  # seconds of backoff after consecutive errors
 
 
@@ -26,8 +26,8 @@ class StatusCache:
 
     def __init__(self, reader: StatusReader) -> None:
         self._reader = reader
-        reader.on_partial = self._publish
-        self._job = Job("volume status", quiet=True)
+        reader.on_partial_reading = self._publish
+        self._job = Job("volume status", unlisted=True)
         self._lock = threading.Lock()
         self._idle = threading.Condition(self._lock)
         self._reading = StatusReading()
@@ -41,7 +41,7 @@ class StatusCache:
         self._unexpected_error: BaseException | None = None
 
     @property
-    def reading(self) -> StatusReading:
+    def latest_reading(self) -> StatusReading:
         with self._lock:
             return self._reading
 
@@ -49,7 +49,7 @@ class StatusCache:
     def is_overdue(self) -> bool:
         """Whether the running reading is overdue."""
         with self._lock:
-            return self._busy_since is not None and time.monotonic() - self._busy_since > LATE_AFTER
+            return self._busy_since is not None and time.monotonic() - self._busy_since > OVERDUE_AFTER_SECONDS
 
     def expire(self) -> None:
         """Mark the cached reading, and any running one, as outdated after a change."""
@@ -103,7 +103,7 @@ class StatusCache:
                 raise crash
             if remaining <= 0:
                 return
-            job.check()
+            job.raise_if_cancelled()
 
     def close(self) -> None:
         """Cancel the running reading and start no more."""
@@ -115,7 +115,7 @@ class StatusCache:
             self._reading = reading
 
     def _read_in_background(self, volumes: tuple[Volume, ...], disconnected: tuple[str, ...]) -> None:
-        before = self.reading
+        before = self.latest_reading
         crash = None
         reading = before
         try:
@@ -129,7 +129,9 @@ class StatusCache:
             self._unexpected_error = crash
             self._error_count = self._error_count + 1 if reading.error else 0
             now = time.monotonic()
-            duration = now - (self._busy_since or now) if reading.lock_seconds is None else reading.lock_seconds
+            duration = (
+                now - (self._busy_since or now) if reading.lock_held_seconds is None else reading.lock_held_seconds
+            )
             self._interval = min(max(duration / MAX_LOCK_FRACTION, MIN_INTERVAL), MAX_INTERVAL)
             self._tried_at = 0.0 if self._expired_while_reading else now
             self._busy_since = None

@@ -18,18 +18,22 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.assemble import BrickKey, StatusReading, brick_keys
-from nasclustergui.subsystems.gluster.backlog import read_backlog
+from nasclustergui.subsystems.gluster.backlog import read_heal_backlog
 from nasclustergui.subsystems.gluster.brick_details import read_brick_details
 from nasclustergui.subsystems.gluster.client import GlusterClient, is_glusterd_timeout
 from nasclustergui.subsystems.gluster.commands.misc import parse_version
-from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample, parse_node_sample, sample_node
+from nasclustergui.subsystems.gluster.commands.node_sample import (
+    BrickNodeSample,
+    node_sample_command,
+    parse_node_sample,
+)
 from nasclustergui.subsystems.gluster.commands.peers import parse_peers
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import StatusReport, parse_brick_processes, parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_rebalance, parse_remove_brick, reports_no_task
 from nasclustergui.subsystems.gluster.heal_daemon_watch import find_stopped_heal_daemons
 from nasclustergui.subsystems.gluster.model import Brick, Task, TaskKind, TaskState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 
 VERSION_INTERVAL = 60.0  # seconds
 DETAIL_INTERVAL = 15.0  # seconds between readings of brick sizes
@@ -67,12 +71,12 @@ class StatusReader:
     """Produces a new status reading from the previous one.
 
     Attributes:
-        on_partial: Called with intermediate results while the rest is still being read.
+        on_partial_reading: Called with intermediate results while the rest is still being read.
         pool_nodes: The nodes whose peers are connected. They are sampled even if they have no bricks.
     """
 
     def __init__(self, client: GlusterClient, names: Sequence[str]) -> None:
-        self.on_partial: Callable[[StatusReading], None] = lambda _reading: None
+        self.on_partial_reading: Callable[[StatusReading], None] = lambda _reading: None
         self.pool_nodes: tuple[str, ...] = ()
         self._client = client
         self._node_names = tuple(names)
@@ -108,7 +112,7 @@ class StatusReader:
         )
         reading = replace(reading, disconnected_peers=dict(self._disconnected_peers))
         if disconnected:
-            self.on_partial(reading)  # do not let disconnected nodes delay the result of the others
+            self.on_partial_reading(reading)  # do not let disconnected nodes delay the result of the others
         return replace(reading, running_brick_paths=self._read_processes(disconnected, job))
 
     def _read_connected(
@@ -146,22 +150,24 @@ class StatusReader:
                 blocked = self.find_blocking_nodes(job) if is_glusterd_timeout(error) else None
                 return (blocked or BlockingNodes((), str(error), error.hint)).annotate(self._with_samples(before))
         if samples:
-            details = self._with_current_sizes(reading.details, started, samples)
+            details = self._with_current_sizes(reading.detail_reports, started, samples)
             mismatched = self._mismatched_bricks(reading.reports, started, samples)
             untracked = self._find_untracked_bricks(_reported_offline(mismatched, reading.reports))
-            reading = replace(reading, details=details, untracked_bricks=untracked)
+            reading = replace(reading, detail_reports=details, untracked_bricks=untracked)
         if not before.read_at:
-            self.on_partial(reading)  # counting the heal backlog on every node takes longer
+            self.on_partial_reading(reading)  # counting the heal backlog on every node takes longer
         self._retry_failed_nodes(job)
         progress = self._read_progress(reading.reports, before.task_progress, job)
         lock_seconds = time.monotonic() - started_at
         current_samples = samples if lock_seconds < MAX_SAMPLE_AGE else {}
-        backlog, heal_errors = read_backlog(self._client, started, reading.reports, current_samples, job)
-        reading = replace(reading, backlog=backlog, previous_backlog=before.backlog, heal_errors=heal_errors)
-        stopped = find_stopped_heal_daemons(
-            self._client, started, reading.reports, known=before.stopped_heal_daemons, job=job
+        backlog, heal_errors = read_heal_backlog(self._client, started, reading.reports, current_samples, job)
+        reading = replace(
+            reading, heal_backlog=backlog, previous_heal_backlog=before.heal_backlog, heal_errors=heal_errors
         )
-        return replace(reading, task_progress=progress, stopped_heal_daemons=stopped, lock_seconds=lock_seconds)
+        stopped = find_stopped_heal_daemons(
+            self._client, started, reading.reports, previously_stopped=before.stopped_heal_daemons, job=job
+        )
+        return replace(reading, task_progress=progress, stopped_heal_daemons=stopped, lock_held_seconds=lock_seconds)
 
     def _read_under_lock(
         self, started: Sequence[Volume], before: StatusReading, fingerprint: Fingerprint | None, job: Job
@@ -172,12 +178,14 @@ class StatusReader:
             before, read_at=now, reports=reports, node_samples={}, error="", hint="", blocking_nodes=(), hung_nodes=()
         )
         changed = fingerprint is None or fingerprint != self._fingerprint or not before.details_read_at
-        if (changed and now - before.details_read_at > DETAIL_INTERVAL) or before.details.keys() != reports.keys():
+        if (
+            changed and now - before.details_read_at > DETAIL_INTERVAL
+        ) or before.detail_reports.keys() != reports.keys():
             reported = [volume for volume in started if volume.name in reports]
             details = read_brick_details(self._client, reported, self._samples, job) or self._read_status(
                 started, "detail", job
             )
-            reading = replace(reading, details=details, details_read_at=wall_time())
+            reading = replace(reading, detail_reports=details, details_read_at=wall_time())
         if fingerprint != self._fingerprint:
             self._changed_at = wall_time()
         self._fingerprint = fingerprint
@@ -209,27 +217,27 @@ class StatusReader:
 
     def _sample_nodes(self, started: Sequence[Volume], before: StatusReading, job: Job) -> dict[str, BrickNodeSample]:
         """Sample the nodes with bricks and the other reachable peers. Return {} if any of them cannot be sampled."""
-        unreachable = {name for name, fault in self._client.faults.items() if fault.unreachable}
+        unreachable = {name for name, fault in self._client.faults_by_node.items() if fault.unreachable}
         paths: dict[str, list[str]] = {name: [] for name in self.pool_nodes if name not in unreachable}
         for volume in started:
             for brick in volume.bricks:
                 paths.setdefault(brick.node, []).append(brick.path)
-        available = set(paths) - {""} - set(self._client.faults)
+        available = set(paths) - {""} - set(self._client.faults_by_node)
         if len(available) < len(paths) and before.read_at:
             return {}
 
         def sample_one(name: str) -> BrickNodeSample:
-            result = self._client.query_node(name, sample_node(paths[name]), self._sample_parsers[name], job)
+            result = self._client.query_node(name, node_sample_command(paths[name]), self._sample_parsers[name], job)
             if name in self._previous_samples:
                 result = result.without_jitter(self._previous_samples[name])
             self._samples[name] = result
             self._disconnected_peers[name] = result.disconnected_peers
             if not before.read_at:
                 # the other nodes may still respond
-                self.on_partial(replace(self._with_samples(before), queried_bricks=frozenset()))
+                self.on_partial_reading(replace(self._with_samples(before), queried_bricks=frozenset()))
             return result
 
-        result = gather({name: partial(sample_one, name) for name in available})
+        result = gather_results_or_errors({name: partial(sample_one, name) for name in available})
         successful = {name: response for name, response in result.items() if not isinstance(response, NasError)}
         return successful if len(successful) == len(paths) else {}
 
@@ -240,9 +248,11 @@ class StatusReader:
     def _read_processes(self, disconnected: Sequence[str], job: Job) -> dict[str, frozenset[str]]:
         command = commands.brick_processes()
         query = self._client.query_node
-        result = gather({name: partial(query, name, command, parse_brick_processes, job) for name in disconnected})
+        result = gather_results_or_errors(
+            {name: partial(query, name, command, parse_brick_processes, job) for name in disconnected}
+        )
         # Probe glusterd too. The result is not needed: the client records a failure as the node's fault.
-        gather({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in disconnected})
+        gather_results_or_errors({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in disconnected})
         return {name: frozenset() if isinstance(paths, NasError) else paths for name, paths in result.items()}
 
     def _read_versions(self, before: Mapping[str, str], disconnected: Sequence[str], job: Job) -> Mapping[str, str]:
@@ -250,20 +260,28 @@ class StatusReader:
         if time.monotonic() - self._versions_at < VERSION_INTERVAL:
             return before
         self._versions_at = time.monotonic()
-        faults = self._client.faults
+        faults = self._client.faults_by_node
         query = self._client.query_node
         available = [
             name
             for name in self._node_names
             if not (name in faults or name in disconnected or name in self._client.non_pool_nodes)
         ]
-        result = gather({name: partial(query, name, commands.version(), parse_version, job) for name in available})
+        result = gather_results_or_errors(
+            {name: partial(query, name, commands.version(), parse_version, job) for name in available}
+        )
         return {**before, **{name: reported for name, reported in result.items() if not isinstance(reported, NasError)}}
 
     def _retry_failed_nodes(self, job: Job) -> None:
         """Retry the nodes that failed earlier. A successful response clears their fault."""
-        old = [name for name, fault in self._client.faults.items() if wall_time() - fault.occurred_at > RETRY_INTERVAL]
-        gather({name: partial(self._client.query_node, name, PROBE_COMMAND, parse_peers, job) for name in old})
+        old = [
+            name
+            for name, fault in self._client.faults_by_node.items()
+            if wall_time() - fault.occurred_at > RETRY_INTERVAL
+        ]
+        gather_results_or_errors(
+            {name: partial(self._client.query_node, name, PROBE_COMMAND, parse_peers, job) for name in old}
+        )
 
     def _read_status(self, started: Sequence[Volume], section: str, job: Job) -> dict[str, StatusReport]:
         if not started:
@@ -314,7 +332,9 @@ class StatusReader:
     def _probe(self, job: Job) -> dict[str, object]:
         """Query every node's glusterd without the lock, and return its peer list or the error."""
         query = self._client.query_node
-        responses = gather({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in self._node_names})
+        responses = gather_results_or_errors(
+            {name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in self._node_names}
+        )
         for name, peers in responses.items():
             if not isinstance(peers, NasError):
                 self._disconnected_peers[name] = frozenset(peer.uuid for peer in peers if not peer.connected)
@@ -337,7 +357,7 @@ class StatusReader:
         return progress
 
     def _is_due(self, volume: str, known: Task) -> bool:
-        run_time = max((node.seconds for node in known.nodes), default=0.0)
+        run_time = max((node.run_time_seconds for node in known.node_progress), default=0.0)
         shortest, longest = PROGRESS_INTERVAL_RANGE
         interval = min(max(run_time * PROGRESS_RUN_TIME_FRACTION, shortest), longest)
         return time.monotonic() - self._progress_at.get(volume, -interval) >= interval

@@ -10,7 +10,7 @@ from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, short_time, size
+from nasclustergui.core.units import DASH, format_size, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume, VolumeStatus
 
 
@@ -18,7 +18,7 @@ def status_json(state: GlusterState | None) -> dict[str, Any]:
     """Return the peers and volumes for JSON, or null where they could not be read."""
     return {
         "peers": None if state is None else [_peer_data(peer) for peer in state.peers],
-        "volumes": None if state is None else [volume_data(volume) for volume in state.volumes],
+        "volumes": None if state is None else [volume_json(volume) for volume in state.volumes],
     }
 
 
@@ -29,8 +29,10 @@ def print_status(state: GlusterState | None, error: NasError | None) -> None:
         return
     print_volume_table(state.volumes)
     print_unreported_bricks(state.volumes)
-    if state.status_error and state.status_at:
-        print_line(_("Bricks as of {time}: {error}").format(time=short_time(state.status_at), error=state.status_error))
+    if state.status_error and state.status_read_at:
+        print_line(
+            _("Bricks as of {time}: {error}").format(time=short_time(state.status_read_at), error=state.status_error)
+        )
     elif state.status_error:
         print_line(f"{_('The brick status has not been read yet.')} {state.status_error}")
 
@@ -49,8 +51,8 @@ def print_volume_table(volumes: Sequence[Volume]) -> None:
             status_labels[volume.status],
             bricks_cell(volume),
             DASH if volume.heal_pending is None else str(volume.heal_pending),
-            size_cell(volume.usable, volume.known_total("size")),
-            size_cell(volume.available, volume.known_total("free")),
+            size_cell(volume.usable_bytes, volume.total_of_known_sets("size")),
+            size_cell(volume.available_bytes, volume.total_of_known_sets("free")),
         )
         for volume in volumes
     )
@@ -67,7 +69,7 @@ def _peer_data(peer: Peer) -> dict[str, Any]:
     }
 
 
-def volume_data(volume: Volume) -> dict[str, Any]:
+def volume_json(volume: Volume) -> dict[str, Any]:
     """Return a volume for JSON. Sizes are in bytes, and unknown values are null."""
     return {
         "name": volume.name,
@@ -80,17 +82,17 @@ def volume_data(volume: Volume) -> dict[str, Any]:
         "thin_arbiter": volume.thin_arbiter or None,
         "disperse": volume.disperse,
         "redundancy": volume.redundancy,
-        "size": volume.usable,
-        "available": volume.available,
-        "known_size": volume.known_total("size"),  # of the sets whose size is known
-        "known_available": volume.known_total("free"),
+        "size": volume.usable_bytes,
+        "available": volume.available_bytes,
+        "known_size": volume.total_of_known_sets("size"),  # of the sets whose size is known
+        "known_available": volume.total_of_known_sets("free"),
         "missing": [brick.name for brick in volume.unreported_bricks],
     }
 
 
 def volume_type(volume: Volume) -> str:
     """Return the GlusterFS type name in lower case, such as "replicate" or "distributed-replicate"."""
-    distributed = len(volume.sets) > 1 and volume.set_size > 1
+    distributed = len(volume.brick_sets) > 1 and volume.set_size > 1
     return f"distributed-{volume.type.value}" if distributed else volume.type.value
 
 
@@ -104,7 +106,7 @@ def bricks_cell(volume: Volume) -> str:
 
 def size_cell(total: int | None, known: int | None) -> str:
     """Format a size, as "≥ 1 GiB" if part of it is unknown."""
-    return size(total) if total is not None or known is None else f"≥ {size(known)}"
+    return format_size(total) if total is not None or known is None else f"≥ {format_size(known)}"
 
 
 def print_unreported_bricks(volumes: Sequence[Volume]) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.impact import Effect, FailureScenario
+from nasclustergui.core.impact import FailureEffect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
@@ -31,11 +31,11 @@ from nasclustergui.subsystems.gluster.node_components import (
 if TYPE_CHECKING:
     from nasclustergui.subsystems.gluster.manager import GlusterManager
 
-from nasclustergui.core.units import DASH, size_parts
+from nasclustergui.core.units import DASH, format_size_pair
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
-from nasclustergui.subsystems.gluster.safety import breaking_combinations
-from nasclustergui.subsystems.gluster.space import combined_space, health_inputs
+from nasclustergui.subsystems.gluster.safety import outage_node_combinations
+from nasclustergui.subsystems.gluster.space import combined_space, health_cache_key
 
 
 def _inaccessible_volumes(state: GlusterState) -> Iterator[str]:
@@ -44,10 +44,10 @@ def _inaccessible_volumes(state: GlusterState) -> Iterator[str]:
             yield volume.name
 
 
-_cached_inaccessible_volumes = cached_while_unchanged(_inaccessible_volumes, key=health_inputs)
+_cached_inaccessible_volumes = cached_while_unchanged(_inaccessible_volumes, key=health_cache_key)
 _cached_problems = cached_while_unchanged(health.find_problems)
 _cached_effects = cached_while_unchanged(failure_effects)
-_cached_critical_sets = cached_while_unchanged(breaking_combinations, key=health_inputs)
+_cached_critical_sets = cached_while_unchanged(outage_node_combinations, key=health_cache_key)
 _cached_components = cached_while_unchanged(node_components)
 
 
@@ -63,15 +63,18 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
 
-    def connect(self, cluster: Cluster) -> GlusterManager:
+    def create_manager(self, cluster: Cluster) -> GlusterManager:
         """Create the manager. This and the following hooks are documented in `Subsystem`."""
         from nasclustergui.subsystems.gluster.manager import GlusterManager
 
         return GlusterManager(
-            cluster.nodes, cluster.profile.hosts, cluster.profile.name, is_polled=lambda: cluster.live
+            cluster.nodes,
+            cluster.profile.node_names_by_host,
+            cluster.profile.name,
+            is_polled=lambda: cluster.is_polling,
         )
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.gluster:
             return None
         hint = _("Select “Uses GlusterFS” in the cluster settings.")
@@ -82,7 +85,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
             return health.find_problems(state)
         return _cached_problems(state)
 
-    def impact(self, state: GlusterState, scenario: FailureScenario) -> tuple[Effect, ...]:
+    def impact(self, state: GlusterState, scenario: FailureScenario) -> tuple[FailureEffect, ...]:
         return _cached_effects(state, scenario)
 
     def critical_node_sets(self, state: GlusterState, losses: int) -> tuple[frozenset[str], ...]:
@@ -90,14 +93,14 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
 
     def check_reboot(
         self, state: GlusterState, manager: GlusterManager, cluster: Cluster, nodes: frozenset[str], job: Job
-    ) -> list[Effect]:
+    ) -> list[FailureEffect]:
         from nasclustergui.subsystems.gluster.boot.glusterd import check_glusterd
         from nasclustergui.subsystems.gluster.boot.reboot import check_mounts
-        from nasclustergui.subsystems.gluster.liveness.reboot import check_liveness
+        from nasclustergui.subsystems.gluster.liveness.reboot import probe_liveness_effects
 
-        mounts = check_mounts(manager.pool, state, nodes, manager.cluster, job=job)
+        mounts = check_mounts(manager.pool, state, nodes, manager.cluster_name, job=job)
         glusterd = check_glusterd(manager.pool, state, nodes, job)
-        return [*mounts, *glusterd, *check_liveness(manager.pool, state, nodes, job)]
+        return [*mounts, *glusterd, *probe_liveness_effects(manager.pool, state, nodes, job)]
 
     def pending_recovery(
         self,
@@ -116,9 +119,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return events_between(before, state)
 
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
-        from nasclustergui.subsystems.gluster.volumes.plans.create import created_volume
+        from nasclustergui.subsystems.gluster.volumes.plans.create import volume_name_created_by
 
-        volume = created_volume(plan)
+        volume = volume_name_created_by(plan)
         if not volume:
             return None
         text = _("Volume {volume} is ready").format(volume=volume)
@@ -159,7 +162,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         storage = OverviewTile("database", _("Storage"), DASH)
         volumes = OverviewTile("layers", _("Volumes"), DASH)
         if state is None:
-            return tuple(tile._replace(footer=_("no data yet"), state="unknown") for tile in (storage, volumes))
+            return tuple(
+                tile._replace(tooltip_detail=_("no data yet"), display_state="unknown") for tile in (storage, volumes)
+            )
         started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED]
         read_failed = error is not None
         return _storage_tile(storage, state, started, read_failed), _volumes_tile(volumes, state, started, read_failed)
@@ -181,11 +186,11 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         )
         return {_("Volumes"): charts}
 
-    def awaited_data(self, state: GlusterState | None) -> str:
+    def awaited_data_text(self, state: GlusterState | None) -> str:
         if state is None:
             return _("the volumes")
         started = any(volume.status is VolumeStatus.STARTED for volume in state.volumes)
-        return _("the brick status") if started and not state.status_at else ""
+        return _("the brick status") if started and not state.status_read_at else ""
 
     def health_summary(self, state: GlusterState) -> str:
         running = sum(volume.status is VolumeStatus.STARTED for volume in state.volumes)
@@ -196,12 +201,12 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         )
         return text.format(n=running)
 
-    def stale_parts(self, state: GlusterState) -> str:
+    def stale_parts_text(self, state: GlusterState) -> str:
         if not state.status_error:
             return ""
-        if not state.status_at:
+        if not state.status_read_at:
             return _("brick status not read yet")
-        return _("brick status as of {time}").format(time=short_time(state.status_at))
+        return _("brick status as of {time}").format(time=short_time(state.status_read_at))
 
     def version(self, state: GlusterState) -> str:
         return f"GlusterFS {state.version}" if state.version else ""
@@ -230,8 +235,8 @@ def _used_percent_values(state: GlusterState) -> dict[str, float]:
     """
     percentages = {}
     for volume in (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED):
-        size = volume.usable
-        free = volume.available
+        size = volume.usable_bytes
+        free = volume.available_bytes
         percentages[volume.name] = (
             100 * (1 - free / size) if size and free is not None and not state.status_error else nan
         )
@@ -241,15 +246,15 @@ def _used_percent_values(state: GlusterState) -> dict[str, float]:
 def _storage_tile(tile: OverviewTile, state: GlusterState, started: list[Volume], read_failed: bool) -> OverviewTile:
     """Fill in the storage tile. Only started volumes report sizes; the footer counts those that were not read."""
     if not state.volumes:
-        return tile._replace(footer=_("no volumes yet"))
+        return tile._replace(tooltip_detail=_("no volumes yet"))
     if not started:
-        return tile._replace(footer=_("no volume started"))
+        return tile._replace(tooltip_detail=_("no volume started"))
     space = combined_space(started)
     if space is None:
-        return tile._replace(footer=_("sizes unavailable"), state="unknown")
+        return tile._replace(tooltip_detail=_("sizes unavailable"), display_state="unknown")
     total, free = space
-    used, capacity = size_parts(total - free, total)
-    missing = sum(volume.usable is None or volume.available is None for volume in started)
+    used, capacity = format_size_pair(total - free, total)
+    missing = sum(volume.usable_bytes is None or volume.available_bytes is None for volume in started)
     footer = (
         ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing)
         if missing
@@ -257,34 +262,45 @@ def _storage_tile(tile: OverviewTile, state: GlusterState, started: list[Volume]
     )
     stale = read_failed or bool(state.status_error)
     if stale:
-        footer = _("as of {time}").format(time=short_time(state.status_at or state.read_at))
+        footer = _("as of {time}").format(time=short_time(state.status_read_at or state.read_at))
     level = (total - free) / total if total else 0.0
     unit = _("of {size}").format(size=capacity)
     return tile._replace(
-        value=used, unit=unit, footer=footer, state="stale" if footer else "", level=level, stale=stale
+        value=used,
+        unit=unit,
+        tooltip_detail=footer,
+        display_state="stale" if footer else "",
+        fill_fraction=level,
+        stale=stale,
     )
 
 
 def _volumes_tile(tile: OverviewTile, state: GlusterState, started: list[Volume], read_failed: bool) -> OverviewTile:
     """Fill in the volumes tile: how many are started, and whether all their bricks are online."""
     if not state.volumes and not read_failed:
-        return tile._replace(value="0", footer=_("none created yet"))
+        return tile._replace(value="0", tooltip_detail=_("none created yet"))
     unit = _("of {total} started").format(total=len(state.volumes)) if state.volumes else ""
     tile = tile._replace(value=str(len(started)), unit=unit)
     if read_failed:
-        return tile._replace(footer=_("as of {time}").format(time=short_time(state.read_at)), state="stale", stale=True)
+        return tile._replace(
+            tooltip_detail=_("as of {time}").format(time=short_time(state.read_at)), display_state="stale", stale=True
+        )
     if state.status_error:
-        footer = _("bricks as of {time}").format(time=short_time(state.status_at)) if state.status_at else ""
-        return tile._replace(footer=footer or _("brick status unknown"), state="stale")
+        footer = _("bricks as of {time}").format(time=short_time(state.status_read_at)) if state.status_read_at else ""
+        return tile._replace(tooltip_detail=footer or _("brick status unknown"), display_state="stale")
     if inaccessible := ", ".join(_cached_inaccessible_volumes(state)):
-        return tile._replace(footer=_("files inaccessible: {volumes}").format(volumes=inaccessible), state="critical")
+        return tile._replace(
+            tooltip_detail=_("files inaccessible: {volumes}").format(volumes=inaccessible), display_state="critical"
+        )
     if degraded := ", ".join(
         volume.name for volume in started if any(brick.online is False for brick in volume.bricks)
     ):
-        return tile._replace(footer=_("bricks offline: {volumes}").format(volumes=degraded), state="warn")
+        return tile._replace(
+            tooltip_detail=_("bricks offline: {volumes}").format(volumes=degraded), display_state="warn"
+        )
     if any(brick.online is None for volume in started for brick in volume.bricks):
-        return tile._replace(footer=_("brick status unknown"), state="unknown")
-    return tile._replace(footer=_("all bricks online") if started else "", state="ok")
+        return tile._replace(tooltip_detail=_("brick status unknown"), display_state="unknown")
+    return tile._replace(tooltip_detail=_("all bricks online") if started else "", display_state="ok")
 
 
 SUBSYSTEM = GLUSTER = GlusterSubsystem()

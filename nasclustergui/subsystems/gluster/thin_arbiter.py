@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, rejection_error
 from nasclustergui.subsystems.gluster.commands.volumes import parse_volumes_plain
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 
 RETRY_INTERVAL = 60.0  # seconds after a failure
 DEFAULT_PORT = "24007"  # overridden by the volume's client.ta-brick-port
@@ -46,7 +46,7 @@ class ThinArbiterCache:
         self._locations: dict[str, str] = {}  # by volume UUID; "" if it has none
         self._failed_at = -RETRY_INTERVAL
 
-    def annotate(self, volumes: Sequence[Volume], job: Job) -> tuple[Volume, ...]:
+    def fill_in_thin_arbiters(self, volumes: Sequence[Volume], job: Job) -> tuple[Volume, ...]:
         """Return the volumes with their thin arbiters filled in. Each new replica 2 volume is queried once."""
         if any(volume.replica == 2 and volume.uuid not in self._locations for volume in volumes):
             self._read_locations(job)
@@ -59,9 +59,9 @@ class ThinArbiterCache:
         """Add the thin arbiter to the volume. It counts as online if any brick node is connected to it."""
         host, port = thin_arbiter_endpoint(volume, location)
         command = Command(("sh", "-c", CONNECTIONS_SCRIPT, "sh", host, port), timeout=5.0)
-        nodes = {brick.node for brick in volume.bricks} - {"", *self._client.faults}
+        nodes = {brick.node for brick in volume.bricks} - {"", *self._client.faults_by_node}
         queries = {node: partial(self._client.query_node, node, command, _parse_connected, job) for node in nodes}
-        connected = [response for response in gather(queries).values() if isinstance(response, bool)]
+        connected = [response for response in gather_results_or_errors(queries).values() if isinstance(response, bool)]
         up = any(connected) if connected and volume.status is VolumeStatus.STARTED else None
         return replace(
             volume, thin_arbiter=location, thin_arbiter_node=self._node_names.get(host, ""), thin_arbiter_online=up

@@ -12,12 +12,12 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.core.units import percent
+from nasclustergui.core.units import format_percent
 from nasclustergui.subsystem import Capacity
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access
-from nasclustergui.subsystems.gluster.safety import Availability, SetImpact, VolumeImpact, node_loss_impact
-from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set, health_inputs
+from nasclustergui.subsystems.gluster.safety import Availability, BrickSetImpact, VolumeImpact, node_loss_impact
+from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set_usage, health_cache_key
 
 
 def _topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[TopologyRow]:
@@ -34,15 +34,15 @@ def _topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[T
             yield row.as_stale() if state.status_error else row
 
 
-topology_rows = cached_while_unchanged(_topology_rows, key=health_inputs)
+topology_rows = cached_while_unchanged(_topology_rows, key=health_cache_key)
 
 
 def _is_on_failed_disk(brick: Brick, scenario: FailureScenario) -> bool:
-    return bool(scenario.disks) and (brick.node_or_host, brick.device) in scenario.disks
+    return bool(scenario.failed_disks) and (brick.node_or_host, brick.device) in scenario.failed_disks
 
 
 def _without_failed_disks(volume: Volume, scenario: FailureScenario) -> Volume:
-    if not scenario.disks:
+    if not scenario.failed_disks:
         return volume
     bricks = (replace(brick, online=False) if _is_on_failed_disk(brick, scenario) else brick for brick in volume.bricks)
     return replace(volume, bricks=tuple(bricks))
@@ -50,7 +50,7 @@ def _without_failed_disks(volume: Volume, scenario: FailureScenario) -> Volume:
 
 def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureScenario) -> Iterator[TopologyRow]:
     is_distributed = volume.type is VolumeType.DISTRIBUTE
-    groups = (volume.bricks,) if is_distributed else volume.sets
+    groups = (volume.bricks,) if is_distributed else volume.brick_sets
     for index, bricks in enumerate(groups):
         members = [_brick_member(volume, brick, scenario) for brick in bricks]
         if volume.thin_arbiter:
@@ -69,19 +69,19 @@ def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureS
             layer=Layer.STORAGE,
             name=volume.name,
             members=tuple(members),
-            kind=_layout_text(volume),
+            type_label=_layout_text(volume),
             icon="database",
             state=row_state,
             status_text=status_text,
-            action=f"gluster.open:{volume.name}",
-            part=_("set {number}").format(number=index + 1) if len(groups) > 1 else "",
+            open_action_id=f"gluster.open:{volume.name}",
+            part_label=_("set {number}").format(number=index + 1) if len(groups) > 1 else "",
         )
 
 
 def _layout_text(volume: Volume) -> str:
     """Describe a set in the terms of `gluster volume create`, which are not translated."""
     if volume.type is VolumeType.DISPERSE:
-        return f"disperse {volume.data_brick_count}+{volume.redundancy}"
+        return f"disperse {volume.data_bricks_per_set}+{volume.redundancy}"
     if volume.type is VolumeType.DISTRIBUTE:
         return "distribute"
     if volume.arbiter:
@@ -89,18 +89,18 @@ def _layout_text(volume: Volume) -> str:
     return f"replica {volume.replica}"
 
 
-def _brick_set_status(volume: Volume, bricks: Sequence[Brick], impact: SetImpact | None) -> tuple[str, str]:
+def _brick_set_status(volume: Volume, bricks: Sequence[Brick], impact: BrickSetImpact | None) -> tuple[str, str]:
     """Return the state and status text of a set of a started volume."""
     if impact is not None and impact.access is not Access.FULL:
         return "critical", _("Read-only") if impact.access is Access.READ else _("Inaccessible")
-    if any(brick.split_brain for brick in bricks):
+    if any(brick.split_brain_count for brick in bricks):
         return "critical", _("Split-brain")
-    if impact is not None and impact.up < impact.bricks:
-        if impact.unhealed_access < impact.access:
+    if impact is not None and impact.up_count < impact.brick_count:
+        if impact.unhealed_file_access < impact.access:
             return "critical", _("Partly inaccessible")
         unknown = sum(brick.online is None for brick in bricks)  # the impact counts them as online
-        return "warn", _("Degraded") if unknown else online_count_text(impact.up, impact.bricks)
-    if volume.thin_arbiter_online is False or any(brick.orphaned for brick in bricks):
+        return "warn", _("Degraded") if unknown else online_count_text(impact.up_count, impact.brick_count)
+    if volume.thin_arbiter_online is False or any(brick.has_orphaned_process for brick in bricks):
         return "warn", _("Degraded")
     if any(brick.online is None for brick in bricks):
         return "unknown", _("Unknown")
@@ -129,11 +129,11 @@ def _brick_status(volume: Volume, brick: Brick, scenario: FailureScenario) -> tu
         return "unknown", _("unknown")
     if brick.hung:
         return "critical", _("not responding")
-    if brick.orphaned:
+    if brick.has_orphaned_process:
         return "warn", _("orphaned")
     if not brick.online:
         return "critical", _("offline")
-    if brick.split_brain:
+    if brick.split_brain_count:
         return "critical", _("split-brain")
     if brick.heal_pending:
         return "busy", _("pending heal")
@@ -157,14 +157,14 @@ def capacities(state: GlusterState) -> Iterator[Capacity]:
     """Yield the capacity of each started volume. A stopped volume reports no sizes."""
     for volume in state.volumes:
         if volume.status is VolumeStatus.STARTED:
-            total = volume.usable
-            free = volume.available
+            total = volume.usable_bytes
+            free = volume.available_bytes
             yield Capacity(
                 name=volume.name,
                 used=None if total is None or free is None else total - free,
                 total=total,
-                action=f"gluster.open:{volume.name}",
-                usage_chart="gluster.used",
+                open_action_id=f"gluster.open:{volume.name}",
+                usage_chart_id="gluster.used",
                 warning=_full_set_warning(volume),
                 stale=bool(state.status_error),
             )
@@ -172,9 +172,13 @@ def capacities(state: GlusterState) -> Iterator[Capacity]:
 
 def _full_set_warning(volume: Volume) -> str:
     """Warn of a nearly full set in a volume that has space, because writes to that set fail nevertheless."""
-    if len(volume.sets) < 2 or not volume.usable or 1 - (volume.available or 0) / volume.usable >= NEARLY_FULL_FRACTION:
+    if (
+        len(volume.brick_sets) < 2
+        or not volume.usable_bytes
+        or 1 - (volume.available_bytes or 0) / volume.usable_bytes >= NEARLY_FULL_FRACTION
+    ):
         return ""
-    usage = fullest_set(volume)
+    usage = fullest_set_usage(volume)
     if usage is None or not usage.nearly_full:
         return ""
-    return _("One set is {percent} full").format(percent=percent(100 * usage.used_fraction))
+    return _("One set of bricks is {percent} full").format(percent=format_percent(100 * usage.used_fraction))

@@ -23,7 +23,7 @@ class TrafficMonitor:
 
     def __init__(self, read_counters: Callable[[str, Job], Sequence[BrickProfile]]) -> None:
         self._read_counters = read_counters
-        self._job = Job("profile", quiet=True)
+        self._job = Job("profile", unlisted=True)
         # By volume: the time of the last sample, and its counters by brick.
         self._previous: dict[str, tuple[float, dict[str, BrickProfile]]] = {}
         self._next_sample_at = 0.0
@@ -80,11 +80,11 @@ def traffic_between(
     if None in deltas.values():
         return None
     counted = {name: brick for name, brick in deltas.items() if brick is not None}
-    sets = [[counted[brick.name] for brick in brick_set if brick.name in counted] for brick_set in volume.sets]
+    sets = [[counted[brick.name] for brick in brick_set if brick.name in counted] for brick_set in volume.brick_sets]
     written = (
-        sum(max((brick.written for brick in brick_set), default=0) for brick_set in sets) * volume.data_brick_count
+        sum(max((brick.written for brick in brick_set), default=0) for brick_set in sets) * volume.data_bricks_per_set
     )
     fops = [fop for brick in counted.values() for fop in brick.fops if fop.name in ("READ", "WRITE")]
     calls = sum(fop.calls for fop in fops)
-    latency = sum(fop.total_time for fop in fops) / calls / 1e6 if calls else None  # milliseconds
+    latency = sum(fop.total_time_ns for fop in fops) / calls / 1e6 if calls else None  # milliseconds
     return VolumeTraffic(sum(brick.read for brick in counted.values()) / seconds, written / seconds, latency)

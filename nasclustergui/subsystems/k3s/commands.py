@@ -14,14 +14,14 @@ KUBECTL = ("k3s", "kubectl")
 _OWN_CLUSTER = "--kubeconfig=/etc/rancher/k3s/k3s.yaml"
 
 
-def kubectl(*arguments: str, stdin: bytes = b"") -> Command:
-    return Command((*KUBECTL, *arguments, _OWN_CLUSTER), timeout=90.0, stdin=stdin, recorded=False)
+def kubectl_command(*arguments: str, stdin: bytes = b"") -> Command:
+    return Command((*KUBECTL, *arguments, _OWN_CLUSTER), timeout=90.0, stdin=stdin, include_in_recording=False)
 
 
-def kubectl_on(ref: ObjectRef, subcommand: str, *arguments: str) -> Command:
+def kubectl_object_command(ref: ObjectRef, subcommand: str, *arguments: str) -> Command:
     """Return a subcommand such as "rollout undo" for one object."""
     namespace = [f"--namespace={ref.namespace}"] if ref.namespace else []
-    return kubectl(*subcommand.split(), f"{ref.kind.lower()}/{ref.name}", *arguments, *namespace)
+    return kubectl_command(*subcommand.split(), f"{ref.kind.lower()}/{ref.name}", *arguments, *namespace)
 
 
 def with_k3s_on_path(command: Command) -> Command:
@@ -29,7 +29,7 @@ def with_k3s_on_path(command: Command) -> Command:
     return replace(command, argv=("sh", "-c", 'PATH=$PATH:/usr/local/bin; exec "$@"', "sh", *command.argv))
 
 
-def touched_path(ref: ObjectRef) -> str:
+def object_resource_path(ref: ObjectRef) -> str:
     """Return the resource path of an object. That of a namespace contains its objects."""
     if ref.kind == Kind.NAMESPACE:
         return resource_path(DRIVER, ref.name)

@@ -43,7 +43,7 @@ def dashboards() -> Iterator[GrafanaDashboard]:
         GrafanaPanel(_("Datastore latency"), _average("etcd_request_duration_seconds"), unit="s"),
         GrafanaPanel(_("Datastore size"), "max by (node) (apiserver_storage_size_bytes)", unit="bytes"),
     )
-    yield GrafanaDashboard("k3s", "K3s", panels, requirement=_("Needs the metrics of the K3s servers."))
+    yield GrafanaDashboard("k3s", "K3s", panels, requirement_text=_("Needs the metrics of the K3s servers."))
 
 
 def _rate(series: str, by: str = "node") -> str:

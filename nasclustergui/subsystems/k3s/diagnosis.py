@@ -30,11 +30,11 @@ _STARTING_REASONS = ("", "ContainerCreating", "PodInitializing")
 
 
 class Diagnosis(NamedTuple):
-    """An object's status. `code` is the stable name of `status`, for JSON output."""
+    """An object's status. `code` is the stable name of `status_label`, for JSON output."""
 
     severity: Severity
     code: str
-    status: str
+    status_label: str
     explanation: str = ""
 
     @property
@@ -60,7 +60,7 @@ def diagnose(state: K3sState, item: KubeObject) -> Diagnosis:
             return _diagnose_service(state, item)
         case VolumeClaim():
             return _diagnose_claim(item)
-    return Diagnosis(Severity.OK, "present", status="")
+    return Diagnosis(Severity.OK, "present", status_label="")
 
 
 def diagnose_pod(pod: Pod) -> Diagnosis:
@@ -72,7 +72,7 @@ def diagnose_pod(pod: Pod) -> Diagnosis:
     if pod.terminating:
         return _terminating()
     if pod.reason == "Unschedulable":
-        text = _("It cannot be scheduled: {reason}").format(reason=_scheduler_reason(pod.message))
+        text = _("The pod cannot be scheduled: {reason}").format(reason=_scheduler_reason(pod.message))
         return Diagnosis(Severity.WARN, "unschedulable", _("Unschedulable"), text)
     if pod.reason == "Evicted":
         return Diagnosis(Severity.WARN, "evicted", _("Evicted"), pod.message)
@@ -81,7 +81,7 @@ def diagnose_pod(pod: Pod) -> Diagnosis:
             return fault
     if pod.phase is PodPhase.FAILED:
         return Diagnosis(Severity.WARN, "failed", _("Failed"), pod.message)
-    severity = Severity.WARN if pod.stalled else Severity.BUSY
+    severity = Severity.WARN if pod.is_stuck_unready else Severity.BUSY
     if pod.phase is PodPhase.PENDING:
         return Diagnosis(severity, "starting", _("Starting"), pod.message)
     if pod.ready:
@@ -141,20 +141,20 @@ def diagnose_workload(workload: Workload, pods: Sequence[Pod], children: Sequenc
         return _diagnose_cron_job(workload, pods, children)
     if workload.kind == Kind.JOB:
         return _diagnose_job(workload, pods)
-    if not workload.desired:
+    if not workload.desired_count:
         return Diagnosis(Severity.INFO, "stopped", _("No replicas"))
     serving = sum(pod.is_serving for pod in pods)
     # A terminating pod explains a missing replica, but is no fault once it has been replaced.
-    lacks_replicas = serving < workload.desired
+    lacks_replicas = serving < workload.desired_count
     worst = _worst_diagnosis([pod for pod in pods if not pod.is_finished and (lacks_replicas or not pod.terminating)])
-    cause = worst.explanation if worst.is_fault else workload.failure or worst.explanation
-    has_fault = worst.is_fault or bool(workload.failure)
+    cause = worst.explanation if worst.is_fault else workload.failure_message or worst.explanation
+    has_fault = worst.is_fault or bool(workload.failure_message)
     if not serving and has_fault:
         return Diagnosis(Severity.CRITICAL, "unavailable", _("Unavailable"), cause)
     if has_fault and lacks_replicas:
         return Diagnosis(Severity.WARN, "degraded", _("Degraded"), cause)
     # A daemon set no longer counts a dead node, but its pod remains.
-    if workload.failure or worst.severity >= Severity.WARN:
+    if workload.failure_message or worst.severity >= Severity.WARN:
         return Diagnosis(Severity.WARN, "rollout-stuck", _("Rollout stuck"), cause)
     if lacks_replicas:
         return Diagnosis(Severity.BUSY, "not-ready", _("Not ready"), cause)
@@ -167,15 +167,17 @@ def diagnose_workload(workload: Workload, pods: Sequence[Pod], children: Sequenc
 
 def _worst_diagnosis(pods: Sequence[Pod]) -> Diagnosis:
     diagnoses = (diagnose_pod(pod) for pod in pods if not pod.is_serving)
-    return max(diagnoses, key=lambda diagnosis: diagnosis.severity, default=Diagnosis(Severity.OK, code="", status=""))
+    return max(
+        diagnoses, key=lambda diagnosis: diagnosis.severity, default=Diagnosis(Severity.OK, code="", status_label="")
+    )
 
 
 def _diagnose_job(job: Workload, pods: Sequence[Pod]) -> Diagnosis:
     if job.completed:
         return _completed()
     worst = _worst_diagnosis(pods)
-    if job.failure:
-        return Diagnosis(Severity.WARN, "failed", _("Failed"), join_sentences(worst.explanation, job.failure))
+    if job.failure_message:
+        return Diagnosis(Severity.WARN, "failed", _("Failed"), join_sentences(worst.explanation, job.failure_message))
     if job.paused:
         return Diagnosis(Severity.INFO, "suspended", _("Suspended"))
     if worst.is_fault and not any(pod.is_serving for pod in pods):
@@ -198,11 +200,13 @@ def diagnose_node(node: KubeNode) -> Diagnosis:
         return Diagnosis(Severity.CRITICAL, "unreachable", _("Unreachable"), text)
     if node.status is not NodeStatus.READY:
         return Diagnosis(Severity.CRITICAL, "not-ready", _("Not ready"), node.status_message)
-    if node.pressures:
-        text = _("It reports {conditions}. Pods may be evicted or not scheduled there.")
-        return Diagnosis(Severity.WARN, "pressure", _("Degraded"), text.format(conditions=", ".join(node.pressures)))
+    if node.fault_conditions:
+        text = _("The node reports {conditions}. Pods may be evicted or not scheduled there.")
+        return Diagnosis(
+            Severity.WARN, "pressure", _("Degraded"), text.format(conditions=", ".join(node.fault_conditions))
+        )
     if node.cordoned:
-        return Diagnosis(Severity.INFO, "cordoned", _("Cordoned"), _("No new pods are scheduled on it."))
+        return Diagnosis(Severity.INFO, "cordoned", _("Cordoned"), _("No new pods are scheduled on the node."))
     return Diagnosis(Severity.OK, "ready", _("Ready"))
 
 
@@ -211,15 +215,17 @@ def _diagnose_service(state: K3sState, service: KubeService) -> Diagnosis:
         return Diagnosis(Severity.INFO, "no-selector", _("No selector"))
     if any(pod.is_serving for pod in state.pods_matching(service.namespace, service.selector)):
         return Diagnosis(Severity.OK, "ready", _("Ready"))
-    return Diagnosis(Severity.WARN, "no-endpoints", _("No endpoints"), _("No ready pod matches its selector."))
+    return Diagnosis(
+        Severity.WARN, "no-endpoints", _("No endpoints"), _("No ready pod matches the service's selector.")
+    )
 
 
 def _diagnose_claim(claim: VolumeClaim) -> Diagnosis:
     if claim.phase is ClaimPhase.LOST:
-        text = _("Its volume {name} no longer exists.").format(name=claim.volume)
+        text = _("The claim's volume {name} no longer exists.").format(name=claim.volume)
         return Diagnosis(Severity.CRITICAL, "lost", _("Volume lost"), text)
     if claim.phase is ClaimPhase.PENDING:
-        return Diagnosis(Severity.INFO, "pending", _("Pending"), _("It has no volume yet."))
+        return Diagnosis(Severity.INFO, "pending", _("Pending"), _("The claim is not bound to a volume yet."))
     return Diagnosis(Severity.OK, "bound", _("Bound"))
 
 

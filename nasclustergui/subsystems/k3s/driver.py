@@ -21,9 +21,9 @@ OUTAGE_SECONDS = 60.0  # Long enough for a restart of the only server.
 
 def client_for_step(manager: K3sManager, node: str, job: Job) -> KubernetesClient:
     """Return a ready server, and note it in the output if it is not the planned one."""
-    client = manager.api(job)
+    client = manager.find_ready_client(job)
     if client.name != node:
-        job.write(node, _("Using the server {node} instead.").format(node=client.name))
+        job.write_output(node, _("Using the server {node} instead.").format(node=client.name))
     return client
 
 
@@ -33,7 +33,7 @@ def run_kubectl(manager: K3sManager, node: str, command: Command, job: Job) -> R
 
 
 @contextmanager
-def unknown_if_interrupted() -> Iterator[None]:
+def outcome_unknown_on_disconnect() -> Iterator[None]:
     """Turn a broken connection during a change into OutcomeUnknown."""
     try:
         yield
@@ -50,7 +50,7 @@ def poll(read: Callable[[], T], job: Job) -> Iterator[T]:
         except (ServiceDown, NodeError, ApiError) as error:
             if time.monotonic() - answered_at > OUTAGE_SECONDS:
                 raise _outcome_unknown(error) from error
-            job.report(str(error))
+            job.report_progress(str(error))
         else:
             answered_at = time.monotonic()
             yield reading
@@ -78,4 +78,4 @@ def _outcome_unknown(error: Exception) -> OutcomeUnknown:
     return OutcomeUnknown(text, hint=hint, details=str(error))
 
 
-RUNS = {KUBECTL: run_kubectl}
+COMMAND_RUNNERS = {KUBECTL: run_kubectl}

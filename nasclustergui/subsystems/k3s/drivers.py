@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.remote.kubernetes.client import KubernetesClient
 from nasclustergui.remote.node import Nodes
 from nasclustergui.session.driver_tables import DriverTables
@@ -16,7 +16,7 @@ from nasclustergui.subsystems.k3s.manifests.read import preview_apply
 from nasclustergui.subsystems.k3s.workloads.model import RolloutHistory
 from nasclustergui.subsystems.k3s.workloads.read import read_history
 
-DRIVERS = DriverTables(
+DRIVER_TABLES = DriverTables(
     "nasclustergui.subsystems.k3s",
     "driver",
     "deletion.driver",
@@ -27,7 +27,7 @@ DRIVERS = DriverTables(
 )
 
 
-def plan_input_readers(api: Callable[[Job], KubernetesClient], nodes: Nodes) -> Mapping[type, Reader]:
+def plan_input_readers(api: Callable[[Job], KubernetesClient], nodes: Nodes) -> Mapping[type, PlanInputReader]:
     """Return how to read the inputs of plans again, other than the state."""
     return {
         ApplyPreview: lambda old, replanner: preview_apply(api(replanner.job), old.request, replanner.job),

@@ -18,11 +18,11 @@ def events(before: K3sState, state: K3sState) -> tuple[Event, ...]:
 
 
 def settings(state: K3sState) -> Mapping[str, str]:
-    values = {f"{node.ref.title}: unschedulable": str(node.cordoned).lower() for node in state.nodes}
+    values = {f"{node.ref.kind_and_name}: unschedulable": str(node.cordoned).lower() for node in state.nodes}
     for workload in state.top_level_workloads:
-        values[f"{workload.ref.title}: image"] = ", ".join(workload.images)
+        values[f"{workload.ref.kind_and_name}: image"] = ", ".join(workload.images)
         if workload.kind in (Kind.DEPLOYMENT, Kind.STATEFUL_SET):
-            values[f"{workload.ref.title}: replicas"] = str(workload.desired)
+            values[f"{workload.ref.kind_and_name}: replicas"] = str(workload.desired_count)
     return values
 
 
@@ -40,7 +40,7 @@ def _node_events(before: K3sState, state: K3sState) -> Iterator[Event]:
         elif key not in state.nodes_by_name:
             yield event(title=_("{node} left the K3s cluster").format(node=name))
         elif diagnosis.code != diagnose_node(before.nodes_by_name[key]).code:
-            title = _("Kubernetes node {node}: {status}").format(node=name, status=diagnosis.status)
+            title = _("Kubernetes node {node}: {status}").format(node=name, status=diagnosis.status_label)
             yield event(title=title, severity=min(diagnosis.severity, Severity.WARN), text=diagnosis.explanation)
 
 
@@ -53,15 +53,19 @@ def _workload_events(before: K3sState, state: K3sState) -> Iterator[Event]:
         event = _event_about(state, ref.full_name)
         previous = earlier.get(ref, workload)
         if ref not in earlier:
-            yield event(title=_("{workload} was created").format(workload=ref.title))
+            yield event(title=_("{workload} was created").format(workload=ref.kind_and_name))
         elif ref not in current:
-            yield event(title=_("{workload} was deleted").format(workload=ref.title))
+            yield event(title=_("{workload} was deleted").format(workload=ref.kind_and_name))
         if previous.images != workload.images:
             text = f"{', '.join(previous.images)} → {', '.join(workload.images)}"
-            yield event(title=_("The image of {workload} was changed").format(workload=ref.title), text=text)
-        if previous.desired != workload.desired and workload.kind != Kind.DAEMON_SET:
+            yield event(title=_("The image of {workload} was changed").format(workload=ref.kind_and_name), text=text)
+        if previous.desired_count != workload.desired_count and workload.kind != Kind.DAEMON_SET:
             title = _("{workload} was scaled from {before} to {after}")
-            yield event(title=title.format(workload=ref.title, before=previous.desired, after=workload.desired))
+            yield event(
+                title=title.format(
+                    workload=ref.kind_and_name, before=previous.desired_count, after=workload.desired_count
+                )
+            )
 
 
 def _restart_events(before: K3sState, state: K3sState) -> Iterator[Event]:

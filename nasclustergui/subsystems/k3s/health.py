@@ -35,8 +35,12 @@ def _cluster_problems(state: K3sState) -> Iterator[Problem]:
 
 
 def _server_problems(state: K3sState) -> Iterator[Problem]:
-    risk = "" if control_plane(state).spare_servers() > 0 else _("No other server may fail until it is back.")
-    for server in state.servers:
+    risk = (
+        ""
+        if control_plane(state).tolerated_server_failures() > 0
+        else _("Until this server is back, the cluster cannot tolerate another server failure.")
+    )
+    for server in state.api_servers:
         name = server.profile_node
         if server.error:
             yield Problem(
@@ -44,12 +48,12 @@ def _server_problems(state: K3sState) -> Iterator[Problem]:
                 severity=Severity.WARN,
                 title=_("The K3s server on {node} is not ready").format(node=name),
                 text=join_sentences(server.error, risk),
-                todo=(_unit_advice(is_server=True),),
+                advice=(_unit_advice(is_server=True),),
                 action=Action("k3s.tab", "nodes", _("Show nodes")),
                 subject=name,
                 urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-                hidden_if_unreachable=name,
-                nodes=(name,),
+                hidden_by_outage_of=name,
+                responsible_nodes=(name,),
             )
 
 
@@ -58,22 +62,22 @@ def _node_problems(node: KubeNode) -> Iterator[Problem]:
     name = node.display_name
     if diagnosis.severity is Severity.OK:
         return
-    advice = _("Uncordon it when the work on it is done.")
+    advice = _("Uncordon the node when its maintenance is finished.")
     if not node.is_ready:
         advice = _unit_advice(is_server=node.is_server or node.is_etcd_member)
-    elif node.pressures:
+    elif node.fault_conditions:
         advice = _("Check the node's disk space, memory and network.")
     yield Problem(
         key=f"k3s/node/{name}",
         severity=min(diagnosis.severity, Severity.WARN),  # What users lose is reported for each workload.
-        title=_("Kubernetes node {node}: {status}").format(node=name, status=diagnosis.status),
+        title=_("Kubernetes node {node}: {status}").format(node=name, status=diagnosis.status_label),
         text=diagnosis.explanation,
-        todo=(advice,),
+        advice=(advice,),
         action=Action("k3s.show", node.ref.key, _("Show node")),
         subject=name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-        hidden_if_unreachable=node.profile_node,
-        nodes=(name,),
+        hidden_by_outage_of=node.profile_node,
+        responsible_nodes=(name,),
         caused_by_problems=(f"k3s/server/{name}",),
     )
 
@@ -90,13 +94,13 @@ def _object_problem(state: K3sState, item: KubeObject, diagnosis: Diagnosis, pod
     return Problem(
         key=f"k3s/object/{item.ref.key}",
         severity=diagnosis.severity,
-        title=f"{item.ref.title}: {diagnosis.status}",
+        title=f"{item.ref.kind_and_name}: {diagnosis.status_label}",
         text=diagnosis.explanation or _("Not all of its pods are ready."),
-        todo=(_("Check its events and logs on the details page."),),
+        advice=(_("Check its events and logs on the details page."),),
         action=Action("k3s.open", item.ref.key, _("Show details")),
         subject=item.ref.full_name,
         urgency=Urgency.SERVICE_OUTAGE if diagnosis.severity is Severity.CRITICAL else Urgency.NORMAL,
-        nodes=lost_nodes if diagnosis.severity < Severity.CRITICAL else (),
+        responsible_nodes=lost_nodes if diagnosis.severity < Severity.CRITICAL else (),
         caused_by_nodes=lost_nodes,
         caused_by_problems=tuple(f"k3s/node/{name}" for name in lost_nodes),
     )

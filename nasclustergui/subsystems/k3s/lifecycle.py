@@ -10,7 +10,7 @@ from nasclustergui.core.plan import Risk, Step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.k3s.deletion.plans import delete_step
-from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, Fate, pod_fates
+from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, DrainOutcome, forecast_drain
 from nasclustergui.subsystems.k3s.drain.plans import cordon_step, plan_drain
 from nasclustergui.subsystems.k3s.hosts.model import AGENT_UNIT
 from nasclustergui.subsystems.k3s.model import K3sState, KubeNode
@@ -20,7 +20,7 @@ WITHOUT_LOSS = DrainOptions(only_movable=True)
 
 
 def lifecycle_steps(state: K3sState, node: str, event: LifecycleEvent) -> LifecycleSteps:
-    member = state.node_on(node)
+    member = state.node_by_profile_name(node)
     if member is None:
         return LifecycleSteps()
     if event == LifecycleEvent.DRAIN:
@@ -52,19 +52,25 @@ def _leave(state: K3sState, node: KubeNode) -> LifecycleSteps:
             driver="nodes",
             risk=Risk.CAUTION,
         )
-        steps.append(stop.verified_by(unit_is_stopped(AGENT_UNIT)))
+        steps.append(stop.with_postconditions(unit_is_stopped(AGENT_UNIT)))
     return LifecycleSteps((*steps, delete_step(state, node)), drain.consequences)
 
 
 def _removal_obstacle(state: K3sState, node: KubeNode) -> str:
     if node.is_server or node.is_etcd_member:
-        return _("It is a server. Drain it, stop K3s on it and delete it on the K3s page first.")
+        return _("The node is a K3s server. First drain it, stop K3s on it and delete it on the K3s page.")
     local = [
         claim for claim in state.claims if state.nodes_for_claim(claim.namespace, claim.name) == frozenset({node.name})
     ]
     if local:
         names = summarize_names(claim.ref.full_name for claim in local)
-        return _("The data of these claims exists only there: {names}.").format(names=names)
-    if left := [entry.pod.ref.full_name for entry in pod_fates(state, node, WITHOUT_LOSS) if entry.fate is Fate.LEFT]:
-        return _("Drain it on the K3s page first, because of these pods: {names}.").format(names=summarize_names(left))
+        return _("The data of these volume claims exists only on this node: {names}.").format(names=names)
+    if left := [
+        entry.pod.ref.full_name
+        for entry in forecast_drain(state, node, WITHOUT_LOSS)
+        if entry.outcome is DrainOutcome.STAYS_ON_NODE
+    ]:
+        return _("Drain the node on the K3s page first, because of these pods: {names}.").format(
+            names=summarize_names(left)
+        )
     return ""

@@ -13,13 +13,13 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, CommandTimeout, NasError, NotFound, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.recording.playback import Playback
 from nasclustergui.remote.kubernetes.client import DEFAULT_TIMEOUT, KubernetesClient
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import Container, ContainerState, K3sState, ObjectRef, Pod, Workload
-from nasclustergui.subsystems.k3s.recording import DetailSource, replay_detail
+from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, read_recorded_detail
 
 MAX_CONTAINERS = 50
 POD_CHECK_INTERVAL = 2.0
@@ -117,17 +117,19 @@ class ContainerLog:
 def read_logs(manager: K3sManager, query: PodLogQuery, on_lines: LineSink, job: Job) -> None:
     """Deliver the past lines in time order, then follow if requested. Raises NasError if no log can be read."""
     playback = manager.cluster.playback
-    state = manager.read_watched(job) if query.follow and playback is None else manager.read(job)
-    target = state.require(query.target.key)
+    state = manager.read_state_from_watches(job) if query.follow and playback is None else manager.read(job)
+    target = state.require_object(query.target.key)
     names = [container.name for pod in _pods_of(state, target.ref) for container in pod.containers]
     if query.container and names and query.container not in names:
-        text = _("{workload} has no container “{name}”.").format(workload=target.ref.title, name=query.container)
+        text = _("{workload} has no container “{name}”.").format(
+            workload=target.ref.kind_and_name, name=query.container
+        )
         raise NotFound(text, hint=_("Its containers: {names}.").format(names=", ".join(dict.fromkeys(names))))
     if playback is not None:
         on_lines(sorted(_recorded_lines(playback, state, query), key=lambda line: line.at))
         return
     merged = _MergedLog(query, on_lines)
-    merged.deliver_past(manager.api(job), state, job)
+    merged.deliver_past(manager.find_ready_client(job), state, job)
     if query.follow:
         merged.follow(manager, job)
 
@@ -135,9 +137,9 @@ def read_logs(manager: K3sManager, query: PodLogQuery, on_lines: LineSink, job: 
 def _recorded_lines(playback: Playback, state: K3sState, query: PodLogQuery) -> Iterator[PodLogLine]:
     pods = _pods_of(state, query.target)
     if query.previous or not pods:
-        raise NotRecorded(query.target.title)
+        raise NotRecorded(query.target.kind_and_name)
     for pod in pods:
-        lines = replay_detail(playback, DetailSource.LOGS, pod.ref, tuple[PodLogLine, ...])
+        lines = read_recorded_detail(playback, RecordedDetailKind.LOGS, pod.ref, tuple[PodLogLine, ...])
         for container in pod.containers:
             if query.tail and query.container in ("", container.name):
                 yield from [line for line in lines if line.container == container.name][-query.tail :]
@@ -165,10 +167,10 @@ class _MergedLog:
     def deliver_past(self, client: KubernetesClient, state: K3sState, job: Job) -> None:
         containers = self._readable_containers(state)
         tasks = {key: partial(self._logs[key].read_tail, client, item, self._query) for key, item in containers.items()}
-        results = gather(tasks, job)
+        results = gather_outcomes(tasks, job)
         errors = {key: result for key, result in results.items() if isinstance(result, NasError)}
         if not self._query.follow and len(errors) == len(results):
-            text = _("{workload} has no log that can be read.").format(workload=self._query.target.title)
+            text = _("{workload} has no log that can be read.").format(workload=self._query.target.kind_and_name)
             raise next(iter(errors.values()), NasError(text))
         for key, error in errors.items():
             self._notify(self._logs[key].pod.name, str(error))
@@ -176,16 +178,16 @@ class _MergedLog:
         self._deliver(sorted(lines, key=lambda line: line.at))
 
     def follow(self, manager: K3sManager, job: Job) -> None:
-        streams = Job("logs", quiet=True)
+        streams = Job("logs", unlisted=True)
         try:
             while self._failure is None:
                 try:
-                    state = manager.read_watched(job)
+                    state = manager.read_state_from_watches(job)
                 except NasError as error:
                     self._notify("K3s", str(error))
                 else:
                     self._last_notices.pop("K3s", None)
-                    self._start_streams(manager.client(state.queried_server), state, streams)
+                    self._start_streams(manager.client_for_node(state.queried_server), state, streams)
                 job.sleep(POD_CHECK_INTERVAL)
             raise self._failure
         finally:

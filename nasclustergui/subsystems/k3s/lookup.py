@@ -23,7 +23,7 @@ _KINDS_BY_NAME = {
     "pvc": Kind.VOLUME_CLAIM,
     "pv": Kind.VOLUME,
     "cm": Kind.CONFIG_MAP,
-    "pdb": Kind.BUDGET,
+    "pdb": Kind.DISRUPTION_BUDGET,
 }
 
 
@@ -52,7 +52,7 @@ def find_object(state: K3sState, text: str, namespace: str = "", kinds: Collecti
     if not matches:
         raise NotFound(_("There is no “{name}” in any namespace.").format(name=text))
     if len(matches) > 1:
-        names = summarize_names(item.ref.title for item in matches)
+        names = summarize_names(item.ref.kind_and_name for item in matches)
         raise InvalidInput(
             _("“{name}” matches several objects: {names}.").format(name=text, names=names),
             hint=_("Write KIND/NAME, and give the namespace with --namespace."),
@@ -62,7 +62,7 @@ def find_object(state: K3sState, text: str, namespace: str = "", kinds: Collecti
 
 def find_node(state: K3sState, name: str) -> KubeNode:
     """Find a node by its name in the profile or in Kubernetes. Raises NotFound."""
-    node = state.node_on(name) or state.nodes_by_name.get(name)
+    node = state.node_by_profile_name(name) or state.nodes_by_name.get(name)
     if node is None or not name:
         raise NotFound(_("{node} is not a node of the K3s cluster.").format(node=name))
     return node

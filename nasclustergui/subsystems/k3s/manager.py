@@ -14,20 +14,20 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError, NodeError, NotRecorded, ServiceDown
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather, gather_or_raise
+from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.remote.kubernetes.watch import CollectionWatch
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.k3s.drivers import DRIVERS, plan_input_readers
+from nasclustergui.subsystems.k3s.drivers import DRIVER_TABLES, plan_input_readers
 from nasclustergui.subsystems.k3s.hosts.expiry_cache import ExpiryCache
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind
 from nasclustergui.subsystems.k3s.node_matching import NodeMatcher
-from nasclustergui.subsystems.k3s.read import COLLECTIONS, ObjectsByKind, build_state
+from nasclustergui.subsystems.k3s.read import API_COLLECTIONS, ObjectsByKind, build_state
 
 READY_TIMEOUT = 8.0  # Without a quorum, requests hang instead of failing.
 _FAILED_CHECK = re.compile(r"\[-\](\S+)")
@@ -48,13 +48,13 @@ class K3sManager(Manager[K3sState]):
 
     # ---- Servers
 
-    def client(self, profile_node: str) -> KubernetesClient:
+    def client_for_node(self, profile_node: str) -> KubernetesClient:
         """Return the client for the API server on one node."""
         if self.cluster.playback is not None:
             raise NotRecorded(profile_node)
         return self._clients.setdefault(profile_node, KubernetesClient(self.cluster.nodes[profile_node]))
 
-    def api(self, job: Job) -> KubernetesClient:
+    def find_ready_client(self, job: Job) -> KubernetesClient:
         """Return the client of a server that is ready now. Raises NasError if there is none."""
         errors: list[NasError] = []
         for name in self._servers_by_preference():
@@ -64,7 +64,7 @@ class K3sManager(Manager[K3sState]):
                 errors.append(error)
             else:
                 self._current_server = name
-                return self.client(name)
+                return self.client_for_node(name)
         raise _no_server_error(errors)
 
     def _servers_by_preference(self) -> list[str]:
@@ -73,7 +73,7 @@ class K3sManager(Manager[K3sState]):
     def _check_ready(self, profile_node: str, job: Job) -> None:
         """Raise NasError unless the server is ready. A watch just stays silent when its server loses the datastore."""
         try:
-            self.client(profile_node).request("GET", "/readyz", job, seconds=READY_TIMEOUT)
+            self.client_for_node(profile_node).request("GET", "/readyz", job, timeout_seconds=READY_TIMEOUT)
         except ApiError as error:
             if not (checks := _FAILED_CHECK.findall(error.stderr)):
                 raise
@@ -85,35 +85,37 @@ class K3sManager(Manager[K3sState]):
     @record_and_replay
     def read(self, job: Job) -> K3sState:
         """Read the state, from the watches if the cluster stays open."""
-        return self._read(self._watched_objects if self.cluster.live else _listed_objects, job)
+        return self._read(self._watched_objects if self.cluster.is_polling else _listed_objects, job)
 
     def read_once(self, job: Job) -> K3sState:
         """List all objects, so that the state includes every change that has been acknowledged."""
-        if self.cluster.playback is not None or not self.cluster.live:
+        if self.cluster.playback is not None or not self.cluster.is_polling:
             return self.read(job)
         return self._read(_listed_objects, job)
 
-    def read_watched(self, job: Job) -> K3sState:
+    def read_state_from_watches(self, job: Job) -> K3sState:
         """Read from the watches also on the command line, for a command that reads many times."""
         return self._read(self._watched_objects, job)
 
     def _read(self, read_objects: Callable[[KubernetesClient, Job], ObjectsByKind], job: Job) -> K3sState:
-        errors = gather({name: partial(self._check_ready, name) for name in self.cluster.profile.k3s.nodes}, job)
+        errors = gather_outcomes(
+            {name: partial(self._check_ready, name) for name in self.cluster.profile.k3s.nodes}, job
+        )
         for name in self._servers_by_preference():
             if errors.get(name) is not None:
                 continue
             try:
-                objects = read_objects(self.client(name), job)
+                objects = read_objects(self.client_for_node(name), job)
             except (ServiceDown, NodeError, ApiError) as error:
                 errors[name] = error
                 continue
             self._current_server = name
-            nodes = self._matcher.annotate(objects[Kind.NODE], self.client(name), job)
+            nodes = self._matcher.annotate(objects[Kind.NODE], self.client_for_node(name), job)
             return replace(
                 build_state({**objects, Kind.NODE: nodes}, now=wall_time()),
                 queried_server=name,
                 certificates=self._certificates.read(nodes, job),
-                servers=tuple(ApiServer(server, str(error or "")) for server, error in errors.items()),
+                api_servers=tuple(ApiServer(server, str(error or "")) for server, error in errors.items()),
             )
         raise _no_server_error([error for error in errors.values() if error is not None])
 
@@ -121,7 +123,7 @@ class K3sManager(Manager[K3sState]):
         with self._lock:
             if self._closed:
                 raise Cancelled
-            for kind, collection in COLLECTIONS.items():
+            for kind, collection in API_COLLECTIONS.items():
                 watch = self._watches.get(kind)
                 if watch is not None and watch.client is client and not watch.has_ended:
                     continue
@@ -131,7 +133,7 @@ class K3sManager(Manager[K3sState]):
             watches = dict(self._watches)
         return {kind: watch.snapshot(job) for kind, watch in watches.items()}
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         self._certificates.expire()
 
     def close(self) -> None:
@@ -142,34 +144,36 @@ class K3sManager(Manager[K3sState]):
 
     # ---- Plan steps
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
             K3sState: lambda _old, replanner: replanner.read_once(K3sState, self.read_once),
-            **plan_input_readers(self.api, self.cluster.nodes),
+            **plan_input_readers(self.find_ready_client, self.cluster.nodes),
         }
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition:
+            DRIVER_TABLES.preconditions[step.precondition](self, step, job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command with the driver for its first arguments, or else over SSH."""
-        if (run := DRIVERS.runner_for(command.argv)) is None:
+        if (run := DRIVER_TABLES.runner_for(command.argv)) is None:
             return run_checked(self.cluster.nodes[node], command, job)
         return run(self, node, command, job)
 
-    def follow(self, step: Step, job: Job) -> None:
-        if step.follow:
-            DRIVERS.follows[step.follow](self, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        if step.background_task:
+            DRIVER_TABLES.task_waiters[step.background_task](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        difference: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
+        difference: str = DRIVER_TABLES.verifiers[condition.verifier](self, condition, job)
         return difference
 
 
 def _listed_objects(client: KubernetesClient, job: Job) -> ObjectsByKind:
-    objects = gather_or_raise({kind: partial(collection.read, client) for kind, collection in COLLECTIONS.items()}, job)
-    if len(objects) < len(COLLECTIONS):  # The user has dismissed a password prompt.
+    objects = gather_or_raise(
+        {kind: partial(collection.read, client) for kind, collection in API_COLLECTIONS.items()}, job
+    )
+    if len(objects) < len(API_COLLECTIONS):  # The user has dismissed a password prompt.
         raise Cancelled
     return objects
 

@@ -14,6 +14,7 @@ from urllib.parse import quote
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.k3s.selectors import Placement, Selector, Taint
 
 K = TypeVar("K")
@@ -38,7 +39,7 @@ class Kind(StrEnum):
     VOLUME = "PersistentVolume"
     CONFIG_MAP = "ConfigMap"
     SECRET = "Secret"
-    BUDGET = "PodDisruptionBudget"
+    DISRUPTION_BUDGET = "PodDisruptionBudget"
     EVENT = "Event"
 
     @property
@@ -60,7 +61,7 @@ _API_GROUPS = {
     Kind.JOB: "batch",
     Kind.CRON_JOB: "batch",
     Kind.INGRESS: "networking.k8s.io",
-    Kind.BUDGET: "policy",
+    Kind.DISRUPTION_BUDGET: "policy",
 }
 WORKLOAD_KINDS = (Kind.DEPLOYMENT, Kind.STATEFUL_SET, Kind.DAEMON_SET, Kind.REPLICA_SET, Kind.CRON_JOB, Kind.JOB)
 
@@ -88,7 +89,7 @@ class ObjectRef(NamedTuple):
         return f"{self.namespace}/{self.name}" if self.namespace else self.name
 
     @property
-    def title(self) -> str:
+    def kind_and_name(self) -> str:
         return f"{self.kind} {self.full_name}"
 
     @property
@@ -125,6 +126,7 @@ class NodeStatus(StrEnum):
     UNKNOWN = "Unknown"  # The kubelet has stopped reporting.
 
 
+@stored_as(fault_conditions="pressures", allocatable_memory="memory", allocatable_cpu="cpu")
 @dataclass(frozen=True)
 class KubeNode(KubeObject):
     """A Kubernetes node.
@@ -132,9 +134,9 @@ class KubeNode(KubeObject):
     Attributes:
         profile_node: Empty if the machine is not in the profile.
         unreachable: Whether neither SSH nor the API server reaches it. Kubernetes reports that up to a minute later.
-        pressures: The conditions that report a fault, such as "DiskPressure".
-        cpu: Allocatable cores.
-        memory: Allocatable bytes.
+        fault_conditions: The conditions that report a fault, such as "DiskPressure".
+        allocatable_cpu: Allocatable cores.
+        allocatable_memory: Allocatable bytes.
         extended_resources: Allocatable devices and huge pages, by names such as "nvidia.com/gpu".
     """
 
@@ -145,13 +147,13 @@ class KubeNode(KubeObject):
     cordoned: bool = False
     is_server: bool = False
     is_etcd_member: bool = False
-    pressures: tuple[str, ...] = ()
+    fault_conditions: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     version: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
     taints: tuple[Taint, ...] = ()
-    cpu: float = 0.0
-    memory: float = 0.0
+    allocatable_cpu: float = 0.0
+    allocatable_memory: float = 0.0
     max_pods: int = 110
     extended_resources: Mapping[str, float] = field(default_factory=dict)
 
@@ -201,13 +203,15 @@ class PodPhase(StrEnum):
     UNKNOWN = "Unknown"
 
 
+@stored_as(is_stuck_unready="stalled")
 @dataclass(frozen=True)
 class Pod(KubeObject):
     """A pod. Its phase stays Running in a crash loop and on a dead node; see `diagnosis.diagnose_pod`.
 
     Attributes:
         node_lost: Whether its node is not ready, so that its reported status cannot be trusted.
-        stalled: Whether it has not been ready for minutes. `message` is then its latest warning, if it has none.
+        is_stuck_unready: Whether it has not been ready for minutes. `message` is then its latest warning,
+            if it has none.
         reason: Such as "Evicted" or "Unschedulable", explained by `message`.
         claims: The names of its volume claims.
         empty_dirs: The names of its emptyDir volumes.
@@ -220,7 +224,7 @@ class Pod(KubeObject):
     phase: PodPhase = PodPhase.PENDING
     ready: bool = False
     ready_changed_at: float = 0.0
-    stalled: bool = False
+    is_stuck_unready: bool = False
     reason: str = ""
     message: str = ""
     address: str = ""
@@ -248,23 +252,24 @@ class Pod(KubeObject):
         return sum(container.restarts for container in self.containers)
 
 
+@stored_as(failure_message="failure", updated_count="updated", ready_count="ready", desired_count="desired")
 @dataclass(frozen=True)
 class Workload(KubeObject):
     """An object of one of the `WORKLOAD_KINDS`.
 
     Attributes:
-        desired: Replicas; nodes for a daemon set; completions for a job.
-        ready: As the controller reports it; for a job, the pods that succeeded. See `K3sState.serving_count`.
-        updated: The pods that have the current template.
+        desired_count: Replicas; nodes for a daemon set; completions for a job.
+        ready_count: As the controller reports it; for a job, the pods that succeeded. See `K3sState.serving_count`.
+        updated_count: The pods that have the current template.
         revision: Of a deployment or replica set.
         paused: Whether a deployment is paused, or a job or cron job is suspended.
-        failure: The controller's message if a rollout is stuck, pods cannot be created or a job has failed.
+        failure_message: The controller's message if a rollout is stuck, pods cannot be created or a job has failed.
         node_name: The `nodeName` of its template, which bypasses the scheduler.
     """
 
-    desired: int = 0
-    ready: int = 0
-    updated: int = 0
+    desired_count: int = 0
+    ready_count: int = 0
+    updated_count: int = 0
     generation: int = 0
     observed_generation: int = 0
     revision: int = 0
@@ -272,7 +277,7 @@ class Workload(KubeObject):
     update_strategy: str = ""
     paused: bool = False
     completed: bool = False
-    failure: str = ""
+    failure_message: str = ""
     schedule: str = ""
     node_name: str = ""
     deletes_claims_when_scaled: bool = False
@@ -369,16 +374,18 @@ class ApiServer:
     error: str = ""
 
 
+@stored_as(ca_expires_at="authority_expires_at")
 @dataclass(frozen=True)
 class CertificateExpiry:
     """When the first of a node's own certificates expires, and on a server the first authority."""
 
     profile_node: str
     expires_at: float | None = None
-    authority_expires_at: float | None = None
+    ca_expires_at: float | None = None
     error: str = ""
 
 
+@stored_as(config_maps_and_secrets="configs", api_servers="servers", disruption_budgets="budgets")
 @dataclass(frozen=True)
 class K3sState:
     """Everything known at one moment. Objects are sorted by namespace and name, and events newest first.
@@ -390,7 +397,7 @@ class K3sState:
 
     read_at: float = 0.0
     queried_server: str = ""
-    servers: tuple[ApiServer, ...] = ()
+    api_servers: tuple[ApiServer, ...] = ()
     nodes: tuple[KubeNode, ...] = ()
     namespaces: tuple[KubeObject, ...] = ()
     workloads: tuple[Workload, ...] = ()
@@ -399,8 +406,8 @@ class K3sState:
     ingresses: tuple[Ingress, ...] = ()
     claims: tuple[VolumeClaim, ...] = ()
     volumes: tuple[PersistentVolume, ...] = ()
-    configs: tuple[ConfigObject, ...] = ()
-    budgets: tuple[DisruptionBudget, ...] = ()
+    config_maps_and_secrets: tuple[ConfigObject, ...] = ()
+    disruption_budgets: tuple[DisruptionBudget, ...] = ()
     events: tuple[KubeEvent, ...] = ()
     certificates: tuple[CertificateExpiry, ...] = ()
 
@@ -416,12 +423,12 @@ class K3sState:
             self.ingresses,
             self.claims,
             self.volumes,
-            self.configs,
-            self.budgets,
+            self.config_maps_and_secrets,
+            self.disruption_budgets,
         )
         return {item.ref: item for group in groups for item in group}
 
-    def require(self, key: str) -> KubeObject:
+    def require_object(self, key: str) -> KubeObject:
         """Return the object with this `ObjectRef.key`. Raises NotFound."""
         ref = ObjectRef.from_key(key)
         if ref not in self.objects:
@@ -432,7 +439,7 @@ class K3sState:
     def nodes_by_name(self) -> Mapping[str, KubeNode]:
         return {node.name: node for node in self.nodes}
 
-    def node_on(self, profile_node: str) -> KubeNode | None:
+    def node_by_profile_name(self, profile_node: str) -> KubeNode | None:
         return next((node for node in self.nodes if node.profile_node == profile_node), None)
 
     def node_display_name(self, node_name: str) -> str:

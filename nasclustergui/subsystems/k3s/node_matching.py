@@ -9,15 +9,21 @@ from functools import partial
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import CommandTimeout, NasError, Unreachable
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.remote.kubernetes.client import KubernetesClient
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.k3s.model import KubeNode
 
 PROBE_TIMEOUT = 3.0
-_ADDRESSES = Command(("sh", "-c", OWN_ADDRESSES), timeout=PROBE_TIMEOUT, root=False, recorded=False, only_reads=True)
+_ADDRESSES = Command(
+    ("sh", "-c", NODE_ADDRESSES_SCRIPT),
+    timeout=PROBE_TIMEOUT,
+    needs_root=False,
+    include_in_recording=False,
+    read_only=True,
+)
 
 
 def match_nodes(nodes: Sequence[KubeNode], addresses: Mapping[str, Collection[str]]) -> dict[str, str]:
@@ -36,7 +42,7 @@ def match_nodes(nodes: Sequence[KubeNode], addresses: Mapping[str, Collection[st
 
 def kubelet_responds(node: KubeNode, client: KubernetesClient, job: Job) -> bool:
     try:
-        client.request("GET", f"{node.ref.api_path}/proxy/healthz", job, accept="*/*", seconds=PROBE_TIMEOUT)
+        client.request("GET", f"{node.ref.api_path}/proxy/healthz", job, accept="*/*", timeout_seconds=PROBE_TIMEOUT)
     except NasError:
         return False
     return True
@@ -55,9 +61,11 @@ class NodeMatcher:
         probes = {
             node.name: partial(self._probe, node, client)
             for node in matched
-            if node.is_ready and node.profile_node and self._cluster.nodes[node.profile_node].link.current() is None
+            if node.is_ready
+            and node.profile_node
+            and self._cluster.nodes[node.profile_node].link.current_transport() is None
         }
-        results = gather(probes, job)
+        results = gather_outcomes(probes, job)
         return tuple(
             replace(node, unreachable=isinstance(results.get(node.name), Unreachable | CommandTimeout))
             for node in matched
@@ -69,7 +77,7 @@ class NodeMatcher:
         if len(matches) == len(nodes):
             return matches
         unasked = self._known_addresses().keys() - matches.values() - self._own_addresses.keys()
-        gather({name: partial(self._read_addresses, name) for name in unasked}, job)
+        gather_outcomes({name: partial(self._read_addresses, name) for name in unasked}, job)
         matches = match_nodes(nodes, self._known_addresses())
         names = {name: [name.lower()] for name in self._known_addresses().keys() - matches.values()}
         return matches | match_nodes([node for node in nodes if node.name not in matches], names)

@@ -27,15 +27,15 @@ def node_components(state: K3sState, _profile: Profile) -> Iterator[NodeComponen
             name="K3s",
             icon="boxes",
             key="k3s",
-            row=("drain", diagnosis.status, pods) if node.cordoned else ("ok", role_text(node), pods),
-            vital=node.is_server or node.is_etcd_member or bool(movable_pods(state, [node.name])),
+            row_status=("drain", diagnosis.status_label, pods) if node.cordoned else ("ok", role_text(node), pods),
+            outage_affects_users=node.is_server or node.is_etcd_member or bool(movable_pods(state, [node.name])),
             removal_blocker=_("{node} is in the K3s cluster: remove it there first.").format(node=node.profile_node),
         )
         if diagnosis.is_fault:
             component = component._replace(
-                state="warn",
-                status_text=f"K3s: {diagnosis.status}",
-                row=(diagnosis.display_state, diagnosis.status, pods),
+                node_severity="warn",
+                status_text=f"K3s: {diagnosis.status_label}",
+                row_status=(diagnosis.display_state, diagnosis.status_label, pods),
                 unresponsive=not node.is_ready,
             )
         yield component
@@ -50,12 +50,16 @@ def online_nodes(state: K3sState) -> frozenset[str]:
 
 
 def is_serving(state: K3sState, node: NodeState) -> bool:
-    is_past_detection = state.read_at > (node.seen_at or 0.0) + FAILURE_DETECTION_SECONDS
+    is_past_detection = state.read_at > (node.last_seen_at or 0.0) + FAILURE_DETECTION_SECONDS
     return is_past_detection and node.name in online_nodes(state)
 
 
 def outage_text(state: K3sState | None, node: NodeState, unreachable: Collection[str]) -> str:
-    if state is None or node.name not in unreachable or (member := state.node_on(node.name)) is None:
+    if state is None or node.name not in unreachable or (member := state.node_by_profile_name(node.name)) is None:
         return ""
     owners = [(state.workload_of(pod) or pod).ref.full_name for pod in movable_pods(state, [member.name])]
-    return _("It has Kubernetes pods of {names}.").format(names=summarize_names(owners)) if owners else ""
+    return (
+        _("The node has pods of these Kubernetes workloads: {names}.").format(names=summarize_names(owners))
+        if owners
+        else ""
+    )

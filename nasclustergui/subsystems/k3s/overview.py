@@ -10,7 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.state_cache import cached_while_unchanged
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystem import Chart, OverviewTile
 from nasclustergui.subsystems.k3s.diagnosis import diagnose
 from nasclustergui.subsystems.k3s.model import K3sState
@@ -19,11 +19,11 @@ from nasclustergui.subsystems.k3s.scheduling import Resources
 
 def workload_count_text(state: K3sState) -> str:
     total = len(state.top_level_workloads)
-    return ngettext("{n} workload", "{n} workloads", total).format(n=count(total))
+    return ngettext("{n} workload", "{n} workloads", total).format(n=format_count(total))
 
 
 def pod_count_text(total: int) -> str:
-    return ngettext("{n} pod", "{n} pods", total).format(n=count(total))
+    return ngettext("{n} pod", "{n} pods", total).format(n=format_count(total))
 
 
 def health_summary(state: K3sState) -> str:
@@ -38,13 +38,15 @@ def overview_tiles(state: K3sState | None, error: NasError | None) -> tuple[Over
     tile = OverviewTile(
         icon="boxes",
         title=_("Workloads"),
-        value=count(sum(severity <= Severity.INFO for severity in severities)),
-        unit=_("of {total} healthy").format(total=count(len(severities))),
-        footer=pod_count_text(len(state.pods)),
-        state=worst.name.lower() if worst > Severity.INFO else "ok",
+        value=format_count(sum(severity <= Severity.INFO for severity in severities)),
+        unit=_("of {total} healthy").format(total=format_count(len(severities))),
+        tooltip_detail=pod_count_text(len(state.pods)),
+        display_state=worst.name.lower() if worst > Severity.INFO else "ok",
     )
     if error is not None:
-        tile = tile._replace(footer=_("as of {time}").format(time=short_time(state.read_at)), state="stale", stale=True)
+        tile = tile._replace(
+            tooltip_detail=_("as of {time}").format(time=short_time(state.read_at)), display_state="stale", stale=True
+        )
     return (tile,)
 
 
@@ -78,15 +80,15 @@ def _unready_pods(state: K3sState) -> dict[str, float]:
 
 def _requested_cpu(state: K3sState) -> dict[str, float]:
     return {
-        node.display_name: 100 * Resources.requested_by(state.pods_on(node.name)).cpu / node.cpu
+        node.display_name: 100 * Resources.requested_by(state.pods_on(node.name)).cpu / node.allocatable_cpu
         for node in state.nodes
-        if node.cpu
+        if node.allocatable_cpu
     }
 
 
 def _requested_memory(state: K3sState) -> dict[str, float]:
     return {
-        node.display_name: 100 * Resources.requested_by(state.pods_on(node.name)).memory / node.memory
+        node.display_name: 100 * Resources.requested_by(state.pods_on(node.name)).memory / node.allocatable_memory
         for node in state.nodes
-        if node.memory
+        if node.allocatable_memory
     }

@@ -91,13 +91,13 @@ def _parse_node(kind: Kind, raw: ApiObject) -> KubeNode:
         cordoned=spec.get("unschedulable", False),
         is_server=f"{_ROLE_PREFIX}control-plane" in labels or f"{_ROLE_PREFIX}master" in labels,
         is_etcd_member=f"{_ROLE_PREFIX}etcd" in labels,
-        pressures=tuple(name for name in _FAULT_CONDITIONS if _condition(raw, name, "True")),
+        fault_conditions=tuple(name for name in _FAULT_CONDITIONS if _condition(raw, name, "True")),
         addresses=tuple(item["address"] for item in status.get("addresses", ())),
         version=status.get("nodeInfo", {}).get("kubeletVersion", ""),
         labels=labels,
         taints=tuple(Taint(item["key"], item.get("value", ""), item["effect"]) for item in spec.get("taints", ())),
-        cpu=parse_quantity(allocatable.get("cpu", "0")),
-        memory=parse_quantity(allocatable.get("memory", "0")),
+        allocatable_cpu=parse_quantity(allocatable.get("cpu", "0")),
+        allocatable_memory=parse_quantity(allocatable.get("memory", "0")),
         max_pods=int(parse_quantity(allocatable.get("pods", "0"))),
         extended_resources={name: parse_quantity(value) for name, value in allocatable.items() if _is_extended(name)},
     )
@@ -207,7 +207,7 @@ def _parse_workload(kind: Kind, raw: ApiObject) -> Workload:
         update_strategy=(spec.get("strategy") or spec.get("updateStrategy", {})).get("type", ""),
         paused=bool(spec.get("paused") or spec.get("suspend")),
         completed=bool(_condition(raw, "Complete", "True")),
-        failure=failure.get("message") or failure.get("reason", ""),
+        failure_message=failure.get("message") or failure.get("reason", ""),
         schedule=spec.get("schedule", ""),
         node_name=template["spec"].get("nodeName", ""),
         deletes_claims_when_scaled=retention.get("whenScaled") == "Delete",
@@ -219,17 +219,17 @@ def _replica_counts(kind: Kind, spec: ApiObject, status: ApiObject) -> dict[str,
     if kind is Kind.CRON_JOB:
         return {}
     if kind is Kind.JOB:
-        return {"desired": spec.get("completions", 1), "ready": status.get("succeeded", 0)}
+        return {"desired_count": spec.get("completions", 1), "ready_count": status.get("succeeded", 0)}
     if kind is Kind.DAEMON_SET:
         return {
-            "desired": status.get("desiredNumberScheduled", 0),
-            "ready": status.get("numberReady", 0),
-            "updated": status.get("updatedNumberScheduled", 0),
+            "desired_count": status.get("desiredNumberScheduled", 0),
+            "ready_count": status.get("numberReady", 0),
+            "updated_count": status.get("updatedNumberScheduled", 0),
         }
     return {
-        "desired": spec.get("replicas", 1),
-        "ready": status.get("readyReplicas", 0),
-        "updated": status.get("replicas" if kind is Kind.REPLICA_SET else "updatedReplicas", 0),
+        "desired_count": spec.get("replicas", 1),
+        "ready_count": status.get("readyReplicas", 0),
+        "updated_count": status.get("replicas" if kind is Kind.REPLICA_SET else "updatedReplicas", 0),
     }
 
 
@@ -349,6 +349,6 @@ _PARSERS: Mapping[Kind, Callable[[Kind, ApiObject], KubeObject]] = {
     Kind.VOLUME: _parse_volume,
     Kind.CONFIG_MAP: _parse_config_row,
     Kind.SECRET: _parse_config_row,
-    Kind.BUDGET: _parse_budget,
+    Kind.DISRUPTION_BUDGET: _parse_budget,
     Kind.EVENT: _parse_event,
 }

@@ -57,9 +57,9 @@ def parse_placement(spec: Mapping[str, Any]) -> Placement:
         ),
         anti_affinity=tuple(parse_selector(term["labelSelector"]) for term in per_node_terms),
         host_ports=tuple(port["hostPort"] for port in ports if port.get("hostPort")),
-        spread=_parse_spread(spec.get("topologySpreadConstraints", ())),
+        spread_constraints=_parse_spread(spec.get("topologySpreadConstraints", ())),
         stays_on_failed_node=_stays_on_failed_node(tolerations),
-        has_other_rules=has_pod_affinity or len(per_node_terms) < len(anti_terms),
+        has_unevaluated_rules=has_pod_affinity or len(per_node_terms) < len(anti_terms),
     )
 
 

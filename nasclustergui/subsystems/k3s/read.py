@@ -16,7 +16,7 @@ ObjectsByKind = Mapping[str, tuple[Any, ...]]
 MAX_EVENTS = 500
 STALL_SECONDS = 120
 CONFIG_KINDS = (Kind.CONFIG_MAP, Kind.SECRET)
-COLLECTIONS: Mapping[str, ApiCollection[Any]] = {
+API_COLLECTIONS: Mapping[str, ApiCollection[Any]] = {
     kind: ApiCollection(kind.collection_path(), partial(parse_object, kind), as_table=kind in CONFIG_KINDS)
     for kind in Kind
 }
@@ -38,7 +38,7 @@ def build_state(objects: ObjectsByKind, now: float) -> K3sState:
             return replace(pod, node_lost=True)
         if pod.ready or pod.is_finished or now - (pod.ready_changed_at or pod.created_at) < STALL_SECONDS:
             return pod
-        return replace(pod, stalled=True, message=pod.message or latest_warnings.get(pod.ref, ""))
+        return replace(pod, is_stuck_unready=True, message=pod.message or latest_warnings.get(pod.ref, ""))
 
     return K3sState(
         read_at=now,
@@ -50,7 +50,7 @@ def build_state(objects: ObjectsByKind, now: float) -> K3sState:
         ingresses=objects[Kind.INGRESS],
         claims=objects[Kind.VOLUME_CLAIM],
         volumes=objects[Kind.VOLUME],
-        configs=merge_kinds(CONFIG_KINDS),
-        budgets=objects[Kind.BUDGET],
+        config_maps_and_secrets=merge_kinds(CONFIG_KINDS),
+        disruption_budgets=objects[Kind.DISRUPTION_BUDGET],
         events=tuple(events[:MAX_EVENTS]),
     )

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
@@ -14,39 +14,50 @@ from nasclustergui.subsystems.k3s.impact import kubernetes_names
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import DisruptionBudget, K3sState, KubeNode, Pod, Workload
 from nasclustergui.subsystems.k3s.node_matching import kubelet_responds
-from nasclustergui.subsystems.k3s.scheduling import Scheduler, eviction_risk, movable_pods
+from nasclustergui.subsystems.k3s.scheduling import SchedulerSimulation, describe_eviction_risk, movable_pods
 
 
 def check_reboot(
     state: K3sState, _manager: K3sManager, _cluster: Cluster, nodes: frozenset[str], _job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield the effects on disruption budgets and emptyDir volumes, which only matter for a planned reboot."""
     names = kubernetes_names(state, nodes)
     pods = movable_pods(state, names)
-    scheduler = Scheduler(state, names)
-    for budget in state.budgets:
+    scheduler = SchedulerSimulation(state, names)
+    for budget in state.disruption_budgets:
         covered = [pod for pod in pods if pod.is_serving and budget.covers(pod)]
         if len(covered) > budget.disruptions_allowed:
             yield _budget_effect(state, budget, covered, scheduler)
-    if overlapping := [pod.ref.full_name for pod in pods if sum(budget.covers(pod) for budget in state.budgets) > 1]:
+    if overlapping := [
+        pod.ref.full_name for pod in pods if sum(budget.covers(pod) for budget in state.disruption_budgets) > 1
+    ]:
         title = _("Several disruption budgets apply to {pods}").format(pods=summarize_names(overlapping))
-        yield Effect(Harm.UNKNOWN, title, _("Kubernetes refuses to evict such a pod."), _("Keep only one budget."))
+        yield FailureEffect(
+            Harm.UNKNOWN, title, _("Kubernetes refuses to evict such a pod."), _("Keep only one budget.")
+        )
     if with_empty_dir := [pod.ref.full_name for pod in pods if pod.empty_dirs]:
         title = _("The emptyDir data of {pods} is lost if they are evicted").format(
             pods=summarize_names(with_empty_dir)
         )
-        yield Effect(Harm.DEGRADED, title, _("By default that happens when the node has been down for 5 minutes."))
+        yield FailureEffect(
+            Harm.DEGRADED, title, _("By default that happens when the node has been down for 5 minutes.")
+        )
 
 
-def _budget_effect(state: K3sState, budget: DisruptionBudget, pods: Sequence[Pod], scheduler: Scheduler) -> Effect:
+def _budget_effect(
+    state: K3sState, budget: DisruptionBudget, pods: Sequence[Pod], scheduler: SchedulerSimulation
+) -> FailureEffect:
     name = budget.ref.full_name
     text = _("Ready pods required: {required}. Remaining on other nodes: {remaining}.")
     text = text.format(required=budget.desired_healthy, remaining=max(0, budget.current_healthy - len(pods)))
-    immovable = sum(bool(pod.empty_dirs or eviction_risk(state, pod) or scheduler.obstacle(pod)) for pod in pods)
+    immovable = sum(
+        bool(pod.empty_dirs or describe_eviction_risk(state, pod) or scheduler.unschedulable_reason(pod))
+        for pod in pods
+    )
     if immovable < budget.disruptions_allowed:
-        title = _("Disruption budget {name} is kept only if the node is drained first").format(name=name)
-        return Effect(Harm.DEGRADED, title, text, _("Rolling maintenance does that."))
-    return Effect(
+        title = _("Disruption budget {name} is respected only if the node is drained first").format(name=name)
+        return FailureEffect(Harm.DEGRADED, title, text, _("Rolling maintenance drains the node first."))
+    return FailureEffect(
         Harm.OUTAGE,
         _("Disruption budget {name} would be violated").format(name=name),
         text,
@@ -59,21 +70,21 @@ def pending_recovery(
     before: K3sState | None, state: K3sState, manager: K3sManager, _cluster: Cluster, node: str, job: Job
 ) -> Iterator[str]:
     """Name what is not back yet. The node is still cordoned, so pods that can only run there are not waited for."""
-    if any(server.profile_node == node and server.error for server in state.servers):
+    if any(server.profile_node == node and server.error for server in state.api_servers):
         yield _("the K3s server")
-    member = state.node_on(node)
-    member_before = before.node_on(node) if before is not None else None
+    member = state.node_by_profile_name(node)
+    member_before = before.node_by_profile_name(node) if before is not None else None
     if member is None or (member_before is not None and not member_before.is_ready):
         return
     # After a quick reboot, Kubernetes has never noticed that the node was gone.
-    if not member.is_ready or not kubelet_responds(member, manager.api(job), job):
+    if not member.is_ready or not kubelet_responds(member, manager.find_ready_client(job), job):
         yield _("the kubelet")
     for workload in state.top_level_workloads:
         serving = state.serving_count(workload)
         expected = _expected_pods(before, state, workload, member)
         if serving < expected:
             text = _("{workload} ({ready} of {desired} pods)")
-            yield text.format(workload=workload.ref.title, ready=serving, desired=expected)
+            yield text.format(workload=workload.ref.kind_and_name, ready=serving, desired=expected)
 
 
 def _expected_pods(before: K3sState | None, state: K3sState, workload: Workload, node: KubeNode) -> int:
@@ -81,7 +92,7 @@ def _expected_pods(before: K3sState | None, state: K3sState, workload: Workload,
         return 0
     pods = state.pods_of(workload)
     unscheduled = sum(not pod.node_name for pod in pods) if node.cordoned else 0
-    possible = workload.desired - unscheduled
+    possible = workload.desired_count - unscheduled
     if before is not None:
         return min(possible, before.serving_count(workload))
     return possible if any(pod.node_name == node.name for pod in pods) else 0

@@ -9,11 +9,11 @@ import json
 from enum import StrEnum
 from typing import TYPE_CHECKING, TypeVar
 
-from nasclustergui.core.clock import note_response_time
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.clock import note_response_timestamp
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import NotRecorded
 from nasclustergui.recording.answers import dump_masked
-from nasclustergui.recording.file import parsing_recording
+from nasclustergui.recording.file import translate_parse_errors
 from nasclustergui.subsystems.k3s.model import ObjectRef
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 
-class DetailSource(StrEnum):
+class RecordedDetailKind(StrEnum):
     """A recording stores each detail under one of these names and the key of its object."""
 
     YAML = "k3s yaml"
@@ -31,17 +31,17 @@ class DetailSource(StrEnum):
     HISTORY = "k3s history"
 
 
-def record_detail(recorder: Recorder, source: DetailSource, ref: ObjectRef, value: object) -> None:
+def record_detail(recorder: Recorder, source: RecordedDetailKind, ref: ObjectRef, value: object) -> None:
     body = dump_masked(value)
     recorder.record_answer(source, ref.key, hash(body), lambda: body)
 
 
-def replay_detail(playback: Playback, source: DetailSource, ref: ObjectRef, value_type: type[T]) -> T:
+def read_recorded_detail(playback: Playback, source: RecordedDetailKind, ref: ObjectRef, value_type: type[T]) -> T:
     """Return the detail at the playback position. Raises NotRecorded."""
-    answer = playback.answer(source, ref.key)
+    answer = playback.latest_answer(source, ref.key)
     if answer is None:
-        raise NotRecorded(ref.title)
-    note_response_time(answer.until)
-    with parsing_recording():
-        value: T = from_plain(value_type, json.loads(answer.body))
+        raise NotRecorded(ref.kind_and_name)
+    note_response_timestamp(answer.until)
+    with translate_parse_errors():
+        value: T = from_json_data(value_type, json.loads(answer.body))
     return value

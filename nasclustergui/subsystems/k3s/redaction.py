@@ -7,7 +7,7 @@ from typing import Any
 
 import yaml
 
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_arguments, mask_text
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_arguments, mask_secret_patterns
 from nasclustergui.subsystems.k3s.model import Kind
 
 JsonObject = dict[str, Any]
@@ -34,10 +34,10 @@ def format_yaml(body: JsonObject) -> str:
 def redact(body: JsonObject) -> JsonObject:
     """Prepare an object for display: without secret values and, as in kubectl, without its managed fields."""
     metadata = {name: value for name, value in body["metadata"].items() if name != "managedFields"}
-    return hide_values({**body, "metadata": metadata})
+    return mask_secret_values({**body, "metadata": metadata})
 
 
-def hide_values(body: JsonObject) -> JsonObject:
+def mask_secret_values(body: JsonObject) -> JsonObject:
     """Hide the values of a secret, binary data, and whatever looks like a password or key in other objects."""
     hidden: JsonObject = _mask(body)
     sections = [hidden.get("binaryData")]
@@ -45,7 +45,7 @@ def hide_values(body: JsonObject) -> JsonObject:
         sections += [hidden.get("data"), hidden["metadata"].get("annotations")]
     for section in sections:
         if isinstance(section, dict):
-            section.update(dict.fromkeys(section, HIDDEN))
+            section.update(dict.fromkeys(section, SECRET_MASK))
     return hidden
 
 
@@ -58,5 +58,5 @@ def _mask(value: Any, name: str = "") -> Any:
         return list(mask_arguments(value)) if is_command else [_mask(item) for item in value]
     if isinstance(value, str):
         is_secret = name in _COPY_ANNOTATIONS or (is_secret_name(name) and name != "topologyKey")
-        return HIDDEN if is_secret else mask_text(_ENCODED_SECRET.sub(HIDDEN, value))
+        return SECRET_MASK if is_secret else mask_secret_patterns(_ENCODED_SECRET.sub(SECRET_MASK, value))
     return value

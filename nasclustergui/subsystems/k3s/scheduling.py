@@ -32,60 +32,62 @@ class Candidates(NamedTuple):
     """The nodes that can run a pod, or why there is none."""
 
     nodes: Sequence[KubeNode]
-    obstacle: str = ""
+    unschedulable_reason: str = ""
 
 
-def belongs_to_node(pod: Pod) -> bool:
+def is_static_or_daemon_pod(pod: Pod) -> bool:
     """Return whether the pod is never moved, because it is static or part of a daemon set."""
     return pod.is_static or (pod.owner is not None and pod.owner.kind == Kind.DAEMON_SET)
 
 
 def movable_pods(state: K3sState, node_names: Collection[str]) -> list[Pod]:
     pods = (pod for name in sorted(node_names) for pod in state.pods_on(name))
-    return [pod for pod in pods if not (belongs_to_node(pod) or pod.is_finished or pod.terminating)]
+    return [pod for pod in pods if not (is_static_or_daemon_pod(pod) or pod.is_finished or pod.terminating)]
 
 
-def node_name_obstacle(state: K3sState, pod: Pod) -> str:
+def pinned_to_node_reason(state: K3sState, pod: Pod) -> str:
     """Return why the pod's replacement starts on the same node even if that is cordoned, or ""."""
     owner = state.objects.get(pod.owner) if pod.owner else None
     if isinstance(owner, Workload) and owner.node_name and owner.node_name == pod.node_name:
-        return _("Its template sets nodeName, so its replacement starts on the same node.")
+        return _("The pod template sets nodeName, so the replacement pod starts on the same node.")
     return ""
 
 
-def host_path_risk(state: K3sState, pod: Pod) -> str:
+def describe_host_path_risk(state: K3sState, pod: Pod) -> str:
     """Return which data the pod may not find on another node, or ""."""
     if paths := state.host_paths_of(pod):
-        text = _("Its hostPath data in {paths} is missing on other nodes, unless that is shared storage.")
+        text = _("The pod's hostPath data in {paths} is missing on other nodes, unless it is on shared storage.")
         return text.format(paths=", ".join(paths))
     return ""
 
 
-def eviction_risk(state: K3sState, pod: Pod) -> str:
+def describe_eviction_risk(state: K3sState, pod: Pod) -> str:
     """Return what could go wrong in a drain although another node fits the pod, or ""."""
-    if risk := host_path_risk(state, pod):
+    if risk := describe_host_path_risk(state, pod):
         return risk
     if pod.placement.tolerates(_CORDONED):
-        return _("It tolerates the cordon, so its replacement may start on the same node.")
+        return _("The pod tolerates cordoned nodes, so its replacement may start on the same node.")
     return ""
 
 
-class Scheduler:
-    """Applies the scheduler's hard rules as far as `Placement` has them. `offline` are Kubernetes' node names."""
+class SchedulerSimulation:
+    """Applies the scheduler's hard rules as far as `Placement` has them. `offline_nodes` are Kubernetes' node names."""
 
-    def __init__(self, state: K3sState, offline: Collection[str]) -> None:
+    def __init__(self, state: K3sState, offline_nodes: Collection[str]) -> None:
         self._state = state
-        self._offline = offline
-        self._nodes = [node for node in state.nodes if node.is_ready and not node.cordoned and node.name not in offline]
+        self._offline = offline_nodes
+        self._nodes = [
+            node for node in state.nodes if node.is_ready and not node.cordoned and node.name not in offline_nodes
+        ]
         self._free = {node.name: self._free_resources(node) for node in self._nodes}
         self._reserved: dict[str, list[Pod]] = {node.name: [] for node in self._nodes}
 
-    def obstacle(self, pod: Pod) -> str:
+    def unschedulable_reason(self, pod: Pod) -> str:
         """Return why no remaining node can run this pod alone, or "" if one can."""
-        return self.candidates(pod).obstacle
+        return self.candidates(pod).unschedulable_reason
 
-    def reserve(self, pod: Pod) -> str:
-        """Like `obstacle`, but also take the room that the pod needs from the pods that follow."""
+    def reserve_or_explain(self, pod: Pod) -> str:
+        """Like `unschedulable_reason`, but also take the room that the pod needs from the pods that follow."""
         nodes, obstacle = self.candidates(pod)
         if nodes:
             name = max((node.name for node in nodes), key=lambda name: self._free[name])
@@ -116,25 +118,31 @@ class Scheduler:
         return total.covers(Resources.requested_by(movable_pods(self._state, self._offline)))
 
     def _rules(self, pod: Pod) -> Iterator[tuple[Callable[[KubeNode], bool], str]]:
-        if obstacle := node_name_obstacle(self._state, pod):
+        if obstacle := pinned_to_node_reason(self._state, pod):
             yield _is_among({pod.node_name}), obstacle
         for claim in pod.claims:
             if (names := self._state.nodes_for_claim(pod.namespace, claim)) is not None:
                 yield _is_among(names), _("The volume of claim {name} is on no other node.").format(name=claim)
-        yield partial(_matches_affinity, pod), _("No other node matches its node selector or affinity.")
-        yield lambda node: _tolerates(pod, node), _("The other nodes have taints that it does not tolerate.")
+        yield partial(_matches_affinity, pod), _("No other node matches the pod's node selector or affinity.")
+        yield lambda node: _tolerates(pod, node), _("The other nodes have taints that the pod does not tolerate.")
         occupied = self._nodes_with_conflicts(pod)
-        yield lambda node: node.name not in occupied, _("Its anti-affinity or host ports rule out the other nodes.")
+        yield (
+            lambda node: node.name not in occupied,
+            _("The pod's anti-affinity or host ports rule out the other nodes."),
+        )
         needed = Resources.requested_by([pod])
-        yield lambda node: self._free[node.name].covers(needed), _("No other node has room for what it requests.")
+        yield (
+            lambda node: self._free[node.name].covers(needed),
+            _("No other node can satisfy the pod's resource requests."),
+        )
         for resource in pod.extended_requests:
             yield (
                 partial(self._has_enough, resource, pod),
                 _("No other node has enough {resource}.").format(resource=resource),
             )
-        for constraint in pod.placement.spread:
+        for constraint in pod.placement.spread_constraints:
             allowed = self._nodes_within_skew(pod, constraint)
-            yield _is_among(allowed), _("Its topology spread constraints rule out the other nodes.")
+            yield _is_among(allowed), _("The pod's topology spread constraints rule out the other nodes.")
 
     def _has_enough(self, resource: str, pod: Pod, node: KubeNode) -> bool:
         pods = (pod, *self._state.pods_on(node.name), *self._reserved[node.name])
@@ -174,8 +182,8 @@ class Scheduler:
     def _free_resources(self, node: KubeNode) -> Resources:
         used = Resources.requested_by(self._state.pods_on(node.name))
         return Resources(
-            cpu=max(0.0, node.cpu - used.cpu),
-            memory=max(0.0, node.memory - used.memory),
+            cpu=max(0.0, node.allocatable_cpu - used.cpu),
+            memory=max(0.0, node.allocatable_memory - used.memory),
             pods=max(0, node.max_pods - used.pods),
         )
 

@@ -15,30 +15,36 @@ _action = partial(SearchItem, kind=SearchKind.ACTION)
 
 def search_items(state: K3sState) -> Iterator[SearchItem]:
     for tab, title in tab_titles().items():
-        yield SearchItem(title, f"k3s.tab:{tab}", SearchKind.PAGE, "boxes", subject="K3s", keywords=f"kubernetes {tab}")
+        yield SearchItem(
+            title, f"k3s.tab:{tab}", SearchKind.PAGE, "boxes", parent_name="K3s", keywords=f"kubernetes {tab}"
+        )
     yield _action(_("Apply manifests…"), "k3s.apply", icon="upload", keywords="kubectl apply manifests yaml")
-    yield _action(_("Certificates…"), "k3s.certificates", icon="shield-check", subject="K3s", keywords="renew expiry")
-    yield _action(_("Datastore snapshot…"), "k3s.snapshot", icon="camera", subject="K3s", keywords="snapshot backup")
+    yield _action(
+        _("Certificates…"), "k3s.certificates", icon="shield-check", parent_name="K3s", keywords="renew expiry"
+    )
+    yield _action(
+        _("Datastore snapshot…"), "k3s.snapshot", icon="camera", parent_name="K3s", keywords="snapshot backup"
+    )
     for item in (
         *state.top_level_workloads,
         *state.services,
         *state.ingresses,
         *state.claims,
-        *state.configs,
+        *state.config_maps_and_secrets,
         *state.pods,
     ):
         yield SearchItem(
             title=item.name,
-            command=f"k3s.open:{item.ref.key}",
+            action_id=f"k3s.open:{item.ref.key}",
             kind=SearchKind.OBJECT if isinstance(item, Workload) else SearchKind.SETTING,
             icon=ICONS[item.kind],
-            subject=item.namespace,
+            parent_name=item.namespace,
             category=item.kind,
         )
     for workload in state.top_level_workloads:
         yield from _workload_actions(workload)
     for node in state.nodes:
-        action = partial(_action, subject=node.display_name, category="K3s")
+        action = partial(_action, parent_name=node.display_name, category="K3s")
         yield action(_("Drain…"), f"k3s.drain:{node.ref.key}", icon="log-out", keywords="drain evict")
         if node.cordoned:
             yield action(_("Uncordon…"), f"k3s.uncordon:{node.ref.key}", icon="play", keywords="uncordon")
@@ -48,7 +54,7 @@ def search_items(state: K3sState) -> Iterator[SearchItem]:
 
 def _workload_actions(workload: Workload) -> Iterator[SearchItem]:
     key = workload.ref.key
-    action = partial(_action, subject=workload.ref.full_name, category=workload.kind)
+    action = partial(_action, parent_name=workload.ref.full_name, category=workload.kind)
     yield action(_("Logs"), f"k3s.logs:{key}", icon="scroll-text", keywords="logs")
     if workload.kind in (Kind.DEPLOYMENT, Kind.STATEFUL_SET):
         yield action(_("Scale…"), f"k3s.scale:{key}", icon="trending-up", keywords="scale replicas")

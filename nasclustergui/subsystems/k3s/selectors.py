@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from nasclustergui.core.stored import stored_as
+
 NODE_NAME_FIELD = "metadata.name"
 
 
@@ -92,6 +94,7 @@ class SpreadConstraint:
     selector: Selector
 
 
+@stored_as(spread_constraints="spread", has_unevaluated_rules="has_other_rules")
 @dataclass(frozen=True)
 class Placement:
     """A pod's hard scheduling rules.
@@ -99,7 +102,7 @@ class Placement:
     Attributes:
         node_affinity: If there are any, a node must match one. The pod's node selector is part of each.
         anti_affinity: Selects the pods of its namespace with which it does not share a node.
-        has_other_rules: Whether it has rules that are not evaluated, such as pod affinity.
+        has_unevaluated_rules: Whether it has rules that are not evaluated, such as pod affinity.
         stays_on_failed_node: Whether it tolerates an unreachable node without a time limit.
     """
 
@@ -107,8 +110,8 @@ class Placement:
     tolerations: tuple[Toleration, ...] = ()
     anti_affinity: tuple[Selector, ...] = ()
     host_ports: tuple[int, ...] = ()
-    spread: tuple[SpreadConstraint, ...] = ()
-    has_other_rules: bool = False
+    spread_constraints: tuple[SpreadConstraint, ...] = ()
+    has_unevaluated_rules: bool = False
     stays_on_failed_node: bool = False
 
     def tolerates(self, taint: Taint) -> bool:

@@ -21,11 +21,11 @@ from nasclustergui.subsystems.k3s.model import (
     Workload,
 )
 from nasclustergui.subsystems.k3s.tables import (
-    Listing,
     TableEntry,
+    TableKind,
     columns_of,
     listed_objects,
-    ready_count,
+    ready_and_desired,
     table_entry,
 )
 from nasclustergui.ui.tables.columns import Column, build_text_rows
@@ -42,8 +42,8 @@ _JSON_FIELDS = {
 
 
 def state_json(state: K3sState) -> dict[str, Any]:
-    data: dict[str, Any] = {"servers": [pick_fields(server, "profile_node error") for server in state.servers]}
-    for listing in (Listing.NODES, Listing.WORKLOADS):
+    data: dict[str, Any] = {"servers": [pick_fields(server, "profile_node error") for server in state.api_servers]}
+    for listing in (TableKind.NODES, TableKind.WORKLOADS):
         data[listing.value] = [entry_json(entry) for entry in list_entries(state, listing)]
     return data
 
@@ -51,14 +51,14 @@ def state_json(state: K3sState) -> dict[str, Any]:
 def print_status(state: K3sState | None, _error: NasError | None) -> None:
     if state is not None and state.top_level_workloads:
         print_line()
-        print_table(build_text_rows(columns_of(Listing.WORKLOADS), list_entries(state, Listing.WORKLOADS)))
+        print_table(build_text_rows(columns_of(TableKind.WORKLOADS), list_entries(state, TableKind.WORKLOADS)))
 
 
-def list_entries(state: K3sState, listing: Listing, namespace: str = "") -> list[TableEntry]:
+def list_entries(state: K3sState, listing: TableKind, namespace: str = "") -> list[TableEntry]:
     return [table_entry(state, item) for item in listed_objects(state, listing, namespace)]
 
 
-def text_table(listing: Listing, entries: Sequence[TableEntry]) -> list[tuple[str, ...]]:
+def text_table(listing: TableKind, entries: Sequence[TableEntry]) -> list[tuple[str, ...]]:
     columns = columns_of(listing)
     if any(entry.diagnosis.explanation for entry in entries):
         columns.append(Column(_("Reason"), lambda entry: entry.diagnosis.explanation))
@@ -66,13 +66,13 @@ def text_table(listing: Listing, entries: Sequence[TableEntry]) -> list[tuple[st
 
 
 def entry_json(entry: TableEntry) -> dict[str, Any]:
-    item = entry.item
+    item = entry.kube_object
     if isinstance(item, KubeEvent):
         return item.subject._asdict() | pick_fields(item, "is_warning reason message count last_seen_at")
     data = pick_fields(item, f"kind namespace name created_at {_JSON_FIELDS[type(item)]}")
     data |= {"status": entry.diagnosis.code, "explanation": entry.diagnosis.explanation}
     if isinstance(item, Pod | Workload):
-        ready, desired = ready_count(entry)
+        ready, desired = ready_and_desired(entry)
         data |= {"ready": ready, "desired": desired, "restarts": entry.restarts}
     if isinstance(item, Pod | Workload | VolumeClaim):
         data["nodes"] = entry.nodes

@@ -38,12 +38,12 @@ class K3sSubsystem(Subsystem["K3sState", "K3sManager"]):
     charts = lazy_hook("overview")
     print_status = lazy_hook("status_text")
 
-    def connect(self, cluster: Cluster) -> K3sManager:
+    def create_manager(self, cluster: Cluster) -> K3sManager:
         from nasclustergui.subsystems.k3s.manager import K3sManager
 
         return K3sManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.k3s.nodes:
             return None
         hint = _("List the nodes that run a K3s server in the cluster settings.")

@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import Any, NamedTuple
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.k3s.diagnosis import Diagnosis, diagnose
 from nasclustergui.subsystems.k3s.model import (
     Ingress,
@@ -40,7 +40,7 @@ ICONS: Mapping[str, str] = {
 }
 
 
-class Listing(StrEnum):
+class TableKind(StrEnum):
     """A table. The value is its command, and the ID of its tab. On the page, pods are listed under their workloads."""
 
     WORKLOADS = "workloads"
@@ -60,7 +60,7 @@ class TableEntry(NamedTuple):
         nodes: The display names of the nodes of those pods, or of a claim's volume.
     """
 
-    item: Any
+    kube_object: Any
     diagnosis: Diagnosis
     pods: Sequence[Pod]
     nodes: Sequence[str]
@@ -70,26 +70,26 @@ class TableEntry(NamedTuple):
         return sum(pod.restarts for pod in self.pods)
 
 
-def tab_titles() -> dict[Listing, str]:
+def tab_titles() -> dict[TableKind, str]:
     return {
-        Listing.WORKLOADS: _("Workloads"),
-        Listing.NODES: _("Nodes"),
-        Listing.SERVICES: _("Network"),
-        Listing.CLAIMS: _("Volume claims"),
-        Listing.CONFIGS: _("Configuration"),
-        Listing.EVENTS: _("Events"),
+        TableKind.WORKLOADS: _("Workloads"),
+        TableKind.NODES: _("Nodes"),
+        TableKind.SERVICES: _("Network"),
+        TableKind.CLAIMS: _("Volume claims"),
+        TableKind.CONFIGS: _("Configuration"),
+        TableKind.EVENTS: _("Events"),
     }
 
 
-def listed_objects(state: K3sState, listing: Listing, namespace: str = "") -> Sequence[KubeObject]:
-    objects: Mapping[Listing, Sequence[KubeObject]] = {
-        Listing.WORKLOADS: state.top_level_workloads,
-        Listing.PODS: state.pods,
-        Listing.NODES: state.nodes,
-        Listing.SERVICES: (*state.services, *state.ingresses),
-        Listing.CLAIMS: state.claims,
-        Listing.CONFIGS: state.configs,
-        Listing.EVENTS: state.events,
+def listed_objects(state: K3sState, listing: TableKind, namespace: str = "") -> Sequence[KubeObject]:
+    objects: Mapping[TableKind, Sequence[KubeObject]] = {
+        TableKind.WORKLOADS: state.top_level_workloads,
+        TableKind.PODS: state.pods,
+        TableKind.NODES: state.nodes,
+        TableKind.SERVICES: (*state.services, *state.ingresses),
+        TableKind.CLAIMS: state.claims,
+        TableKind.CONFIGS: state.config_maps_and_secrets,
+        TableKind.EVENTS: state.events,
     }
     return [item for item in objects[listing] if not namespace or item.namespace in ("", namespace)]
 
@@ -110,49 +110,49 @@ def table_entry(state: K3sState, item: KubeObject) -> TableEntry:
     return TableEntry(item, diagnose(state, item), pods, sorted(map(state.node_display_name, node_names)))
 
 
-def ready_count(entry: TableEntry) -> tuple[int, int]:
+def ready_and_desired(entry: TableEntry) -> tuple[int, int]:
     """Return the ready and the desired pods of a workload, completions of a job, or containers of a pod."""
-    item = entry.item
+    item = entry.kube_object
     if isinstance(item, Pod):
         containers = [container for container in item.containers if not container.is_init]
         return sum(container.ready and not item.node_lost for container in containers), len(containers)
-    ready = item.ready if item.is_batch else sum(pod.is_serving for pod in entry.pods)
-    return ready, item.desired
+    ready = item.ready_count if item.is_batch else sum(pod.is_serving for pod in entry.pods)
+    return ready, item.desired_count
 
 
-def columns_of(listing: Listing) -> list[Column[TableEntry]]:
+def columns_of(listing: TableKind) -> list[Column[TableEntry]]:
     builders = {
-        Listing.WORKLOADS: _workload_columns,
-        Listing.PODS: _workload_columns,
-        Listing.NODES: _node_columns,
-        Listing.SERVICES: _network_columns,
-        Listing.CLAIMS: _claim_columns,
-        Listing.CONFIGS: _config_columns,
-        Listing.EVENTS: _event_columns,
+        TableKind.WORKLOADS: _workload_columns,
+        TableKind.PODS: _workload_columns,
+        TableKind.NODES: _node_columns,
+        TableKind.SERVICES: _network_columns,
+        TableKind.CLAIMS: _claim_columns,
+        TableKind.CONFIGS: _config_columns,
+        TableKind.EVENTS: _event_columns,
     }
     return builders[listing]()
 
 
 def _name_column() -> Column[TableEntry]:
     def name(entry: TableEntry) -> tuple[str, str]:
-        item = entry.item
+        item = entry.kube_object
         has_other_name = isinstance(item, KubeNode) and item.display_name != item.name
         return item.name, item.display_name if has_other_name else ""
 
-    return Column(_("Name"), name, ColumnKind.NAME, width=240, icon=lambda entry: ICONS[entry.item.kind])
+    return Column(_("Name"), name, ColumnKind.NAME, width=240, icon=lambda entry: ICONS[entry.kube_object.kind])
 
 
 def _namespace_column() -> Column[TableEntry]:
-    return Column(_("Namespace"), lambda entry: entry.item.namespace, width=120)
+    return Column(_("Namespace"), lambda entry: entry.kube_object.namespace, width=120)
 
 
 def _kind_column() -> Column[TableEntry]:
-    return Column(_("Kind"), lambda entry: entry.item.kind, width=110)
+    return Column(_("Kind"), lambda entry: entry.kube_object.kind, width=110)
 
 
 def _status_column() -> Column[TableEntry]:
     def status(entry: TableEntry) -> tuple[str, str] | None:
-        return (entry.diagnosis.display_state, entry.diagnosis.status) if entry.diagnosis.status else None
+        return (entry.diagnosis.display_state, entry.diagnosis.status_label) if entry.diagnosis.status_label else None
 
     return Column(_("Status"), status, ColumnKind.STATE, width=140, tip=lambda entry: entry.diagnosis.explanation)
 
@@ -163,10 +163,12 @@ def _nodes_column() -> Column[TableEntry]:
 
 def _workload_columns() -> list[Column[TableEntry]]:
     def ready(entry: TableEntry) -> str | None:
-        return None if entry.item.kind == Kind.CRON_JOB else "/".join(map(count, ready_count(entry)))
+        return (
+            None if entry.kube_object.kind == Kind.CRON_JOB else "/".join(map(format_count, ready_and_desired(entry)))
+        )
 
     def images(entry: TableEntry) -> str:
-        return ", ".join(container.image for container in entry.item.containers if not container.is_init)
+        return ", ".join(container.image for container in entry.kube_object.containers if not container.is_init)
 
     return [
         _name_column(),
@@ -182,34 +184,47 @@ def _workload_columns() -> list[Column[TableEntry]]:
 
 def _node_columns() -> list[Column[TableEntry]]:
     def cpu(entry: TableEntry) -> tuple[float, str] | None:
-        return (Resources.requested_by(entry.pods).cpu / entry.item.cpu, "accent") if entry.item.cpu else None
+        return (
+            (Resources.requested_by(entry.pods).cpu / entry.kube_object.allocatable_cpu, "accent")
+            if entry.kube_object.allocatable_cpu
+            else None
+        )
 
     def memory(entry: TableEntry) -> tuple[float, str] | None:
-        return (Resources.requested_by(entry.pods).memory / entry.item.memory, "accent") if entry.item.memory else None
+        return (
+            (Resources.requested_by(entry.pods).memory / entry.kube_object.allocatable_memory, "accent")
+            if entry.kube_object.allocatable_memory
+            else None
+        )
 
     return [
         _name_column(),
         _status_column(),
-        Column(_("Role"), lambda entry: role_text(entry.item)),
+        Column(_("Role"), lambda entry: role_text(entry.kube_object)),
         Column(_("Pods"), lambda entry: len(entry.pods), ColumnKind.COUNT, width=70),
-        Column(_("CPU requested"), cpu, ColumnKind.LEVEL, width=150),
-        Column(_("Memory requested"), memory, ColumnKind.LEVEL, width=150),
-        Column(_("Version"), lambda entry: entry.item.version, width=STRETCH),
+        Column(_("CPU requested"), cpu, ColumnKind.METER, width=150),
+        Column(_("Memory requested"), memory, ColumnKind.METER, width=150),
+        Column(_("Version"), lambda entry: entry.kube_object.version, width=STRETCH),
     ]
 
 
 def _network_columns() -> list[Column[TableEntry]]:
     def kind(entry: TableEntry) -> tuple[str, str]:
-        return entry.item.kind, entry.item.ingress_class if isinstance(entry.item, Ingress) else entry.item.type
+        return entry.kube_object.kind, entry.kube_object.ingress_class if isinstance(
+            entry.kube_object, Ingress
+        ) else entry.kube_object.type
 
     def addresses(entry: TableEntry) -> str | None:
-        item = entry.item
+        item = entry.kube_object
         if isinstance(item, Ingress):
             return ", ".join(item.addresses) or None
         return ", ".join(item.external_addresses) or item.cluster_ip or None
 
     def targets(entry: TableEntry) -> str | None:
-        return ", ".join(entry.item.routes if isinstance(entry.item, Ingress) else entry.item.ports) or None
+        return (
+            ", ".join(entry.kube_object.routes if isinstance(entry.kube_object, Ingress) else entry.kube_object.ports)
+            or None
+        )
 
     return [
         _name_column(),
@@ -226,10 +241,10 @@ def _claim_columns() -> list[Column[TableEntry]]:
         _name_column(),
         _namespace_column(),
         _status_column(),
-        Column(_("Size"), lambda entry: entry.item.capacity or None, ColumnKind.SIZE),
-        Column(_("Storage class"), lambda entry: entry.item.storage_class or None, width=130),
+        Column(_("Size"), lambda entry: entry.kube_object.capacity or None, ColumnKind.SIZE),
+        Column(_("Storage class"), lambda entry: entry.kube_object.storage_class or None, width=130),
         _nodes_column(),
-        Column(_("Volume"), lambda entry: entry.item.volume or None, ColumnKind.ELIDED, width=STRETCH),
+        Column(_("Volume"), lambda entry: entry.kube_object.volume or None, ColumnKind.ELIDED, width=STRETCH),
     ]
 
 
@@ -238,19 +253,19 @@ def _config_columns() -> list[Column[TableEntry]]:
         _name_column(),
         _namespace_column(),
         _kind_column(),
-        Column(_("Keys"), lambda entry: entry.item.entry_count, ColumnKind.COUNT),
-        Column(_("Type"), lambda entry: entry.item.type or None, width=STRETCH),
+        Column(_("Keys"), lambda entry: entry.kube_object.entry_count, ColumnKind.COUNT),
+        Column(_("Type"), lambda entry: entry.kube_object.type or None, width=STRETCH),
     ]
 
 
 def _event_columns() -> list[Column[TableEntry]]:
     def reason(entry: TableEntry) -> tuple[str, str]:
-        return "warn" if entry.item.is_warning else "info", entry.item.reason
+        return "warn" if entry.kube_object.is_warning else "info", entry.kube_object.reason
 
     return [
-        Column(_("Time"), lambda entry: entry.item.last_seen_at, ColumnKind.TIME),
-        Column(_("Reason"), reason, ColumnKind.STATE, width=170, tip=lambda entry: entry.item.message),
-        Column(_("Object"), lambda entry: entry.item.subject.title, ColumnKind.ELIDED, width=240),
-        Column(_("Count"), lambda entry: entry.item.count, ColumnKind.COUNT, width=70, hide_below_width=900),
-        Column(_("Message"), lambda entry: entry.item.message, width=STRETCH),
+        Column(_("Time"), lambda entry: entry.kube_object.last_seen_at, ColumnKind.TIME),
+        Column(_("Reason"), reason, ColumnKind.STATE, width=170, tip=lambda entry: entry.kube_object.message),
+        Column(_("Object"), lambda entry: entry.kube_object.subject.kind_and_name, ColumnKind.ELIDED, width=240),
+        Column(_("Count"), lambda entry: entry.kube_object.count, ColumnKind.COUNT, width=70, hide_below_width=900),
+        Column(_("Message"), lambda entry: entry.kube_object.message, width=STRETCH),
     ]

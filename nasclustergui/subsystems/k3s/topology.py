@@ -15,11 +15,11 @@ from nasclustergui.subsystems.k3s.overview import workload_count_text
 
 def topology_rows(state: K3sState, scenario: FailureScenario) -> Iterator[TopologyRow]:
     servers = control_plane(state)
-    failed_servers = servers.members - servers.online
+    failed_servers = servers.members - servers.online_servers
     members = tuple(_member(node, has_failed=node.display_name in failed_servers) for node in state.nodes)
     online = sum(member.state != "critical" and member.node not in scenario.offline_nodes for member in members)
     row_state = "critical"
-    if scenario.nodes and servers.spare_servers(scenario.offline_nodes) < 0:
+    if scenario.failed_nodes and servers.tolerated_server_failures(scenario.offline_nodes) < 0:
         status_text = _("API unavailable")
     elif any(effect.harm >= Harm.OUTAGE for effect in impact(state, scenario)):
         status_text = _("Service outage")
@@ -34,11 +34,11 @@ def topology_rows(state: K3sState, scenario: FailureScenario) -> Iterator[Topolo
         layer=Layer.CONTAINERS,
         name="K3s",
         members=members,
-        kind=workload_count_text(state),
+        type_label=workload_count_text(state),
         icon="boxes",
         state=row_state,
         status_text=status_text,
-        action="k3s.tab:nodes",
+        open_action_id="k3s.tab:nodes",
     )
 
 
@@ -46,8 +46,8 @@ def _member(node: KubeNode, *, has_failed: bool) -> TopologyMember:
     role = _("server") if node.is_server else _("agent")
     if has_failed or not node.is_ready:
         return TopologyMember(node.display_name, "critical", _("not ready"), detail=role)
-    if node.pressures:
-        return TopologyMember(node.display_name, "warn", node.pressures[0], detail=role)
+    if node.fault_conditions:
+        return TopologyMember(node.display_name, "warn", node.fault_conditions[0], detail=role)
     if node.cordoned:
         return TopologyMember(node.display_name, "drain", _("cordoned"), detail=role)
     return TopologyMember(node.display_name, label=role)

@@ -12,8 +12,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.logs.collect.model import (
     LogCollectionState,
-    accepts_exactly,
     address_of,
+    allowlist_matches,
     digest,
     sender_config,
 )
@@ -32,17 +32,17 @@ def drifts(_state: object, _manager: object, cluster: Cluster, job: Job) -> Iter
     """
     state = read_log_collection(cluster.nodes, job)
     yield from collection_drifts(state)
-    uses_loki = any(setup.has_loki_setup for setup in state.setups)
+    uses_loki = any(setup.has_managed_loki_or_alloy for setup in state.setups)
     if uses_loki:
         yield from loki_drifts(read_loki_setup(cluster.nodes, job))
-    if state.unreachable and (uses_loki or any(setup.role for setup in state.setups)):
-        raise NasError(join_sentences(*(str(error) for _node, error in state.unreachable)))
+    if state.node_errors and (uses_loki or any(setup.role for setup in state.setups)):
+        raise NasError(join_sentences(*(str(error) for _node, error in state.node_errors)))
 
 
 def loki_drifts(state: LokiSetupState) -> Iterator[Drift]:
-    if state.spec is None:
+    if state.stored_spec is None:
         return
-    spec = with_current_senders(state, state.spec)
+    spec = with_current_senders(state, state.stored_spec)
     for facts in state.nodes:
         if facts.is_storage_full:
             yield Drift(
@@ -66,7 +66,7 @@ def loki_drifts(state: LokiSetupState) -> Iterator[Drift]:
                     file_value="",
                     running_value=_("stopped or configured differently"),
                     explanation=_("Logs may be missing in Loki."),
-                    enforce=partial(plan_set_up_loki, state, spec),
+                    enforce_plan_factory=partial(plan_set_up_loki, state, spec),
                 )
 
 
@@ -80,9 +80,9 @@ def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
     for setup in state.setups:
         matches = setup.config_digest == digest(sender_config(setup.node, address))
         if setup is collector:
-            if state.unreachable:  # it must accept their logs too, but their addresses are unknown
+            if state.node_errors:  # it must accept their logs too, but their addresses are unknown
                 continue
-            matches = accepts_exactly(collector, [other for other in state.setups if other is not collector])
+            matches = allowlist_matches(collector, [other for other in state.setups if other is not collector])
         stopped_text = "" if setup.service_active else _("Stopped")
         if not matches or stopped_text:
             mismatch = _("different configuration") if setup.role else _("not configured")
@@ -97,5 +97,5 @@ def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
                 file_value=on_disk,
                 running_value=stopped_text,
                 explanation=reason,
-                enforce=enforce,
+                enforce_plan_factory=enforce,
             )

@@ -5,14 +5,14 @@ from __future__ import annotations
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile, ServerKind
-from nasclustergui.remote.http_server import HttpServer
+from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.read.loki import read_node_selectors
 
 
 def check_server(profile: Profile, nodes: SshNodes, job: Job) -> tuple[bool, str]:
     """See `Subsystem.check_server`."""
-    server = HttpServer(profile, ServerKind.LOKI, nodes)
+    server = ExternalServerClient(profile, ServerKind.LOKI, nodes)
     selectors = read_node_selectors(server, job)
     if missing := [node.name for node in profile.nodes if node.name not in selectors]:
         text = _("{server} responds, but has no logs of {nodes}. Check the tenant and the label that names the node.")

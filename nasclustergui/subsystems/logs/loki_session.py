@@ -11,13 +11,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.http import HttpService
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.manager import PAGE_SIZE, RETRY_DELAY, LogPhase, LogSession
-from nasclustergui.subsystems.logs.model import LOKI, LogPage, LogPosition, LogQuery
+from nasclustergui.subsystems.logs.model import LOKI_SOURCE_ID, LogPage, LogPosition, LogQuery
 from nasclustergui.subsystems.logs.read.following import LogBatch
-from nasclustergui.subsystems.logs.read.logql import select_all
+from nasclustergui.subsystems.logs.read.logql import match_all_logql
 from nasclustergui.subsystems.logs.read.loki import (
     LOKI_SOURCE,
     LineCounts,
-    query_loki,
+    loki_logs_for_query,
     read_labels,
 )
 from nasclustergui.subsystems.logs.read.loki_tail import LokiTail
@@ -37,9 +37,9 @@ class LokiSession(LogSession):
     """
 
     def __init__(
-        self, nodes: SshNodes, loki: HttpService, logql: str, query: LogQuery, *, count: int = PAGE_SIZE
+        self, nodes: SshNodes, loki: HttpService, logql: str, query: LogQuery, *, page_size: int = PAGE_SIZE
     ) -> None:
-        super().__init__(nodes, replace(query, nodes=(loki.name,)), count=count)
+        super().__init__(nodes, replace(query, nodes=(loki.name,)), page_size=page_size)
         self._service = loki
         self._late_lines_checked_at = wall_time()
         self.logql = logql
@@ -55,36 +55,36 @@ class LokiSession(LogSession):
                 try:
                     if tail is None:
                         tail = self._start_query(name)
-                        has_more = self.live
+                        has_more = self.follows_new_entries
                     else:
                         self._wait_while_suspended(name)
                         entries, has_more = tail.poll(self._job)
                         self._on_new_entries(name, LogBatch(entries, is_keepalive=True))
                         self._report_omission(name, tail)
                     self._count_lines()
-                    if not self.live:
+                    if not self.follows_new_entries:
                         return
                     delay = RETRY_DELAY
                     if not has_more:
                         self._wait_before_retry(name, POLL_INTERVAL)
                 except NasError as error:
-                    self._mark_lost(name, error)
-                    if not self.live or isinstance(error, InvalidInput):
+                    self._mark_unreachable(name, error)
+                    if not self.follows_new_entries or isinstance(error, InvalidInput):
                         return
                     delay = self._wait_before_retry(name, delay)
 
     def _start_query(self, name: str) -> LokiTail:
         if not self.logql:
             labels = read_labels(self._service, self._job)
-            self.logql = select_all(labels)
+            self.logql = match_all_logql(labels)
             self.labels = labels
-        self._loki_logs = query_loki(self._nodes, self._service, self.logql)
-        tail = LokiTail(self._loki_logs, since=(self.query.since or 0) * 1000)
+        self._loki_logs = loki_logs_for_query(self._nodes, self._service, self.logql)
+        tail = LokiTail(self._loki_logs, since_ns=(self.query.since_us or 0) * 1000)
         page = self._loki_logs.read_page(LOKI_SOURCE, self.query, before=None, count=self._page_size, job=self._job)
-        if self.live:
+        if self.follows_new_entries:
             tail.skip_existing(page, self._job)
         self._on_page(page)
-        self._update_status(name, phase=LogPhase.READ, error=None)
+        self._update_status(name, phase=LogPhase.LOADED, error=None)
         return tail
 
     def _report_omission(self, name: str, tail: LokiTail) -> None:
@@ -92,21 +92,21 @@ class LokiSession(LogSession):
             self._late_lines_checked_at = wall_time()
             with suppress(NasError):  # Loki cannot count the result of every log query
                 tail.check_for_late_lines(self._job)
-        if tail.omission is not None:
-            self._update_status(name, omission=tail.omission)
+        if tail.missing_entries_error is not None:
+            self._update_status(name, missing_entries_error=tail.missing_entries_error)
 
     def _read_page(self, name: str, source_id: str, before: LogPosition | None, job: Job) -> LogPage | None:
         try:
             return self._loki_logs.read_page(LOKI_SOURCE, self.query, before, self._page_size, job)
         except NasError as error:
-            return LogPage(name, LOKI, error=error)
+            return LogPage(name, LOKI_SOURCE_ID, error=error)
 
     def _count_lines(self) -> None:
         """Update the histogram. Errors are ignored, as the page can fall back to counting the loaded lines."""
         now = wall_time()
-        since = self.query.since
-        until = self.query.until or round(now * 1e6)
+        since = self.query.since_us
+        until = self.query.until_us or round(now * 1e6)
         if since is not None and 0 < until - since < MAX_COUNT_RANGE and now - self._counted_at > COUNT_INTERVAL:
             self._counted_at = now
             with suppress(NasError):
-                self.line_counts = self._loki_logs.count_lines(since, until, self._job)
+                self.line_counts = self._loki_logs.read_histogram(since, until, self._job)

@@ -15,14 +15,26 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.commands.follow import follow_command
-from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogPage, LogPosition, LogQuery, NodeLogs
+from nasclustergui.subsystems.logs.model import (
+    JOURNAL_SOURCE_ID,
+    LogEntry,
+    LogPage,
+    LogPosition,
+    LogQuery,
+    NodeLogInventory,
+)
 from nasclustergui.subsystems.logs.read.following import LogBatch, LogFollower
-from nasclustergui.subsystems.logs.read.reader import find_collected_logs, read_all_fields, read_logs, read_page
+from nasclustergui.subsystems.logs.read.reader import (
+    find_collected_logs,
+    read_all_fields,
+    read_log_inventory,
+    read_page,
+)
 from nasclustergui.subsystems.logs.read.recorded import RecordedLogs, playback_of
 
 PAGE_SIZE = 500  # entries per source and page
@@ -35,10 +47,10 @@ MAX_RETRY_DELAY = 15.0
 class LogPhase(StrEnum):
     """The reading state of a node."""
 
-    READING = "reading"  # its first pages are being read
-    READ = "read"  # they have been read, but no new entries are being followed
-    LIVE = "live"  # new entries are being followed
-    LOST = "lost"  # it does not respond
+    LOADING = "reading"  # its first pages are being read
+    LOADED = "read"  # they have been read, but no new entries are being followed
+    FOLLOWING = "live"  # new entries are being followed
+    UNREACHABLE = "lost"  # it does not respond
 
 
 @dataclass(frozen=True)
@@ -46,22 +58,22 @@ class NodeLogStatus:
     """The status of one node in a log session.
 
     Attributes:
-        since: In phase LOST, the Unix time of the last contact.
+        last_contact_at: In phase LOST, the Unix time of the last contact.
         error: Why the node is LOST.
-        logs: The node's log sources, or None until they have been listed.
-        errors: Why a source could not be read, by source ID.
-        dropped: The number of entries skipped because they arrived too fast to follow.
-        omission: Says that an unknown number of entries is missing.
+        inventory: The node's log sources, or None until they have been listed.
+        errors_by_source: Why a source could not be read, by source ID.
+        dropped_count: The number of entries skipped because they arrived too fast to follow.
+        missing_entries_error: Says that an unknown number of entries is missing.
     """
 
     node: str
-    phase: LogPhase = LogPhase.READING
-    since: float = 0.0
+    phase: LogPhase = LogPhase.LOADING
+    last_contact_at: float = 0.0
     error: NasError | None = None
-    logs: NodeLogs | None = None
-    errors: dict[str, NasError] = field(default_factory=dict)
-    dropped: int = 0
-    omission: NasError | None = None
+    inventory: NodeLogInventory | None = None
+    errors_by_source: dict[str, NasError] = field(default_factory=dict)
+    dropped_count: int = 0
+    missing_entries_error: NasError | None = None
 
 
 @dataclass(frozen=True)
@@ -71,7 +83,7 @@ class LogUpdate:
     `older_loaded` is True if a request for older entries has completed.
     """
 
-    logs: tuple[NodeLogs, ...] = ()
+    inventories: tuple[NodeLogInventory, ...] = ()
     pages: tuple[LogPage, ...] = ()
     new_entries: tuple[LogEntry, ...] = ()
     older_loaded: bool = False
@@ -82,20 +94,20 @@ class LogSession:
     thread.
 
     Attributes:
-        live: Whether new entries are followed.
-        recorded: Whether the logs come from a recording.
+        follows_new_entries: Whether new entries are followed.
+        is_playback: Whether the logs come from a recording.
     """
 
-    def __init__(self, nodes: SshNodes, query: LogQuery, *, count: int = PAGE_SIZE) -> None:
+    def __init__(self, nodes: SshNodes, query: LogQuery, *, page_size: int = PAGE_SIZE) -> None:
         self.query = query
-        self.live = query.until is None
-        self.recorded = any(playback_of(nodes[name]) is not None for name in query.nodes if name in nodes)
+        self.follows_new_entries = query.until_us is None
+        self.is_playback = any(playback_of(nodes[name]) is not None for name in query.nodes if name in nodes)
         self._nodes = nodes
-        self._page_size = count
-        self._job = Job("logs", quiet=True)
-        self._follow_job = Job("follow logs", quiet=True)  # cancelled while following is suspended
+        self._page_size = page_size
+        self._job = Job("logs", unlisted=True)
+        self._follow_job = Job("follow logs", unlisted=True)  # cancelled while following is suspended
         self._condition = threading.Condition()
-        self._logs: deque[NodeLogs] = deque()
+        self._logs: deque[NodeLogInventory] = deque()
         self._pages: deque[LogPage] = deque()
         self._new_entries: deque[LogEntry] = deque()
         self._older_done = False
@@ -105,7 +117,7 @@ class LogSession:
         self._unsubscribe: Callable[[], None] = lambda: None
 
     def start(self) -> None:
-        self._unsubscribe = self._nodes.listen(self._on_connection_changed)
+        self._unsubscribe = self._nodes.add_connection_listener(self._on_connection_changed)
         for name in self.query.nodes:
             threading.Thread(target=self._run, args=(name,), name=f"logs {name}", daemon=True).start()
 
@@ -127,14 +139,14 @@ class LogSession:
         """Follow again, starting after the last entry that was received."""
         with self._condition:
             if self._follow_job.cancelled and not self.closed:
-                self._follow_job = Job("follow logs", quiet=True)
+                self._follow_job = Job("follow logs", unlisted=True)
                 self._condition.notify_all()
 
     @property
     def closed(self) -> bool:
         return self._job.cancelled
 
-    def status(self) -> tuple[NodeLogStatus, ...]:
+    def node_statuses(self) -> tuple[NodeLogStatus, ...]:
         """Return the status of every node, in query order."""
         with self._condition:
             return tuple(self._status.values())
@@ -146,7 +158,7 @@ class LogSession:
     @property
     def first_pages_loaded(self) -> bool:
         """Whether every node has delivered its first pages or failed."""
-        return all(status.phase is not LogPhase.READING for status in self.status())
+        return all(status.phase is not LogPhase.LOADING for status in self.node_statuses())
 
     def take_update(self, limit: int = 2000) -> LogUpdate:
         """Return the data received since the last call: all pages, and at most `limit` new entries."""
@@ -169,7 +181,7 @@ class LogSession:
 
     def read_fields(self, entry: LogEntry, job: Job) -> tuple[tuple[str, str], ...]:
         """Read all fields of a journal entry. Blocks, and raises NasError or Cancelled."""
-        logs = self._status[entry.node].logs
+        logs = self._status[entry.node].inventory
         return read_all_fields(self._nodes[entry.node], entry, logs is None or logs.as_root, job)
 
     # ---- Worker threads
@@ -190,42 +202,42 @@ class LogSession:
             if logs is None:
                 return
             positions, last = self._read_first_pages(node, logs)
-            if isinstance(logs, RecordedLogs) and self.live:
+            if isinstance(logs, RecordedLogs) and self.follows_new_entries:
                 logs.follow(self.query, lambda batch: self._on_new_entries(name, batch), self._job)
-            elif self.live:
+            elif self.follows_new_entries:
                 self._follow(
                     node,
                     LogFollower(
                         logs=logs,
                         query=self.query,
                         positions=positions,
-                        last=last,
+                        last_entry_by_source=last,
                         sink=lambda batch: self._on_new_entries(name, batch),
                     ),
                 )
         except Cancelled:
             pass
 
-    def _list_logs(self, node: SshNode) -> NodeLogs | None:
+    def _list_logs(self, node: SshNode) -> NodeLogInventory | None:
         """List the node's logs, retrying until it responds. Return None if it fails and the session is not live.
 
         In the meantime, its logs are read from the log collector if there is one.
         """
         delay = RETRY_DELAY
-        collector_tried = self.recorded
+        collector_tried = self.is_playback
         while True:
             try:
-                logs = read_logs(node, self._job)
+                logs = read_log_inventory(node, self._job)
                 break
             except NasError as error:
-                self._mark_lost(node.name, error)
+                self._mark_unreachable(node.name, error)
                 if not collector_tried:
                     collector_tried = True
                     self._read_from_collector(node.name)
-                if not self.live or self.recorded:
+                if not self.follows_new_entries or self.is_playback:
                     return None
                 delay = self._wait_before_retry(node.name, delay)
-        self._update_status(node.name, logs=logs)
+        self._update_status(node.name, inventory=logs)
         with self._condition:
             self._pages = deque(page for page in self._pages if page.node != node.name)
             self._logs.append(logs)
@@ -234,27 +246,31 @@ class LogSession:
     def _read_from_collector(self, name: str) -> None:
         logs = find_collected_logs(self._nodes, name, self._job)
         if logs is not None:
-            self._update_status(name, logs=logs)
+            self._update_status(name, inventory=logs)
             for _page in self._read_pages(
                 {(name, source.id): None for source in self.query.selected_sources(logs)}, MAX_CONCURRENT_READS
             ):
                 pass
 
-    def _read_first_pages(self, node: SshNode, logs: NodeLogs) -> tuple[dict[str, LogPosition], dict[str, LogEntry]]:
+    def _read_first_pages(
+        self, node: SshNode, logs: NodeLogInventory
+    ) -> tuple[dict[str, LogPosition], dict[str, LogEntry]]:
         positions = dict(logs.end_positions)
         last_entries = {}
         start_positions: dict[tuple[str, str], LogPosition | None] = {}
         for source in self.query.selected_sources(logs):
             # Read a file up to where following starts. For the journal, include the entries written since.
-            end = None if source.id == JOURNAL else logs.end_positions[source.id]
+            end = None if source.id == JOURNAL_SOURCE_ID else logs.end_positions[source.id]
             start_positions[node.name, source.id] = end if end is not None and end.offset else None
         for page in self._read_pages(start_positions, MAX_CONCURRENT_READS):
             if page.entries:
                 newest = last_entries[page.source] = page.entries[-1]
-                if page.source == JOURNAL:  # with a filter, the newest entry may be older than the journal's end
-                    ends = (newest.position, positions.get(JOURNAL, LogPosition()))
-                    positions[JOURNAL] = max(ends, key=lambda position: _cursor_time(position.cursor))
-        self._update_status(node.name, phase=LogPhase.READ, error=None)
+                if (
+                    page.source == JOURNAL_SOURCE_ID
+                ):  # with a filter, the newest entry may be older than the journal's end
+                    ends = (newest.position, positions.get(JOURNAL_SOURCE_ID, LogPosition()))
+                    positions[JOURNAL_SOURCE_ID] = max(ends, key=lambda position: _cursor_time(position.cursor))
+        self._update_status(node.name, phase=LogPhase.LOADED, error=None)
         return positions, last_entries
 
     def _read_pages(
@@ -267,18 +283,18 @@ class LogSession:
                 f"{key}": partial(self._read_page, *key, position)
                 for key, position in items[start : start + concurrency]
             }
-            for page in gather(tasks, self._job).values():
+            for page in gather_outcomes(tasks, self._job).values():
                 if isinstance(page, LogPage):
                     self._on_page(page)
                     yield page
 
     def _read_page(self, name: str, source_id: str, before: LogPosition | None, job: Job) -> LogPage | None:
-        logs = self._status[name].logs
+        logs = self._status[name].inventory
         source = logs.source(source_id) if logs is not None else None
         if logs is None or source is None:
             return None
         return read_page(
-            node=self._nodes[logs.reading_node],
+            node=self._nodes[logs.node_to_read_from],
             logs=logs,
             source=source,
             query=self.query,
@@ -288,10 +304,14 @@ class LogSession:
         )
 
     def _on_page(self, page: LogPage) -> None:
-        errors = {source: error for source, error in self._status[page.node].errors.items() if source != page.source}
-        self._update_status(page.node, errors=errors if page.error is None else {**errors, page.source: page.error})
-        if page.omission is not None:
-            self._update_status(page.node, omission=page.omission)
+        errors = {
+            source: error for source, error in self._status[page.node].errors_by_source.items() if source != page.source
+        }
+        self._update_status(
+            page.node, errors_by_source=errors if page.error is None else {**errors, page.source: page.error}
+        )
+        if page.missing_entries_error is not None:
+            self._update_status(page.node, missing_entries_error=page.missing_entries_error)
         with self._condition:
             self._pages.append(page)
 
@@ -308,7 +328,7 @@ class LogSession:
         delay = RETRY_DELAY
         while not self.closed:
             job = self._wait_while_suspended(node.name)
-            journal, files = follower.begin()
+            journal, files = follower.prepare_resume()
             if journal is None and not files:
                 return
             started_at = time.monotonic()
@@ -322,24 +342,26 @@ class LogSession:
                 error = failed
             if time.monotonic() - started_at > MAX_RETRY_DELAY:
                 delay = RETRY_DELAY
-            self._mark_lost(node.name, error)
+            self._mark_unreachable(node.name, error)
             delay = self._wait_before_retry(node.name, delay)
 
     def _wait_while_suspended(self, name: str) -> Job:
         """Return the job that the next `suspend` cancels. Raises Cancelled if the session is closed."""
         with self._condition:
-            if self._follow_job.cancelled and self._status[name].phase is LogPhase.LIVE:
-                self._update_status(name, phase=LogPhase.READ)
+            if self._follow_job.cancelled and self._status[name].phase is LogPhase.FOLLOWING:
+                self._update_status(name, phase=LogPhase.LOADED)
             self._condition.wait_for(lambda: self.closed or not self._follow_job.cancelled)
-            self._job.check()
+            self._job.raise_if_cancelled()
             return self._follow_job
 
-    def _mark_lost(self, name: str, error: NasError) -> None:
+    def _mark_unreachable(self, name: str, error: NasError) -> None:
         before = self._status[name]
         since = (
-            before.since if before.phase is LogPhase.LOST else self._last_contact.get(name) or self._offline_since(name)
+            before.last_contact_at
+            if before.phase is LogPhase.UNREACHABLE
+            else self._last_contact.get(name) or self._offline_since(name)
         )
-        self._update_status(name, phase=LogPhase.LOST, since=since, error=error)
+        self._update_status(name, phase=LogPhase.UNREACHABLE, last_contact_at=since, error=error)
 
     def _offline_since(self, name: str) -> float:
         """Return since when a node that never responded to this query has been offline, as Unix time."""
@@ -351,7 +373,7 @@ class LogSession:
         """Wait until the connection state changes or the delay has passed, and return the next delay."""
         self._wake[name].clear()
         self._wake[name].wait(delay)
-        self._job.check()
+        self._job.raise_if_cancelled()
         return min(2 * delay, MAX_RETRY_DELAY)
 
     def _on_new_entries(self, name: str, batch: LogBatch) -> None:
@@ -359,15 +381,15 @@ class LogSession:
         self._last_contact[name] = wall_time()
         with self._condition:
             self._condition.wait_for(lambda: len(self._new_entries) < MAX_QUEUED_ENTRIES or self.closed)
-            self._job.check()
+            self._job.raise_if_cancelled()
             self._new_entries.extend(batch.entries)
             if batch.journal_ended:
                 text = _("{node}: journalctl has exited, so new journal entries are missing.").format(node=name)
-                self._update_status(name, omission=NasError(text, hint=_("Reload the logs.")))
+                self._update_status(name, missing_entries_error=NasError(text, hint=_("Reload the logs.")))
             before = self._status[name]
-            if before.phase is not LogPhase.LIVE or batch.dropped:
-                dropped = before.dropped + sum(batch.dropped.values())
-                self._status[name] = replace(before, phase=LogPhase.LIVE, error=None, dropped=dropped)
+            if before.phase is not LogPhase.FOLLOWING or batch.dropped_by_source:
+                dropped = before.dropped_count + sum(batch.dropped_by_source.values())
+                self._status[name] = replace(before, phase=LogPhase.FOLLOWING, error=None, dropped_count=dropped)
 
 
 def _cursor_time(cursor: str) -> int:

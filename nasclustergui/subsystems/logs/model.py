@@ -9,13 +9,13 @@ from typing import NamedTuple
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
-from nasclustergui.core.units import NBSP, decimal, duration
+from nasclustergui.core.units import NBSP, format_decimal, format_duration
 
 LOOPBACK = "127.0.0.1"
 LOKI_SETUP_RESOURCE = "logs/loki"  # touched by the plan that sets up Loki
 # source IDs
-JOURNAL = "journal"
-LOKI = "loki"
+JOURNAL_SOURCE_ID = "journal"
+LOKI_SOURCE_ID = "loki"
 CLI_LOG = "/cli.log"  # the end of the ID of the gluster command's own log
 
 
@@ -117,7 +117,7 @@ class LogSource(NamedTuple):
         id: "journal", or the path relative to /var/log, such as "glusterfs/bricks/data.log".
         path: The file's path; "" for the journal.
         size: The file's size in bytes.
-        modified: The file's modification time as Unix time.
+        modified_at: The file's modification time as Unix time.
         unreadable_reason: Why it cannot be read, or "".
     """
 
@@ -125,12 +125,12 @@ class LogSource(NamedTuple):
     kind: SourceKind
     path: str = ""
     size: int = 0
-    modified: int = 0
+    modified_at: int = 0
     unreadable_reason: str = ""
 
 
 @dataclass(frozen=True)
-class NodeLogs:
+class NodeLogInventory:
     """The logs available on a node.
 
     Attributes:
@@ -140,8 +140,8 @@ class NodeLogs:
         skew_uncertainty: The uncertainty of `clock_skew`, in seconds either way.
         utc_offset: The node's time zone in seconds east of UTC. Syslog files use local time.
         as_root: Whether the logs are read as root. The login user may see less.
-        collector: The log collector's node, if the logs are read from there.
-        has_loki: Whether Loki is listening on the node.
+        collector_node: The log collector's node, if the logs are read from there.
+        is_loki_listening: Whether Loki is listening on the node.
         loki_address: The address at which the node itself reaches that Loki.
     """
 
@@ -152,14 +152,14 @@ class NodeLogs:
     skew_uncertainty: float = 0.0
     utc_offset: int = 0
     as_root: bool = True
-    collector: str = ""
-    has_loki: bool = False
+    collector_node: str = ""
+    is_loki_listening: bool = False
     loki_address: str = LOOPBACK
 
     @property
-    def reading_node(self) -> str:
+    def node_to_read_from(self) -> str:
         """The node on which the commands that read these logs run."""
-        return self.collector or self.node
+        return self.collector_node or self.node
 
     def source(self, name: str) -> LogSource | None:
         return next((source for source in self.sources if source.id == name), None)
@@ -173,12 +173,12 @@ class NodeLogs:
 MAX_CLOCK_SKEW = 2.0  # seconds
 
 
-def describe_clock_skew(logs: NodeLogs) -> str:
+def describe_clock_skew(logs: NodeLogInventory) -> str:
     """Describe the clock skew, such as "node2: clock 5.0 s ahead", or return "" if it is negligible."""
     if not logs.has_clock_skew:
         return ""
-    seconds = decimal(abs(logs.clock_skew)) if abs(logs.clock_skew) < 60 else ""
-    amount = f"{seconds}{NBSP}s" if seconds else duration(abs(logs.clock_skew))
+    seconds = format_decimal(abs(logs.clock_skew)) if abs(logs.clock_skew) < 60 else ""
+    amount = f"{seconds}{NBSP}s" if seconds else format_duration(abs(logs.clock_skew))
     text = _("{node}: clock {time} ahead") if logs.clock_skew > 0 else _("{node}: clock {time} behind")
     return text.format(node=logs.node, time=amount)
 
@@ -190,26 +190,26 @@ class LogQuery:
     Attributes:
         sources: Source IDs. If empty, each node's default sources are used.
         unit: A systemd unit. If set, only the journal is read.
-        severity: The minimum severity.
-        since: The start in microseconds since the epoch, or None for no limit. Likewise `until`.
+        min_severity: The minimum severity.
+        since_us: The start in microseconds since the epoch, or None for no limit. Likewise `until_us`.
     """
 
     nodes: tuple[str, ...]
     sources: frozenset[str] = frozenset()
     unit: str = ""
-    severity: LogSeverity = LogSeverity.DEBUG
-    since: int | None = None
-    until: int | None = None
+    min_severity: LogSeverity = LogSeverity.DEBUG
+    since_us: int | None = None
+    until_us: int | None = None
 
     def matches(self, entry: LogEntry) -> bool:
         """Return whether the entry matches the time range and severity."""
         return (
-            entry.severity >= self.severity
-            and (self.since is None or entry.at >= self.since)
-            and (self.until is None or entry.at <= self.until)
+            entry.severity >= self.min_severity
+            and (self.since_us is None or entry.at >= self.since_us)
+            and (self.until_us is None or entry.at <= self.until_us)
         )
 
-    def selected_sources(self, logs: NodeLogs) -> tuple[LogSource, ...]:
+    def selected_sources(self, logs: NodeLogInventory) -> tuple[LogSource, ...]:
         """Return the sources to read on a node.
 
         The default is the journal (or else the syslog files) and the GlusterFS logs except cli.log, which is filled by
@@ -219,7 +219,7 @@ class LogQuery:
             return tuple(source for source in logs.sources if source.kind is SourceKind.JOURNAL)
         if self.sources:
             return tuple(source for source in logs.sources if source.id in self.sources)
-        journal = logs.source(JOURNAL)
+        journal = logs.source(JOURNAL_SOURCE_ID)
         use_syslog = journal is None or bool(journal.unreadable_reason)
         defaults = (source for source in logs.sources if source.kind is not SourceKind.SYSLOG or use_syslog)
         return tuple(source for source in defaults if not source.id.endswith(CLI_LOG))
@@ -231,16 +231,16 @@ class LogPage:
 
     Attributes:
         older_position: Where to continue reading older entries; None if there are none in the range.
-        complete_since: The time in microseconds back to which the entries are complete; None if there are no older
+        complete_since_us: The time in microseconds back to which the entries are complete; None if there are no older
             entries.
         error: Why the source could not be read.
-        omission: Says that some of the page's entries are missing.
+        missing_entries_error: Says that some of the page's entries are missing.
     """
 
     node: str
     source: str
     entries: tuple[LogEntry, ...] = ()
     older_position: LogPosition | None = None
-    complete_since: int | None = None
+    complete_since_us: int | None = None
     error: NasError | None = None
-    omission: NasError | None = None
+    missing_entries_error: NasError | None = None

@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _
-from nasclustergui.core.units import duration
-from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, unloaded_rules
+from nasclustergui.core.units import format_duration
+from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, out_of_sync_rules
 from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_scope
@@ -34,7 +34,7 @@ from nasclustergui.ui.theme.states import DisplayState
 _BUILTIN_MEASURES = {
     "disk-waits": N_("I/O wait (%)"),
     "disk-fills": N_("Disk usage forecast for 3 days (%)"),
-    "bricks-unknown": N_("Age of the brick report (s)"),
+    "bricks-unknown": N_("Age of the brick status (s)"),
 }
 # The conditions of those that test whether something is up
 _BUILTIN_CONDITIONS = {
@@ -64,14 +64,16 @@ def node_columns() -> tuple[Column[MonitoringNode], ...]:
 
 
 def _central_text(node_state: MonitoringNode) -> str | None:
-    standby_nodes = node_state.component(PROMETHEUS_SERVER).alerting_pair[1:]
+    standby_nodes = node_state.component(PROMETHEUS_SERVER).central_and_standby[1:]
     if node_state.node in standby_nodes:
         return _("standby")
     return _("yes") if node_state.is_central else None
 
 
 def _component_text(component: MonitoringComponent) -> str:
-    return f"{component.name} {component.version}".rstrip() + ("" if component.managed else f" ({_('not managed')})")
+    return f"{component.name} {component.version}".rstrip() + (
+        "" if component.is_managed_by_app else f" ({_('not managed')})"
+    )
 
 
 def target_columns() -> tuple[Column[ScrapeTarget], ...]:
@@ -119,10 +121,12 @@ def _rule_states(state: MonitoringState) -> Callable[[AlertRule], tuple[str, str
     """Return a function that gives a rule's status badge, depending on whether anything evaluates the rule."""
     prometheus_only = prometheus_only_rules()
     node_state = find_central_node(state)
-    unloaded = unloaded_rules(state, node_state) if node_state is not None else []
+    unloaded = out_of_sync_rules(state, node_state) if node_state is not None else []
     running = [other for other in state.nodes if other.component(PROMETHEUS_SERVER).running]
     managed_server_evaluates = node_state is not None and node_state in running and not node_state.error
-    has_unmanaged_server = any(not other.error and not other.component(PROMETHEUS_SERVER).managed for other in running)
+    has_unmanaged_server = any(
+        not other.error and not other.component(PROMETHEUS_SERVER).is_managed_by_app for other in running
+    )
     may_have_server = any(other.error and (other in running or not other.components) for other in state.nodes)
     has_unmanaged_server |= bool(state.external_server) and not state.external_error
     may_have_server |= bool(state.external_error)
@@ -149,7 +153,7 @@ def rule_condition(rule: AlertRule) -> str:
         return condition_text(rule)
     builtin = builtin_rules().get(rule.name)
     if builtin is not None and rule.name in _BUILTIN_CONDITIONS and _comparison(rule) == _comparison(builtin):
-        return _(_BUILTIN_CONDITIONS[rule.name]).format(time=duration(round(rule.for_seconds)))
+        return _(_BUILTIN_CONDITIONS[rule.name]).format(time=format_duration(round(rule.for_seconds)))
     is_builtin_query = builtin is not None and builtin.query == rule.query and rule.name in _BUILTIN_MEASURES
     measure = _(_BUILTIN_MEASURES[rule.name]) if is_builtin_query else " ".join(rule.query.split())
     return condition_text(replace(rule, name=measure, note=""))  # Without a note, a rule is described by its name

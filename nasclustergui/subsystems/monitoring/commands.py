@@ -16,8 +16,8 @@ from urllib.parse import quote
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.heartbeat.commands import restore_file, write_file
-from nasclustergui.machines.packages import INSTALL_TIMEOUT, WAIT_FOR_INSTALLATION, package_command
+from nasclustergui.machines.heartbeat.commands import restore_file_command, write_file_command
+from nasclustergui.machines.packages import AWAIT_INSTALL_SCRIPT, INSTALL_TIMEOUT, package_command
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringComponent,
     MonitoringNode,
 )
-from nasclustergui.subsystems.monitoring.read import DEBIAN_DATA_DIR, PACKAGES, PAIR_MARK
+from nasclustergui.subsystems.monitoring.read import CENTRAL_STANDBY_MARKER, DEBIAN_DATA_DIR, PACKAGES
 
 TARGETS_FILE = "/etc/prometheus/nascluster-prometheus/targets.json"
 # With the default, a power cut loses up to 15 minutes of silences
@@ -88,7 +88,9 @@ def with_peer(settings: ComponentSettings, pair: Sequence[str], peer: Monitoring
     config["scrape_configs"].append(peer_job)
     header = settings.config.partition("\n")[0]
     names = " ".join(map(quote, pair))
-    return settings._replace(config=f"{header}\n{PAIR_MARK} {names}\n{yaml.safe_dump(config, sort_keys=False)}")
+    return settings._replace(
+        config=f"{header}\n{CENTRAL_STANDBY_MARKER} {names}\n{yaml.safe_dump(config, sort_keys=False)}"
+    )
 
 
 def alertmanager_settings(config: str, peer_host: str = "") -> ComponentSettings:
@@ -104,7 +106,7 @@ def alertmanager_settings(config: str, peer_host: str = "") -> ComponentSettings
     return ComponentSettings(f"{_config_option(ALERTMANAGER)} {options} {listen}", config)
 
 
-def has_version(component: MonitoringComponent, minimum: tuple[int, int]) -> bool:
+def has_min_version(component: MonitoringComponent, minimum: tuple[int, int]) -> bool:
     return tuple(int(number) for number in re.findall(r"\d+", component.version)[:2]) >= minimum
 
 
@@ -112,8 +114,8 @@ def saves_silences_promptly(node_state: MonitoringNode) -> bool:
     """Return whether the node's Alertmanager saves its silences every few seconds, which requires version 0.25."""
     component = node_state.component(ALERTMANAGER)
     is_current = component.setup_marker == setup_marker_for(component, alertmanager_settings(""))
-    is_paired = bool(node_state.component(PROMETHEUS_SERVER).alerting_pair)
-    return (is_current or is_paired) and has_version(component, (0, 25))
+    is_paired = bool(node_state.component(PROMETHEUS_SERVER).central_and_standby)
+    return (is_current or is_paired) and has_min_version(component, (0, 25))
 
 
 def _config_option(name: str) -> str:
@@ -128,7 +130,7 @@ def _listen_option(name: str, listen_publicly: bool = False) -> str:
     return f"--web.listen-address={'' if listen_publicly else '127.0.0.1'}:{PORTS[name]}"
 
 
-def original_state(component: MonitoringComponent) -> str:
+def state_before_setup(component: MonitoringComponent) -> str:
     """Return the state before the setup, which is restored on removal: "on" (running), "off" or "absent"."""
     if recorded_state := component.setup_marker.partition(" ")[0]:
         return recorded_state
@@ -140,14 +142,14 @@ def original_state(component: MonitoringComponent) -> str:
 def setup_marker_for(component: MonitoringComponent, settings: ComponentSettings) -> str:
     """Return the setup marker that the component has once it runs with these settings."""
     fingerprint = settings.args + ("" if component.name == ALERTMANAGER else settings.config)
-    return f"{original_state(component)} {sha256(fingerprint.encode()).hexdigest()[:8]}"
+    return f"{state_before_setup(component)} {sha256(fingerprint.encode()).hexdigest()[:8]}"
 
 
-def install(names: Iterable[str]) -> Command:
+def install_command(names: Iterable[str]) -> Command:
     return package_command(resource_text("monitoring", "install.sh"), *(PACKAGES[name] for name in names))
 
 
-def configure(component: MonitoringComponent, settings: ComponentSettings) -> Command:
+def configure_command(component: MonitoringComponent, settings: ComponentSettings) -> Command:
     """Build the command that applies the settings atomically.
 
     configure.sh writes them, restarts the unit and waits until it answers at `ready_endpoint`. If it does not,
@@ -158,21 +160,23 @@ def configure(component: MonitoringComponent, settings: ComponentSettings) -> Co
     return _script("configure", *args, timeout=120.0, stdin=settings.config.encode())
 
 
-def remove_configuration(names: Iterable[str]) -> Command:
-    """Build the command that undoes `install` and `configure`.
+def removal_command(names: Iterable[str]) -> Command:
+    """Build the command that undoes `install_command` and `configure_command`.
 
     The script remove.sh deletes the application's settings and data directories. It purges a package that the
     application installed, and returns any other to its original state.
     """
-    script = WAIT_FOR_INSTALLATION + resource_text("monitoring", "remove_peer_filter.sh")
+    script = AWAIT_INSTALL_SCRIPT + resource_text("monitoring", "remove_peer_filter.sh")
     script += resource_text("monitoring", "remove.sh")
     return Command(("bash", "-c", script, "remove", *(PACKAGES[name] for name in names)), timeout=INSTALL_TIMEOUT)
 
 
-def write_federation_targets(hosts: Mapping[str, str]) -> tuple[Command, Command]:
+def federation_targets_commands(hosts: Mapping[str, str]) -> tuple[Command, Command]:
     """Build the command that makes a Prometheus federate these nodes, and the command that undoes it."""
     groups = [{"targets": [prometheus_address(host)], "labels": {"node": node}} for node, host in sorted(hosts.items())]
-    return write_file(TARGETS_FILE, "644", json.dumps(groups, indent=1) + "\n"), restore_file(TARGETS_FILE)
+    return write_file_command(TARGETS_FILE, "644", json.dumps(groups, indent=1) + "\n"), restore_file_command(
+        TARGETS_FILE
+    )
 
 
 def prometheus_address(host: str) -> str:

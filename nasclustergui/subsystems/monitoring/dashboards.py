@@ -142,7 +142,7 @@ def dashboard_json(dashboard: GrafanaDashboard) -> dict[str, Any]:
         "id": None,
         "uid": f"nascluster-{dashboard.name}",
         "title": dashboard.title,
-        "description": dashboard.requirement,
+        "description": dashboard.requirement_text,
         "tags": ["nascluster"],
         "editable": True,
         "graphTooltip": 1,  # Share the crosshair between all panels

@@ -18,20 +18,20 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import replannable
 from nasclustergui.machines.scripts import shell
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.subsystem import Cluster, LifecycleEvent
 from nasclustergui.subsystems.monitoring import parse
 from nasclustergui.subsystems.monitoring.alerts import standby, webhooks
-from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_file, digests_of_rules
+from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_rules, rule_digests_in_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
-    alerting_pair,
+    central_and_standby,
     find_alerting_nodes,
     find_central_node,
-    leftover_silences,
+    leftover_silence_ids,
     missing_silences,
     needs_receiver_sync,
 )
-from nasclustergui.subsystems.monitoring.alerts.plans import load_rules_steps
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import load_rules_steps
 from nasclustergui.subsystems.monitoring.grafana.drift import grafana_drift
 from nasclustergui.subsystems.monitoring.grafana.read import read_grafana
 from nasclustergui.subsystems.monitoring.model import (
@@ -42,8 +42,8 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringNode,
     MonitoringState,
 )
-from nasclustergui.subsystems.monitoring.plans import ICON, TOUCHES, lifecycle_steps, plan_setup
-from nasclustergui.subsystems.monitoring.scraping.access import access_drift
+from nasclustergui.subsystems.monitoring.plans import AFFECTED_RESOURCES, ICON, lifecycle_steps, plan_setup
+from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift
 
 _READ_RULES_FILE = shell('stat -c %Y "$1" && cat "$1"', RULES_FILE)
 
@@ -61,17 +61,20 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
             continue
         if not state.store_error and node_state.component(PROMETHEUS_SERVER).running:
             node = cluster.nodes[node_state.node]
-            response = HttpNode(node, PORTS[PROMETHEUS_SERVER]).request("/api/v1/status/runtimeinfo", job)
+            response = NodeHttpClient(node, PORTS[PROMETHEUS_SERVER]).request("/api/v1/status/runtimeinfo", job)
             loaded_at, _succeeded = parse.parse_response(node_state.node, response, parse.parse_last_reload)
             yield from rules_drift(state, node_state.node, node.run(_READ_RULES_FILE, job), loaded_at)
         yield from silences_drift(state, node_state)
         yield from _receivers_drift(state, node_state)
-        if alerting_pair(state) and cluster.nodes[node_state.node].run(standby.LIST_PORT_FILTER, job).status:
+        if (
+            central_and_standby(state)
+            and cluster.nodes[node_state.node].run(standby.LIST_NFT_RULES_COMMAND, job).status
+        ):
             yield port_filter_drift(state, node_state.node)
-    yield from access_drift(state)
+    yield from allowlist_drift(state)
     if state.has_prometheus:
         yield from grafana_drift(read_grafana(cluster, state, job), cluster.profile)
-    is_set_up = any(component.managed for node_state in state.nodes for component in node_state.components)
+    is_set_up = any(component.is_managed_by_app for node_state in state.nodes for component in node_state.components)
     if is_set_up or all(node_state.unreachable for node_state in state.nodes):
         reasons = [node_state.error for node_state in state.nodes if node_state.error]
         if reasons or state.store_error:
@@ -97,9 +100,13 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 file_value="",
                 running_value=running,
                 explanation=missing,
-                enforce=setup_planner,
+                enforce_plan_factory=setup_planner,
             )
-    if webhooks.pending_webhooks(state.receivers) and central.component(ALERTMANAGER).managed and not state.store_error:
+    if (
+        webhooks.unstored_secret_refs(state.receivers)
+        and central.component(ALERTMANAGER).is_managed_by_app
+        and not state.store_error
+    ):
         yield Drift(
             f"monitoring/webhooks/{central.node}",
             _("Webhook URLs"),
@@ -110,12 +117,12 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 "An earlier release stored them where others can read them. "
                 "A webhook URL often contains a secret token."
             ),
-            enforce=setup_planner,
+            enforce_plan_factory=setup_planner,
         )
 
 
 def _setup_planner(state: MonitoringState, central: MonitoringNode) -> DriftPlanner:
-    central_node = next(iter(alerting_pair(state)), central.node)
+    central_node = next(iter(central_and_standby(state)), central.node)
     return partial(
         plan_setup, state, central_node, state.retention_days_or_default, retention_size=state.retention_size
     )
@@ -128,7 +135,7 @@ def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: floa
     """
     modified_at, _end, text = file.stdout.partition("\n")
     desired = digests_of_rules(state.rules)
-    actual = digests_of_file(text)
+    actual = rule_digests_in_file(text)
     in_file = _describe_differences(
         missing=[name for name in desired if name not in actual],
         changed=[name for name in desired if actual.get(name, desired[name]) != desired[name]],
@@ -145,14 +152,14 @@ def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: floa
             file_value=in_file,
             running_value=_("an older version of the file") if is_reload_pending else "",
             explanation=reason,
-            enforce=partial(plan_sync_rules, state, node),
+            enforce_plan_factory=partial(plan_sync_rules, state, node),
         )
 
 
 def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterator[Drift]:
     """Compare the configured silences with those in the node's Alertmanager."""
     missing = [silence.reason for silence in missing_silences(state, node_state, wall_time())]
-    if running := _describe_differences(missing=missing, extra=leftover_silences(state, node_state)):
+    if running := _describe_differences(missing=missing, extra=leftover_silence_ids(state, node_state)):
         yield Drift(
             f"monitoring/silences/{node_state.node}",
             _("Silences"),
@@ -160,7 +167,7 @@ def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             desired_value=_("as configured"),
             running_value=running,
             explanation=_("The silences in Alertmanager differ from those on the Metrics page."),
-            enforce=_setup_planner(state, node_state),
+            enforce_plan_factory=_setup_planner(state, node_state),
         )
 
 
@@ -173,7 +180,7 @@ def _receivers_drift(state: MonitoringState, node_state: MonitoringNode) -> Iter
             desired_value=_("as configured"),
             running_value=_("an older version of the file"),
             explanation=_("Alertmanager on {node} has outdated receivers").format(node=node_state.node),
-            enforce=_setup_planner(state, node_state),
+            enforce_plan_factory=_setup_planner(state, node_state),
         )
 
 
@@ -187,8 +194,10 @@ def port_filter_drift(state: MonitoringState, node: str) -> Drift:
         node=node,
         desired_value=_("as configured"),
         running_value=_("not restricted"),
-        explanation=_("Its nftables table is missing, so other hosts may be able to silence alerts."),
-        enforce=lambda cluster: Plan(step.title, cluster, (step,), touches=TOUCHES, icon=ICON),
+        explanation=_("The nftables table for Alertmanager is missing, so other hosts may be able to silence alerts."),
+        enforce_plan_factory=lambda cluster: Plan(
+            step.title, cluster, (step,), affected_resources=AFFECTED_RESOURCES, icon=ICON
+        ),
     )
 
 
@@ -201,7 +210,8 @@ def _describe_differences(*, missing: Sequence[str], extra: Sequence[str], chang
 def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
     """Plan writing the configured rules to the node's Prometheus."""
     if not any(
-        node_state.node == node and node_state.component(PROMETHEUS_SERVER).managed for node_state in state.nodes
+        node_state.node == node and node_state.component(PROMETHEUS_SERVER).is_managed_by_app
+        for node_state in state.nodes
     ):
         raise InvalidInput(_("Prometheus on {node} is not managed by the application.").format(node=node), field="node")
     title = _("Sync alert rules to Prometheus")
@@ -211,9 +221,9 @@ def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=load_rules_steps(node, state.rules),
         consequences=(),
-        undo=undo,
-        touches=TOUCHES,
-        seconds=2.0,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=2.0,
         icon=ICON,
-        rollback=True,
+        rollback_on_failure=True,
     )

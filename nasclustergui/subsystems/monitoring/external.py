@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.remote.http import DEFAULT_TIMEOUT
-from nasclustergui.remote.http_server import HttpServer
+from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.monitoring import parse as api
 from nasclustergui.subsystems.monitoring.labels import node_of
@@ -35,8 +35,8 @@ class ExternalPrometheus:
     """Queries the server, and assigns its series to the profile's nodes."""
 
     def __init__(self, profile: Profile, nodes: SshNodes) -> None:
-        self.server = HttpServer(profile, ServerKind.PROMETHEUS, nodes)
-        self._hosts = profile.hosts
+        self.server = ExternalServerClient(profile, ServerKind.PROMETHEUS, nodes)
+        self._hosts = profile.node_names_by_host
         self._snapshot = ExternalSnapshot()
         self._read_at = -math.inf
 
@@ -48,13 +48,15 @@ class ExternalPrometheus:
         query: Mapping[str, object] | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> T:
-        return api.parse_response(self.server.name, self.server.request(path, job, query, seconds=timeout), parse)
+        return api.parse_response(
+            self.server.name, self.server.request(path, job, query, timeout_seconds=timeout), parse
+        )
 
     def find_node(self, labels: Mapping[str, str]) -> str:
         """Return the node that a series describes, or ""."""
         if name := self.server.settings.node_label:
             labels = {"instance": labels.get(name, "")}
-        return node_of(labels, self._hosts, self.server.own_node if labels.get("instance") else "")
+        return node_of(labels, self._hosts, self.server.hosting_node if labels.get("instance") else "")
 
     def with_node_label(self, labels: Mapping[str, str]) -> Mapping[str, str]:
         node = self.find_node(labels)
@@ -64,7 +66,7 @@ class ExternalPrometheus:
         """Make the aggregations of a `NodeMetric` keep the label that names the node."""
         return query.replace(f"by ({NODE_LABEL},", f"by ({self.server.settings.node_label or NODE_LABEL},")
 
-    def expire(self) -> None:
+    def mark_due(self) -> None:
         self._read_at = -math.inf
 
     def read(self, job: Job, max_age: float) -> ExternalSnapshot:
@@ -76,7 +78,7 @@ class ExternalPrometheus:
                     alerts=self._read_list("/api/v1/alerts", "alerts", api.parse_alerts, job),
                 )
             except NasError as error:
-                self._snapshot = ExternalSnapshot(error=error.with_hint)
+                self._snapshot = ExternalSnapshot(error=error.message_with_hint)
             self._read_at = time.monotonic()
         return self._snapshot
 

@@ -45,7 +45,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             severity=Severity.INFO,
             title=title,
             text=text,
-            todo=(),
+            advice=(),
             action=setup_action,
             subject="monitoring",
         )
@@ -55,11 +55,11 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             severity=Severity.WARN,
             title=_("{server} cannot be queried").format(server=state.external_server),
             text=join_sentences(state.external_error, _("Its alerts and metrics are missing.")),
-            todo=(_("Check the server, and its settings in the cluster's profile."),),
+            advice=(_("Check the server, and its settings in the cluster's profile."),),
             action=Action("monitoring.targets", subject="", label=_("Show targets")),
             subject="monitoring",
         )
-    if state.has_unshared_settings:
+    if state.has_local_only_settings:
         yield _unshared_settings_problem(state)
     yield from _failing_rule_problems(state)
     yield from delivery_problems(state)
@@ -69,21 +69,21 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
     managed_servers = {
         node_state.node
         for node_state in state.nodes
-        if node_state.component(PROMETHEUS_SERVER).managed and not node_state.error
+        if node_state.component(PROMETHEUS_SERVER).is_managed_by_app and not node_state.error
     }
     for target in state.targets:
         if target.up is False and target.scraped_by in managed_servers and target.node not in unreachable:
             target_name = target.node or target.address
             title = _("Prometheus on {node} cannot scrape {other}").format(node=target.scraped_by, other=target_name)
             text = join_sentences(target.error, _("PromQL rules do not cover this target, and charts have a gap."))
-            todo = (_("Use “Set up Prometheus” to start any stopped components."),)
+            advice = (_("Use “Set up Prometheus” to start any stopped components."),)
             show_targets = Action("monitoring.targets", subject="", label=_("Show targets"))
             yield Problem(
                 key=f"monitoring/target/{target.scraped_by}/{target.address}",
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=todo,
+                advice=advice,
                 action=show_targets,
                 subject=target_name,
                 caused_by_nodes=(target_name,),
@@ -96,8 +96,8 @@ def _failing_rule_problems(state: MonitoringState) -> Iterator[Problem]:
             key=f"monitoring/failing-rule/{name}",
             severity=Severity.WARN,
             title=_("Alert rule {name} cannot be evaluated").format(name=name),
-            text=join_sentences(error, _("It raises no new alerts until its query succeeds.")),
-            todo=(_("Try its query on the Query tab, then correct or disable the rule."),),
+            text=join_sentences(error, _("The rule raises no new alerts until its query succeeds.")),
+            advice=(_("Try its query on the Query tab, then correct or disable the rule."),),
             action=Action("monitoring.open-rule", name, _("Show rule")),
             subject="monitoring",
         )
@@ -108,13 +108,13 @@ def _node_problems(state: MonitoringState, node_state: MonitoringNode) -> Iterat
     node = node_state.node
     terminal = Action("terminal.open", node, _("Open terminal"))
 
-    def problem(kind: str, title: str, text: str, todo: str, action: Action = terminal) -> Problem:
+    def problem(kind: str, title: str, text: str, advice: str, action: Action = terminal) -> Problem:
         return Problem(
             key=f"monitoring/{kind}/{node}",
             severity=Severity.WARN,
             title=title,
             text=text,
-            todo=(todo,),
+            advice=(advice,),
             action=action,
             subject=node,
         )
@@ -130,7 +130,7 @@ def _node_problems(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             text=_("Notifications now depend on a single node.")
             if has_substitute
             else _("No email or webhook notifications are sent."),
-            todo=_("Use “Set up Prometheus” to start any stopped components."),
+            advice=_("Use “Set up Prometheus” to start any stopped components."),
             action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
         )
     elif node_state.unreached_alertmanagers:
@@ -155,7 +155,7 @@ def _node_problems(state: MonitoringState, node_state: MonitoringNode) -> Iterat
         yield problem(
             "reload",
             _("Prometheus on {node} rejected its new configuration").format(node=node),
-            _("It is still running with the previous configuration and would fail to restart."),
+            _("Prometheus is still running with the previous configuration and would fail to restart."),
             _("Find the error with “promtool check config”, correct it, and reload Prometheus."),
         )
 
@@ -166,7 +166,9 @@ def _is_stopped(node_state: MonitoringNode, name: str) -> bool:
     On other nodes this shows as a failing scrape target.
     """
     component = node_state.component(name)
-    return node_state.component(ALERTMANAGER).managed and component.managed and not component.running
+    return (
+        node_state.component(ALERTMANAGER).is_managed_by_app and component.is_managed_by_app and not component.running
+    )
 
 
 def _unshared_settings_problem(state: MonitoringState) -> Problem:
@@ -176,7 +178,7 @@ def _unshared_settings_problem(state: MonitoringState) -> Problem:
         severity=Severity.WARN,
         title=_("The alert settings on this workstation are no longer in effect"),
         text=text.format(store=state.store.label),
-        todo=(_("Adopt or discard them on the Drift page."),),
+        advice=(_("Adopt or discard the local alert settings on the Drift page."),),
         action=Action("page", subject="drift", label=_("Show drift")),
         subject="monitoring",
     )
@@ -188,9 +190,9 @@ def delivery_problems(state: MonitoringState) -> Iterator[Problem]:
     central_nodes = [
         node_state.node
         for node_state in state.nodes
-        if node_state.component(ALERTMANAGER).managed and not node_state.unreachable
+        if node_state.component(ALERTMANAGER).is_managed_by_app and not node_state.unreachable
     ]
-    if len(central_nodes) > 1 and set(central_nodes) != set(delivery.alerting_pair(state)):
+    if len(central_nodes) > 1 and set(central_nodes) != set(delivery.central_and_standby(state)):
         title = _("Several nodes act as the central Prometheus server: {nodes}").format(nodes=", ".join(central_nodes))
         text = _("Alerts are sent twice, and some are false. Set up Prometheus again and select one of these nodes.")
         yield Problem("monitoring/gatherers", Severity.WARN, title, text, action=setup_action, subject="monitoring")
@@ -202,7 +204,7 @@ def delivery_problems(state: MonitoringState) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("The Alertmanagers on {nodes} are not connected").format(nodes=nodes),
             text=_("Notifications are sent twice, and silences apply to only one of them."),
-            todo=(_("Allow 9093/tcp, 9094/tcp and 9094/udp between the central node and the standby node."),),
+            advice=(_("Allow 9093/tcp, 9094/tcp and 9094/udp between the central node and the standby node."),),
             action=Action("terminal.open", running[0].node, _("Open terminal")),
             subject="monitoring",
         )
@@ -228,9 +230,9 @@ def _missed_changes(state: MonitoringState, node_state: MonitoringNode, setup_ac
         yield Problem(
             "monitoring/outdated-receivers", Severity.WARN, title, text, action=setup_action, subject="monitoring"
         )
-    if rules := delivery.unloaded_rules(state, node_state):
+    if rules := delivery.out_of_sync_rules(state, node_state):
         title = _("Prometheus on {node} has not loaded these rules: {rules}")
-        text = _("Notifications follow the rules it loaded earlier. Set up Prometheus again to update them.")
+        text = _("Notifications follow the previously loaded rules. Set up Prometheus again to update them.")
         title = title.format(node=node_state.node, rules=summarize_names(rules))
         yield Problem(
             "monitoring/unloaded-rules", Severity.INFO, title, text, action=setup_action, subject="monitoring"
@@ -240,7 +242,9 @@ def _missed_changes(state: MonitoringState, node_state: MonitoringNode, setup_ac
         text = _("The affected alerts still send notifications. Set up Prometheus again to restore the silences.")
         title = title.format(node=node_state.node, reasons=summarize_names(silence.reason for silence in silences))
         yield Problem("monitoring/lost-silences", Severity.INFO, title, text, action=setup_action, subject="monitoring")
-    if node_state.component(ALERTMANAGER).managed and (hooks := delivery.lost_webhooks(state, node_state)):
+    if node_state.component(ALERTMANAGER).is_managed_by_app and (
+        hooks := delivery.receivers_with_lost_secrets(state, node_state)
+    ):
         title = _("{node} is missing the URLs of these webhooks: {webhooks}")
         title = title.format(node=node_state.node, webhooks=", ".join(hooks))
         text = _("These webhooks receive no notifications until you enter their URLs again.")
@@ -254,7 +258,7 @@ def _missed_changes(state: MonitoringState, node_state: MonitoringNode, setup_ac
 
 def _is_outdated(exporter: MonitoringComponent) -> bool:
     """Return whether a managed node exporter has other settings or another brick check than a setup would write."""
-    return exporter.managed and exporter.setup_marker != commands.setup_marker_for(
+    return exporter.is_managed_by_app and exporter.setup_marker != commands.setup_marker_for(
         exporter, commands.exporter_settings()
     )
 

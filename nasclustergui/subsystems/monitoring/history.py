@@ -14,12 +14,12 @@ import numpy.typing as npt
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.series import Times, Values
+from nasclustergui.core.metrics import NodeMetricsSample
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.series import TimeArray, ValueArray
 from nasclustergui.recording.file import InvalidRecording, RecordingFile
 from nasclustergui.recording.playback import open_files
-from nasclustergui.recording.recorder import DF_MARKER, METRICS, METRICS_INTERVAL
+from nasclustergui.recording.recorder import DF_MARKER, METRICS_INTERVAL, METRICS_STREAM
 from nasclustergui.recording.retention import cluster_recordings
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.remote.procfs import parse_reading, to_sample
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.monitoring.metrics import is_subsystem_chart, node
 from nasclustergui.subsystems.monitoring.parse import QuerySeries, node_of
 from nasclustergui.subsystems.monitoring.recorded_charts import load_recorded_charts
 
-SeriesByNode = Mapping[str, tuple[Times, Values]]  # Node → ascending times and their values; NaN marks a gap
+SeriesByNode = Mapping[str, tuple[TimeArray, ValueArray]]  # Node → ascending times and their values; NaN marks a gap
 MIN_RATE_INTERVAL = 60.0  # Seconds; four samples at the usual scrape interval
 RECORDING_BLOCK_SECONDS = 1800.0  # Approximate duration of one compressed block in a recording
 MAX_READINGS = 30_000  # Per request; parsing them takes about 5 s
@@ -50,8 +50,8 @@ class MetricHistory:
         self._servers = servers
         self._query = query
         self._lock = threading.Lock()
-        self._sample_cache: dict[object, dict[str, tuple[Sample, ...]]] = {}
-        self._chart_cache: dict[object, dict[str, dict[str, tuple[Times, Values]]]] = {}
+        self._sample_cache: dict[object, dict[str, tuple[NodeMetricsSample, ...]]] = {}
+        self._chart_cache: dict[object, dict[str, dict[str, tuple[TimeArray, ValueArray]]]] = {}
 
     def load(
         self, metric: str, nodes: Sequence[str], since: float, until: float, points: int, job: Job
@@ -81,12 +81,12 @@ class MetricHistory:
 
     def _from_prometheus(
         self, metric: str, nodes: Sequence[str], since: float, until: float, step: float, job: Job
-    ) -> tuple[dict[str, tuple[Times, Values]], NasError | None]:
+    ) -> tuple[dict[str, tuple[TimeArray, ValueArray]], NasError | None]:
         """Query the first Prometheus for all nodes, then each node's own Prometheus to fill the gaps."""
         query = node_metrics()[metric].query_with_interval(f"{math.ceil(max(step, MIN_RATE_INTERVAL))}s")
-        hosts = self._cluster.profile.hosts
+        hosts = self._cluster.profile.node_names_by_host
         servers = () if self._cluster.playback else self._servers(job)
-        series: dict[str, tuple[Times, Values]] = {}
+        series: dict[str, tuple[TimeArray, ValueArray]] = {}
         error: NasError | None = None
         for batch in (servers[:1], servers[1:]):
             nodes_to_fetch = [
@@ -96,7 +96,7 @@ class MetricHistory:
             queries = {
                 server_node: partial(self._query, server_node, query, since, until, step) for server_node in batch
             }
-            for server, result in gather(queries, job).items():
+            for server, result in gather_outcomes(queries, job).items():
                 if isinstance(result, NasError):
                     error = result
                     continue
@@ -108,7 +108,7 @@ class MetricHistory:
 
     def _from_recordings(
         self, metric: str, nodes: Sequence[str], since: float, until: float, step: float, job: Job
-    ) -> dict[str, tuple[Times, Values]]:
+    ) -> dict[str, tuple[TimeArray, ValueArray]]:
         if not nodes:
             return {}
         step = max(step, METRICS_INTERVAL, (until - since) / max(MIN_READINGS, MAX_READINGS // len(nodes)))
@@ -131,7 +131,7 @@ class MetricHistory:
 
     def _from_recorded_states(
         self, chart: str, names: Collection[str], since: float, until: float, points: int, job: Job
-    ) -> dict[str, tuple[Times, Values]]:
+    ) -> dict[str, tuple[TimeArray, ValueArray]]:
         subsystem_id = chart.partition(".")[0]
         key = subsystem_id, since, until, points
         with self._lock:
@@ -166,17 +166,17 @@ class MetricHistory:
 
     def _samples_by_node(
         self, nodes: Collection[str], since: float, until: float, step: float, job: Job
-    ) -> Iterator[tuple[str, tuple[Sample, ...]]]:
+    ) -> Iterator[tuple[str, tuple[NodeMetricsSample, ...]]]:
         with self._open_recordings(since) as files:
             for node in nodes:
-                job.check()
+                job.raise_if_cancelled()
                 if node_samples := tuple(recorded_samples(files, node, since, until, step=step)):
                     yield node, node_samples
 
 
 def recorded_samples(
     files: Sequence[RecordingFile], node: str, since: float, until: float, step: float
-) -> Iterator[Sample]:
+) -> Iterator[NodeMetricsSample]:
     """Yield a node's samples about every `step` seconds.
 
     Rates are averaged since the previous sample. A sample of NaNs marks the start of a gap.
@@ -188,7 +188,7 @@ def recorded_samples(
     block_step = step if step > RECORDING_BLOCK_SECONDS else 0.0
     gap = (2 * step if block_step else step) + 3 * METRICS_INTERVAL
     for file in files:
-        for item in file.stream(f"{METRICS} {node}", since, until, block_step):
+        for item in file.read_stream(f"{METRICS_STREAM} {node}", since, until, block_step):
             data, mark, df = item.data.partition(DF_MARKER)
             disks = mark + df if df else disks  # Not every item has `df` output, so the latest one is reused
             if item.at < last_sample_at + step - 1:
@@ -198,7 +198,7 @@ def recorded_samples(
                 if previous is not None and item.at > last_sample_at + gap:
                     nan = math.nan
                     previous = None
-                    yield Sample(
+                    yield NodeMetricsSample(
                         at=last_sample_at + step,
                         uptime=nan,
                         load=nan,
@@ -215,7 +215,7 @@ def recorded_samples(
                 last_sample_at = item.at
 
 
-def to_exact_grid(query_series: QuerySeries, step: float) -> tuple[Times, npt.NDArray[np.float64]]:
+def to_exact_grid(query_series: QuerySeries, step: float) -> tuple[TimeArray, npt.NDArray[np.float64]]:
     """Place a series on an evenly spaced grid, with NaN where Prometheus omitted a value."""
     indexes = np.rint((query_series.times - query_series.times[0]) / step).astype(int)
     values = np.full(indexes[-1] + 1, np.nan, np.float64)
@@ -223,30 +223,34 @@ def to_exact_grid(query_series: QuerySeries, step: float) -> tuple[Times, npt.ND
     return query_series.times[0] + step * np.arange(len(values)), values
 
 
-def to_grid(query_series: QuerySeries, step: float) -> tuple[Times, Values]:
+def to_grid(query_series: QuerySeries, step: float) -> tuple[TimeArray, ValueArray]:
     """Like `to_exact_grid`, but with the float32 precision of charts."""
     times, values = to_exact_grid(query_series, step)
     return times, values.astype(np.float32)
 
 
-def _has_gaps(series: tuple[Times, Values], since: float, until: float, step: float) -> bool:
+def _has_gaps(series: tuple[TimeArray, ValueArray], since: float, until: float, step: float) -> bool:
     times, values = series
     slack = max(2 * step, MIN_RATE_INTERVAL)
     return bool(times[0] > since + slack or times[-1] < until - slack or np.isnan(values).any())
 
 
-def _fill_gaps(primary: tuple[Times, Values], other: tuple[Times, Values], step: float) -> tuple[Times, Values]:
+def _fill_gaps(
+    primary: tuple[TimeArray, ValueArray], other: tuple[TimeArray, ValueArray], step: float
+) -> tuple[TimeArray, ValueArray]:
     """Fill the gaps in `primary` with values from `other`. Both are results of the same query."""
     start = min(times[0] for times, _values in (primary, other))
     end = max(times[-1] for times, _values in (primary, other))
-    merged: Values = np.full(int(np.rint((end - start) / step)) + 1, np.nan, np.float32)
+    merged: ValueArray = np.full(int(np.rint((end - start) / step)) + 1, np.nan, np.float32)
     for times, values in (other, primary):
         known = ~np.isnan(values)
         merged[np.rint((times[known] - start) / step).astype(int)] = values[known]
     return start + step * np.arange(len(merged)), merged
 
 
-def concatenate_series(before: tuple[Times, Values], after: tuple[Times, Values]) -> tuple[Times, Values]:
+def concatenate_series(
+    before: tuple[TimeArray, ValueArray], after: tuple[TimeArray, ValueArray]
+) -> tuple[TimeArray, ValueArray]:
     """Concatenate two series, cutting off the first where the second begins."""
     earlier_times, earlier_values = before
     later_times, later_values = after

@@ -104,12 +104,12 @@ def describe_series(subject: str, labels: Labels) -> str:
     return f"{subject} {{{pairs}}}".strip() if labels else subject
 
 
-def key_suffix(labels: Labels) -> str:
+def problem_key_suffix(labels: Labels) -> str:
     """Encode labels as the last part of a problem's key. The braces keep "sda" from being a prefix of "sdaa"."""
     return f"/{{{urlencode(labels, quote_via=quote)}}}" if labels else ""
 
 
-def labels_of_key(key: str) -> Labels:
-    """Decode what `key_suffix` appended."""
+def labels_of_problem_key(key: str) -> Labels:
+    """Decode what `problem_key_suffix` appended."""
     match = re.search(r"/\{([^/]*)\}$", key)
     return tuple(parse_qsl(match[1])) if match else ()

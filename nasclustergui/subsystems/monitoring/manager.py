@@ -21,22 +21,22 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import Reader
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.recipe import PlanInputReader
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.recording.states import record_and_replay
-from nasclustergui.remote.http import DEFAULT_TIMEOUT, HttpNode
+from nasclustergui.remote.http import DEFAULT_TIMEOUT, NodeHttpClient
 from nasclustergui.remote.node import run_query
 from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.monitoring import parse as api
 from nasclustergui.subsystems.monitoring.alerts import secret_files, webhooks
-from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_file
-from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
-from nasclustergui.subsystems.monitoring.alerts.notifications import NotificationWatch
+from nasclustergui.subsystems.monitoring.alerts.config_files import rule_digests_in_file
+from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
+from nasclustergui.subsystems.monitoring.alerts.notifications import DeliveryTracker
 from nasclustergui.subsystems.monitoring.alerts.rules import (
     RulePreview,
     builtin_rules,
@@ -98,7 +98,7 @@ class MonitoringSnapshot(NamedTuple):
     @property
     def next_read_at(self) -> float:
         """The monotonic time at which the node is to be read again."""
-        is_active = any(component.managed or component.running for component in self.node_state.components)
+        is_active = any(component.is_managed_by_app or component.running for component in self.node_state.components)
         return self.read_at + (POLL_INTERVAL if is_active else IDLE_POLL_INTERVAL)
 
 
@@ -111,7 +111,7 @@ class MonitoringManager(Manager[MonitoringState]):
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._snapshots: dict[str, MonitoringSnapshot] = {}
-        self._notifications: dict[str, NotificationWatch] = {}
+        self._notifications: dict[str, DeliveryTracker] = {}
         self._state = MonitoringState()
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
@@ -124,11 +124,11 @@ class MonitoringManager(Manager[MonitoringState]):
         self._external = ExternalPrometheus(profile, self._cluster.nodes) if profile.prometheus.url else None
         self._external_name = self._external.server.name if self._external else ""
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return the function that re-reads the state when a plan is rebuilt."""
 
         def read_again(job: Job) -> MonitoringState:
-            self.expire()
+            self.invalidate_cache()
             return self.read(job)
 
         return {MonitoringState: lambda _old, replanner: replanner.read_once(MonitoringState, read_again)}
@@ -139,14 +139,14 @@ class MonitoringManager(Manager[MonitoringState]):
 
         return MetricHistory(self._cluster, self.prometheus_nodes, self._query_chart)
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         if self._external:
-            self._external.expire()
+            self._external.mark_due()
         self._snapshots = {
             node: snapshot._replace(read_at=-IDLE_POLL_INTERVAL) for node, snapshot in self._snapshots.items()
         }
 
-    allow_retry = expire
+    allow_retry = invalidate_cache
 
     # ---- Reading the state
 
@@ -156,7 +156,7 @@ class MonitoringManager(Manager[MonitoringState]):
         names = [node.name for node in self._cluster.profile.nodes]
         known = {name: self._snapshots.get(name, MonitoringSnapshot(MonitoringNode(name))) for name in names}
         due = [name for name, snapshot in known.items() if time.monotonic() >= snapshot.next_read_at]
-        results = gather({name: partial(self._read_node, name) for name in due}, job)
+        results = gather_outcomes({name: partial(self._read_node, name) for name in due}, job)
         for name, result in results.items():
             before = known[name]
             stale = before._replace(
@@ -209,7 +209,7 @@ class MonitoringManager(Manager[MonitoringState]):
             rule_errors=self._track_rule_errors(snapshots) if due else self._state.rule_errors,
         )
         if not due and names and _shared_settings(state) != _shared_settings(self._state):
-            self.expire()  # Another administrator changed the settings, so the central node's data is outdated too
+            self.invalidate_cache()  # Another administrator changed the settings, and with them the central node
             self._state = state
             return self.read(job)
         self._state = state
@@ -225,16 +225,16 @@ class MonitoringManager(Manager[MonitoringState]):
     def _rule_server(self, central: MonitoringNode) -> str:
         """Return the server to query for PromQL rules, or "" if there is none or it evaluates them itself."""
         server = central.component(PROMETHEUS_SERVER)
-        if server.running and server.managed:
+        if server.running and server.is_managed_by_app:
             return ""
         return self._external_name or (central.node if server.running else "")
 
     def _is_external(self, node_state: MonitoringNode) -> bool:
         """Return whether the node's Prometheus is the profile's server, which needs that server's settings."""
-        if self._external is None or node_state.component(PROMETHEUS_SERVER).managed:
+        if self._external is None or node_state.component(PROMETHEUS_SERVER).is_managed_by_app:
             return False
         server = self._external.server
-        return server.own_node == node_state.node and server.port == PORTS[PROMETHEUS_SERVER]
+        return server.hosting_node == node_state.node and server.port == PORTS[PROMETHEUS_SERVER]
 
     def _evaluate_rules(
         self, rules: Iterable[AlertRule], server: str, requery: bool, job: Job, *, is_server_down: bool = False
@@ -254,8 +254,8 @@ class MonitoringManager(Manager[MonitoringState]):
                 rule.name: self._unknown_values(rule) if is_server_down else self._query_rule(server, rule, job)
                 for rule in query_rules
             }
-        nodes = self._cluster.machines.read().nodes
-        samples = {node.name: node.sample for node in nodes if node.online and node.sample is not None}
+        nodes = self._cluster.nodes_manager.current_state().nodes
+        samples = {node.name: node.last_sample for node in nodes if node.online and node.last_sample is not None}
         before = self._local_alerts if now - self._state.read_at < MAX_READING_GAP else ()
         self._local_alerts = (
             *evaluate_rules(rules, current_values(rules, samples), before, now),
@@ -272,7 +272,7 @@ class MonitoringManager(Manager[MonitoringState]):
         try:
             curves = self._get(node, "/api/v1/query", job, api.parse_series, query={"query": rule.query})
         except NasError as error:
-            self._query_errors[rule.name] = error.with_hint
+            self._query_errors[rule.name] = error.message_with_hint
             return self._unknown_values(rule)
         return {series: float(curve.values[-1]) for series, curve in self._by_series(curves, node).items()}
 
@@ -281,7 +281,7 @@ class MonitoringManager(Manager[MonitoringState]):
         labels = [curve.labels for curve in curves]
         if self._external and server == self._external_name:
             labels = [self._external.with_node_label(item) for item in labels]
-        identities = identify_series(labels, self._cluster.profile.hosts, server)
+        identities = identify_series(labels, self._cluster.profile.node_names_by_host, server)
         nodes = {node.name for node in self._cluster.profile.nodes}
         return {
             series if series.subject in nodes else SeriesIdentity(curve.name): curve
@@ -311,7 +311,7 @@ class MonitoringManager(Manager[MonitoringState]):
         try:
             if snapshot.node_state.component(PROMETHEUS_SERVER).running and not self._is_external(snapshot.node_state):
                 snapshot = self._with_prometheus(snapshot, job)
-            elif snapshot.node_state.component(ALERTMANAGER).managed:
+            elif snapshot.node_state.component(ALERTMANAGER).is_managed_by_app:
                 files = run_query(self._cluster.nodes[node], alerting_files_query(), job)
                 snapshot = snapshot._replace(node_state=replace(snapshot.node_state, webhook_files=files.webhook_files))
             if snapshot.node_state.component(ALERTMANAGER).running:
@@ -322,17 +322,18 @@ class MonitoringManager(Manager[MonitoringState]):
         except NasError as error:
             return snapshot._replace(
                 node_state=replace(
-                    snapshot.node_state, error=error.with_hint if isinstance(error, CommandFailed) else str(error)
+                    snapshot.node_state,
+                    error=error.message_with_hint if isinstance(error, CommandFailed) else str(error),
                 )
             )
         return snapshot
 
     def _with_receiver_status(self, node_state: MonitoringNode, job: Job) -> MonitoringNode:
         """Add which receivers the node's Alertmanager has loaded, and whether it is connected to its peer."""
-        if node_state.component(ALERTMANAGER).managed:
+        if node_state.component(ALERTMANAGER).is_managed_by_app:
             is_foreign = self._get(node_state.node, "/api/v2/receivers", job, _lacks_default_receiver, ALERTMANAGER)
             node_state = replace(node_state, has_foreign_receivers=is_foreign)
-        if not node_state.component(PROMETHEUS_SERVER).alerting_pair:
+        if not node_state.component(PROMETHEUS_SERVER).central_and_standby:
             return node_state
         node = self._cluster.nodes[node_state.node]
         revision = read_receivers_revision(node, job)
@@ -342,13 +343,13 @@ class MonitoringManager(Manager[MonitoringState]):
         """Add the delivery status of the alerts that are firing on the node."""
 
         def fetch(port: int, path: str) -> bytes:
-            return HttpNode(self._cluster.nodes[node_state.node], port).request(path, job)
+            return NodeHttpClient(self._cluster.nodes[node_state.node], port).request(path, job)
 
-        watch = self._notifications.setdefault(node_state.node, NotificationWatch(node_state.node))
+        watch = self._notifications.setdefault(node_state.node, DeliveryTracker(node_state.node))
         alertmanager = node_state.component(ALERTMANAGER)
         if alertmanager.running:
             node_state = replace(node_state, failing_integrations=watch.failing_integrations(fetch))
-        if node_state.component(PROMETHEUS_SERVER).managed and not alertmanager.managed:
+        if node_state.component(PROMETHEUS_SERVER).is_managed_by_app and not alertmanager.is_managed_by_app:
             return node_state  # Only the central node has an Alertmanager
         return replace(node_state, unreached_alertmanagers=watch.unreached_alertmanagers(fetch, job))
 
@@ -356,16 +357,16 @@ class MonitoringManager(Manager[MonitoringState]):
         """Add the data of the node's Prometheus and, if it is responsible for the rules, the rules it has."""
         node_state = snapshot.node_state
         node = node_state.node
-        hosts = self._cluster.profile.hosts
+        hosts = self._cluster.profile.node_names_by_host
         targets = self._get(node, "/api/v1/targets", job, lambda data: api.parse_targets(data, hosts, node))
         alerts = self._get(node, "/api/v1/alerts", job, lambda data: api.parse_alerts(data, hosts, node))
         alertmanager = node_state.component(ALERTMANAGER)
         federates = (
-            alertmanager.managed
+            alertmanager.is_managed_by_app
             or alertmanager.running
             or any(api.FEDERATION_PATH in target.address for target in targets)
         )
-        if not (node_state.component(PROMETHEUS_SERVER).managed and federates):
+        if not (node_state.component(PROMETHEUS_SERVER).is_managed_by_app and federates):
             try:
                 retention, (_loaded_at, succeeded) = self._get(node, _RUNTIME_INFO, job, _retention_and_reload)
             except CommandFailed as error:
@@ -378,7 +379,7 @@ class MonitoringManager(Manager[MonitoringState]):
         retention, (loaded_at, succeeded) = self._get(node, _RUNTIME_INFO, job, _retention_and_reload)
         node_state = replace(
             node_state,
-            rule_digests=tuple(digests_of_file(files.rules_text).items()),
+            rule_digests=tuple(rule_digests_in_file(files.rules_text).items()),
             reload_failed=not succeeded,
             reload_pending=loaded_at < files.rules_modified_at,
             webhook_files=files.webhook_files,
@@ -402,9 +403,9 @@ class MonitoringManager(Manager[MonitoringState]):
 
         return GrafanaDriver(self._cluster)
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check == "login":
-            self._grafana.check(step)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition == "login":
+            self._grafana.reset_login_prompt(step)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Check a postcondition; see `Manager.verify`."""
@@ -417,8 +418,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def _read_shared_settings(self, server_silences: Iterable[Silence], job: Job) -> MonitoringState:
         """Read the shared settings and merge in the silences that were read from the Alertmanagers."""
-        store = cluster_store(self._cluster.profile)
-        state = replace(self._state, is_shared=store is not None, store=store or self._state.store)
+        store = cluster_store_kind(self._cluster.profile)
+        state = replace(self._state, uses_shared_store=store is not None, store=store or self._state.store)
         try:
             texts = shared_settings.read(self._cluster, KEY_PREFIX, job)
             unshared = shared_settings.read_local(self._cluster.profile.name, KEY_PREFIX) if store else {}
@@ -438,9 +439,9 @@ class MonitoringManager(Manager[MonitoringState]):
             rules=tuple((builtin_rules() | rules).values()),
             silences=tuple(silences.values()),
             acknowledgements=tuple(acknowledgements.values()),
-            receivers=webhooks.conceal_urls(receivers.get("alertmanager", NO_RECEIVERS)),
+            receivers=webhooks.with_secret_references(receivers.get("alertmanager", NO_RECEIVERS)),
             store_error="",
-            has_unshared_settings=bool(unshared),
+            has_local_only_settings=bool(unshared),
             invalid_keys=tuple(
                 KEY_PREFIX + name for name in (*invalid_rules, *invalid_silences, *invalid_acks, *invalid_receivers)
             ),
@@ -458,7 +459,9 @@ class MonitoringManager(Manager[MonitoringState]):
     ) -> T:
         if self._external and node == self._external_name:
             return self._external.get(path, job, parse, query, timeout)
-        response = HttpNode(self._cluster.nodes[node], PORTS[component]).request(path, job, query, seconds=timeout)
+        response = NodeHttpClient(self._cluster.nodes[node], PORTS[component]).request(
+            path, job, query, timeout_seconds=timeout
+        )
         return api.parse_response(node, response, parse)
 
     # ---- Queries
@@ -482,7 +485,7 @@ class MonitoringManager(Manager[MonitoringState]):
     def _query_server(self, job: Job) -> str:
         if not (servers := self.prometheus_nodes(job)):
             message = _("No Prometheus server is responding on any node.")
-            raise ServiceDown(message, hint=_("Set one up on the Metrics page."))
+            raise ServiceDown(message, hint=_("Set up Prometheus on the Metrics page."))
         return servers[0]
 
     def query_instant(self, query: str, job: Job) -> tuple[QuerySeries, ...]:
@@ -516,7 +519,7 @@ class MonitoringManager(Manager[MonitoringState]):
         if self._cluster.playback is not None:
             return query_results.replay_result(self._cluster.playback, query)
         now = wall_time()
-        series = self.query_range(query, now - seconds, now, query_results.POINTS, job)
+        series = self.query_range(query, now - seconds, now, query_results.POINTS_PER_SERIES, job)
         result = query_results.PromqlResult(now, seconds, len(series), series[: query_results.MAX_SERIES])
         if self._cluster.recorder is not None:
             query_results.record_result(self._cluster.recorder, query, result)
@@ -564,7 +567,7 @@ def _with_silences(snapshot: MonitoringSnapshot, response: Any) -> MonitoringSna
     node_state = replace(
         snapshot.node_state,
         silence_ids=tuple(sorted(set(api.managed_silence_ids(response)))),
-        unlisted_silences=api.parse_unlisted_silences(response),
+        unsupported_silence_comments=api.unsupported_silence_comments(response),
     )
     return snapshot._replace(node_state=node_state, silences=api.parse_silences(response))
 
@@ -582,7 +585,7 @@ def _find_central_node(snapshots: Sequence[MonitoringSnapshot]) -> str:
 
     The standby node takes this place only while the central Prometheus does not answer.
     """
-    if pair := alerting_pair(MonitoringState(tuple(snapshot.node_state for snapshot in snapshots))):
+    if pair := central_and_standby(MonitoringState(tuple(snapshot.node_state for snapshot in snapshots))):
         answering = {item.node_state.node for item in snapshots if item.targets and not item.node_state.unreachable}
         return next((node for node in pair if node in answering), pair[0])
     federated_counts = {

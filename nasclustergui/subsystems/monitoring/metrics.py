@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 
 PERCENT = "%"
 BYTES_PER_SECOND = "B/s"
@@ -34,7 +34,7 @@ class NodeMetric(NamedTuple):
     id: str
     title: str
     unit: str
-    value_of: Callable[[Sample], float]
+    value_of: Callable[[NodeMetricsSample], float]
     query: str
 
     def query_with_interval(self, rate_interval: str) -> str:

@@ -30,49 +30,58 @@ SILENCES_FILE = "/var/lib/prometheus/nascluster-prometheus-alertmanager/silences
 Labels = tuple[tuple[str, str], ...]  # Sorted (name, value) pairs
 
 
-@stored_as(setup_marker="mark", config_modified="changed", managed="ours")
+@stored_as(
+    central_and_standby="alerting_pair", is_managed_by_app="ours", setup_marker="mark", config_modified="changed"
+)
 class MonitoringComponent(NamedTuple):
     """The node exporter, Prometheus or Alertmanager on one node.
 
     Attributes:
         name: NODE_EXPORTER, PROMETHEUS_SERVER or ALERTMANAGER.
         version: Empty if it is not installed.
-        managed: Whether the application configured it. Other installations are read but never changed.
+        is_managed_by_app: Whether the application configured it. Other installations are read but never changed.
         setup_marker: Its state before the setup ("absent", "off" or "on"), followed by a digest of its managed
             settings.
         config_modified: Whether someone else edited the configuration that came with the Debian package.
-        alerting_pair: The central node and the standby node, if this Prometheus is configured as one of them.
+        central_and_standby: The central node and the standby node, if this Prometheus is configured as one of them.
     """
 
     name: str
     version: str = ""
     running: bool = False
-    managed: bool = False
+    is_managed_by_app: bool = False
     setup_marker: str = ""
     config_modified: bool = False
-    alerting_pair: tuple[str, ...] = ()
+    central_and_standby: tuple[str, ...] = ()
 
 
+@stored_as(supports_ip_filter="can_filter", allowed_node_addresses="allowed_nodes")
 class ScrapingFacts(NamedTuple):
     """A node's service exporter, and the access to its Prometheus.
 
     Attributes:
         addresses: The node's permanent IP addresses.
         exporter_checksum: Of the files with which the service exporter was started; empty if it is not running.
-        allowed_nodes: The addresses of nodes that may connect; empty if access is not restricted.
+        allowed_node_addresses: The addresses of nodes that may connect; empty if access is not restricted.
         allowed_sources: Other addresses and networks that the administrator has allowed.
-        can_filter: False if systemd was found to ignore the restriction.
+        supports_ip_filter: False if systemd was found to ignore the restriction.
     """
 
     addresses: tuple[str, ...] = ()
     has_python: bool = True
     exporter_checksum: str = ""
-    allowed_nodes: tuple[str, ...] = ()
+    allowed_node_addresses: tuple[str, ...] = ()
     allowed_sources: tuple[str, ...] = ()
-    can_filter: bool = True
+    supports_ip_filter: bool = True
 
 
-@stored_as(components="programs", is_central="top", unreachable="away")
+@stored_as(
+    unsupported_silence_comments="unlisted_silences",
+    scraping_facts="scraping",
+    components="programs",
+    is_central="top",
+    unreachable="away",
+)
 @dataclass(frozen=True)
 class MonitoringNode:
     """The monitoring components on one node.
@@ -92,7 +101,7 @@ class MonitoringNode:
         receivers_revision: Digest of the receivers that its Alertmanager has loaded; read only if it has a peer.
         is_peer_missing: Whether its Alertmanager should be connected to another one, but is not.
         has_foreign_receivers: Whether its managed Alertmanager runs a configuration that somebody else wrote.
-        unlisted_silences: Comments of the active silences whose matchers `Silence` cannot express.
+        unsupported_silence_comments: Comments of the active silences whose matchers `Silence` cannot express.
     """
 
     node: str
@@ -103,7 +112,7 @@ class MonitoringNode:
     host: str = ""
     rule_digests: tuple[tuple[str, str], ...] | None = None
     reload_pending: bool = False
-    scraping: ScrapingFacts | None = field(default=None, kw_only=True)
+    scraping_facts: ScrapingFacts | None = field(default=None, kw_only=True)
     silence_ids: tuple[str, ...] | None = None
     webhook_files: tuple[str, ...] | None = None
     reload_failed: bool = False
@@ -112,7 +121,7 @@ class MonitoringNode:
     receivers_revision: str | None = None
     is_peer_missing: bool = False
     has_foreign_receivers: bool = False
-    unlisted_silences: tuple[str, ...] = ()
+    unsupported_silence_comments: tuple[str, ...] = ()
 
     def component(self, name: str) -> MonitoringComponent:
         for component in self.components:
@@ -192,43 +201,50 @@ class Alert(NamedTuple):
     informational: bool = False
 
 
-@stored_as(key_prefixes="about", starts_at="begins", ends_at="until", created_by="by", external="server")
+@stored_as(
+    problem_title="title",
+    only_in_alertmanager="server",
+    problem_key_prefixes="about",
+    starts_at="begins",
+    ends_at="until",
+    created_by="by",
+)
 class Silence(NamedTuple):
     """Suppresses notifications for matching alerts from `starts_at` to `ends_at` (Unix times).
 
     Attributes:
-        key_prefixes: Prefixes of problem keys ("monitoring/cpu/", "gluster/data/"); empty for every problem of `nodes`.
+        problem_key_prefixes: Such as "monitoring/cpu/" or "gluster/data/"; empty for every problem of `nodes`.
         nodes: Restricts it to problems of these nodes; empty for all nodes.
         reason: Shown with `created_by` next to every silenced alert.
-        external: Whether it exists only in Alertmanager.
-        title: Title of the problem it was created for, if any.
+        only_in_alertmanager: Whether it exists only in Alertmanager.
+        problem_title: Title of the problem it was created for, if any.
         severity: Severity of that problem at the time. The silence does not apply while the problem is more severe.
     """
 
     id: str
-    key_prefixes: tuple[str, ...] = ()
+    problem_key_prefixes: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
     starts_at: float = 0.0
     ends_at: float = 0.0
     reason: str = ""
     created_by: str = ""
-    external: bool = False
-    title: str = ""
+    only_in_alertmanager: bool = False
+    problem_title: str = ""
     severity: Severity | None = None
 
 
-@stored_as(acknowledged_by="by", acknowledged_at="at")
+@stored_as(problem_title="title", problem_key="key", acknowledged_by="by", acknowledged_at="at")
 class Acknowledgement(NamedTuple):
     """Records that someone is handling a problem.
 
-    `key`, `title` and `severity` are those of the problem. It does not apply while the problem is more severe.
+    It does not apply while the problem is more severe than `severity`.
     """
 
-    key: str
+    problem_key: str
     acknowledged_by: str
     acknowledged_at: float
     note: str = ""
-    title: str = ""
+    problem_title: str = ""
     severity: Severity | None = None
 
 
@@ -316,9 +332,10 @@ NO_RECEIVERS = Receivers()
 
 
 @stored_as(
+    has_local_only_settings="has_unshared_settings",
+    uses_shared_store="shared",
     retention_days="days",
     used_bytes="used",
-    is_shared="shared",
     nodes="stations",
     acknowledgements="seen",
     retention_size="room",
@@ -338,12 +355,12 @@ class MonitoringState:
         retention_days: Retention time of Prometheus.
         retention_size: Retention size of Prometheus, in bytes.
         used_bytes: Bytes used for metrics on the node that stores the most.
-        is_shared: Whether rules, silences and acknowledgements are in the `store`, visible to other administrators.
+        uses_shared_store: Whether rules, silences and acknowledgements are in the cluster-wide `store`.
         store_error: Why those settings could not be read and are stale.
         invalid_keys: Keys of stored settings that cannot be parsed.
         external_server: The name of the existing server in the profile, if any.
         external_error: Why that server could not be read.
-        has_unshared_settings: Whether this workstation still has settings from before the cluster had a store.
+        has_local_only_settings: Whether this workstation still has settings from before the cluster had a store.
         rule_errors: Name and error of each rule whose query failed in the last two readings.
     """
 
@@ -357,14 +374,14 @@ class MonitoringState:
     retention_days: float = 0.0
     retention_size: int = 0
     used_bytes: int = 0
-    is_shared: bool = True
+    uses_shared_store: bool = True
     store_error: str = ""
     invalid_keys: tuple[str, ...] = ()
     read_at: float = field(default=0.0, compare=False)
     external_server: str = ""
     external_error: str = ""
     store: StoreKind = StoreKind.ETCD
-    has_unshared_settings: bool = False
+    has_local_only_settings: bool = False
     rule_errors: tuple[tuple[str, str], ...] = ()
 
     @property

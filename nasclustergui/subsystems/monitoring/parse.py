@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     import numpy as np
     import numpy.typing as npt
 
-    from nasclustergui.core.series import Times
+    from nasclustergui.core.series import TimeArray
 
 T = TypeVar("T")
 FEDERATION_PATH = "/federate"
@@ -34,7 +34,7 @@ class QuerySeries(NamedTuple):
     """One time series of a query result. Times are ascending; an instant query yields a single sample."""
 
     labels: Mapping[str, str]
-    times: Times
+    times: TimeArray
     values: npt.NDArray[np.floating[Any]]
 
     @property
@@ -118,7 +118,7 @@ def _managed_rules(response: Any) -> list[Any]:
     return [rule for group in response["groups"] if group["file"] == RULES_FILE for rule in group["rules"]]
 
 
-def silence_mark(silence_id: str) -> str:
+def silence_comment_marker(silence_id: str) -> str:
     """Return the suffix that identifies one of the application's silences in an Alertmanager comment."""
     return f"[{SILENCE_MARK_PREFIX}{silence_id}]"
 
@@ -136,7 +136,7 @@ def parse_receivers_revision(response: Any) -> str:
     return next((name.removeprefix(REVISION_PREFIX) for name in names if name.startswith(REVISION_PREFIX)), "")
 
 
-def parse_unlisted_silences(data: Any) -> tuple[str, ...]:
+def unsupported_silence_comments(data: Any) -> tuple[str, ...]:
     """Return the comments of the active silences that others created and `parse_silences` skips."""
     listed = {silence.id for silence in parse_silences(data)}
     return tuple(
@@ -172,13 +172,13 @@ def parse_silences(data: Any) -> tuple[Silence, ...]:
             nodes = (matchers[NODE_LABEL],) if NODE_LABEL in matchers else ()
             yield Silence(
                 id=silence["id"],
-                key_prefixes=rules,
+                problem_key_prefixes=rules,
                 nodes=nodes,
                 starts_at=parse_timestamp(silence["startsAt"]),
                 ends_at=parse_timestamp(silence["endsAt"]),
                 reason=silence["comment"],
                 created_by=silence["createdBy"],
-                external=True,
+                only_in_alertmanager=True,
             )
 
     return tuple(parse_entries())

@@ -19,33 +19,29 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.core.units import parse_size, size
+from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.machines.packages import packages_are_installed
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.monitoring import commands, postconditions
 from nasclustergui.subsystems.monitoring.alerts import standby, webhooks
-from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import receivers_file
+from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
     find_alerting_nodes,
     find_secret_source,
-    leftover_silences,
-    lost_webhooks,
+    leftover_silence_ids,
     missing_silences,
     needs_receiver_sync,
-    unloaded_rules,
+    out_of_sync_rules,
+    receivers_with_lost_secrets,
     unreachable_central_nodes,
 )
-from nasclustergui.subsystems.monitoring.alerts.plans import (
-    add_silence_steps,
-    expire_silence_steps,
-    load_rules_steps,
-    store_receivers_step,
-    webhook_warnings,
-)
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import store_receivers_step, webhook_warnings
 from nasclustergui.subsystems.monitoring.alerts.receivers import (
     delete_urls_steps,
     sync_receivers_steps,
 )
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import load_rules_steps
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import add_silence_steps, expire_silence_steps
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,
@@ -57,11 +53,15 @@ from nasclustergui.subsystems.monitoring.model import (
 from nasclustergui.subsystems.monitoring.parse import FEDERATION_PATH
 from nasclustergui.subsystems.monitoring.postconditions import MonitoringVerifier
 from nasclustergui.subsystems.monitoring.read import PACKAGES
-from nasclustergui.subsystems.monitoring.scraping.access import access_consequence, access_steps, current_sources
+from nasclustergui.subsystems.monitoring.scraping.access import (
+    allowlist_consequence,
+    allowlist_steps,
+    current_allowed_sources,
+)
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
 
 ICON = "activity"
-TOUCHES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
+AFFECTED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 METRIC_BYTES_PER_DAY = 9_000_000  # Per node: 1,000 series, scraped every 15 s, at 1.5 bytes per sample
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -90,7 +90,7 @@ def plan_setup(
     _require_usable_central_node(state, central_node)
     alerting_nodes = standby.choose_alerting_nodes(state, central_node, standby_node)
     _require_managed_pair(state, alerting_nodes)
-    sources = current_sources(state) if allowed_sources is None else allowed_sources
+    sources = current_allowed_sources(state) if allowed_sources is None else allowed_sources
     usable = [
         node_state
         for node_state in state.nodes
@@ -109,7 +109,7 @@ def plan_setup(
             allows_other_hosts=bool(sources),
         )
     ]
-    steps += access_steps(state, members, sources)
+    steps += allowlist_steps(state, members, sources)
     for node_state in usable:
         if node_state.node in alerting_nodes:
             steps += _catch_up_steps(state, node_state, steps, is_central=node_state.node == central_node)
@@ -118,7 +118,7 @@ def plan_setup(
     # Only now, because the steps above may copy secrets from these nodes.
     steps += [step for node_state in usable for step in _demotion_steps(node_state, alerting_nodes)]
     steps += _federation_steps(state, alerting_nodes, members)
-    steps = standby.verify_connection(state, alerting_nodes, steps)
+    steps = standby.with_peer_postcondition(state, alerting_nodes, steps)
     if not steps:
         raise AlreadyInEffect(_("Prometheus is already set up on all reachable nodes."))
     return Plan(
@@ -129,12 +129,12 @@ def plan_setup(
             *_setup_consequences(
                 state, alerting_nodes, days=days, retention_size=retention_size, node_count=len(members)
             ),
-            access_consequence(sources),
+            allowlist_consequence(sources),
         ),
-        undo=_("Remove Prometheus."),
-        touches=TOUCHES,
-        seconds=3.0 * len(steps),
-        cancel_effect=_("Completed nodes stay set up. Run the setup again for the others."),
+        undo_text=_("Remove Prometheus."),
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=3.0 * len(steps),
+        cancel_effect_text=_("Completed nodes stay set up. Run the setup again for the others."),
         icon=ICON,
     )
 
@@ -153,7 +153,7 @@ def plan_sync_targets(state: MonitoringState, cluster: str) -> Plan:
     if not (steps := tuple(_federation_steps(state, _alerting_node_names(state), _managed_nodes(state)))):
         raise AlreadyInEffect(_("The scrape targets are already up to date."))
     title = _("Sync the scrape targets with the cluster's nodes")
-    return Plan(title, cluster, steps, touches=TOUCHES, seconds=1.0, icon=ICON)
+    return Plan(title, cluster, steps, affected_resources=AFFECTED_RESOURCES, estimated_seconds=1.0, icon=ICON)
 
 
 @replannable
@@ -171,16 +171,24 @@ def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
         for node_state in state.nodes
         if node_state.unreachable and node_state.node in _managed_nodes(state)
     ]:
-        text = _("Remove it there once they are reachable again.")
+        text = _("Remove Prometheus from these nodes once they are reachable again.")
         consequences.append(
             Consequence(WARN, _("Prometheus remains on {nodes}").format(nodes=", ".join(unreachable)), text)
         )
-    if webhooks.references(state.receivers.entries) or state.receivers.smtp_user:
-        text = _("Enter them again after the next setup.")
+    if webhooks.secret_references(state.receivers.entries) or state.receivers.smtp_user:
+        text = _("Enter the password and the URLs again after the next setup.")
         consequences.append(Consequence(WARN, _("The SMTP password and the secret webhook URLs are deleted"), text))
     title = _("Remove Prometheus")
     seconds = 3.0 * len(steps)
-    return Plan(title, cluster, steps, tuple(consequences), touches=TOUCHES, seconds=seconds, icon=ICON)
+    return Plan(
+        title,
+        cluster,
+        steps,
+        tuple(consequences),
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=seconds,
+        icon=ICON,
+    )
 
 
 def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) -> LifecycleSteps:
@@ -189,7 +197,7 @@ def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) ->
     node_state = next((other for other in state.nodes if other.node == node), None)
     if not alerting_nodes or node_state is None:
         return LifecycleSteps()
-    sources = current_sources(state)
+    sources = current_allowed_sources(state)
     days = state.retention_days_or_default
     setup_steps = partial(
         _setup_steps, state, days=days, retention_size=state.retention_size, allows_other_hosts=bool(sources)
@@ -200,13 +208,13 @@ def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) ->
         and not _is_unmanaged(node_state.component(PROMETHEUS_SERVER))
     ):
         steps = setup_steps(node_state, alerting_nodes)
-        access = access_steps(state, _managed_nodes(state) | {node}, sources)
+        access = allowlist_steps(state, _managed_nodes(state) | {node}, sources)
         federation = _federation_steps(state, alerting_nodes, _managed_nodes(state) | {node})
         return LifecycleSteps((*steps, *access, *_demotion_steps(node_state, alerting_nodes), *federation))
     if event == LifecycleEvent.LEAVE:
         # The central node keeps the metrics
         steps = iter(()) if node_state.unreachable else _removal_steps(node_state, Risk.CAUTION)
-        steps = chain(steps, access_steps(state, _managed_nodes(state), sources, leaving=node))
+        steps = chain(steps, allowlist_steps(state, _managed_nodes(state), sources, leaving_node=node))
         members = _managed_nodes(state) - {node}
         if node not in alerting_nodes:
             return LifecycleSteps((*_federation_steps(state, alerting_nodes, members), *steps))
@@ -235,7 +243,9 @@ def _require_usable_central_node(state: MonitoringState, central_node: str) -> N
         raise InvalidInput(text, hint=central.error if central else "", field="central_node")
     if _is_unmanaged(central.component(PROMETHEUS_SERVER)):
         text = _("Prometheus on {node} is not managed by the application.").format(node=central_node)
-        raise InvalidInput(text, hint=_("It is left unchanged. Select another node."), field="central_node")
+        raise InvalidInput(
+            text, hint=_("The existing Prometheus is left unchanged. Select another node."), field="central_node"
+        )
 
 
 def _require_managed_pair(state: MonitoringState, alerting_nodes: Sequence[str]) -> None:
@@ -252,11 +262,13 @@ def _is_unmanaged(component: MonitoringComponent) -> bool:
     A Prometheus with Debian's default configuration does not count: it is taken over, together with its data.
     """
     is_debian_default = component.name == PROMETHEUS_SERVER and component.version
-    return not component.managed and (component.config_modified or (component.running and not is_debian_default))
+    return not component.is_managed_by_app and (
+        component.config_modified or (component.running and not is_debian_default)
+    )
 
 
 def _managed_nodes(state: MonitoringState) -> set[str]:
-    return {node_state.node for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).managed}
+    return {node_state.node for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).is_managed_by_app}
 
 
 def _alerting_node_names(state: MonitoringState) -> list[str]:
@@ -267,7 +279,7 @@ def default_central_node(state: MonitoringState) -> str:
     """Return the default central node. Raises InvalidInput if the default could silently replace the current one."""
     if unreachable := unreachable_central_nodes(state):
         text = _("None of the reachable nodes runs the central Prometheus server. Unreachable: {nodes}.")
-        hint = _("Try again when its node is back online, or specify a new central node.")
+        hint = _("Try again when the central node is back online, or specify a new one.")
         raise InvalidInput(text.format(nodes=", ".join(unreachable)), hint=hint, field="central_node")
     return (
         next(iter(_alerting_node_names(state)), "")
@@ -295,7 +307,7 @@ def _setup_steps(
         (other for other in state.nodes if is_alerting and other.node in alerting_nodes and other.node != node), None
     )
     # "on": Prometheus was already running before the first setup, so it keeps its data directory.
-    keep_data = commands.original_state(node_state.component(PROMETHEUS_SERVER)) == "on"
+    keep_data = commands.state_before_setup(node_state.component(PROMETHEUS_SERVER)) == "on"
     settings = {
         PROMETHEUS_SERVER: commands.prometheus_settings(
             node,
@@ -309,7 +321,7 @@ def _setup_steps(
         settings[PROMETHEUS_SERVER] = commands.with_peer(settings[PROMETHEUS_SERVER], alerting_nodes, peer)
     if is_alerting:
         public_hooks = tuple(hook for hook in state.receivers.webhooks if webhooks.mask_url(hook) == hook)
-        config = receivers_file(state.receivers._replace(webhooks=public_hooks, named=()))
+        config = render_alertmanager_config(state.receivers._replace(webhooks=public_hooks, named=()))
         settings[ALERTMANAGER] = commands.alertmanager_settings(config, peer_host=peer.host if peer else "")
     settings[NODE_EXPORTER] = commands.exporter_settings()
     components = [component for name in settings if not _is_unmanaged(component := node_state.component(name))]
@@ -328,7 +340,7 @@ def _setup_steps(
                 yield standby.restrict_ports_step(node, peer)
             deletes_metrics = (
                 component.name == PROMETHEUS_SERVER
-                and (component.managed or keep_data)
+                and (component.is_managed_by_app or keep_data)
                 and _reduces_retention(state, days, retention_size)
             )
             yield _configure_step(node, component, settings[component.name], deletes_metrics=deletes_metrics)
@@ -336,30 +348,30 @@ def _setup_steps(
             is_alerting
             and outdated
             and component.name == PROMETHEUS_SERVER
-            and not (state.store_error and component.managed)
+            and not (state.store_error and component.is_managed_by_app)
         ):
             yield from load_rules_steps(node, state.rules)
         if is_alerting and outdated and component.name == ALERTMANAGER and not state.store_error:
             yield from _fill_alertmanager_steps(state, node_state, is_central=node == alerting_nodes[0])
     yield from exporter_steps(node_state)
-    if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).alerting_pair:
+    if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).central_and_standby:
         yield standby.remove_restriction_step(node)
 
 
 def _fill_alertmanager_steps(state: MonitoringState, node_state: MonitoringNode, *, is_central: bool) -> Iterator[Step]:
     """Give a newly configured Alertmanager its receivers and silences. A standby gets the silences from its peer."""
-    was_managed = node_state.component(ALERTMANAGER).managed
-    has_secrets = webhooks.pending_webhooks(state.receivers) or find_secret_source(state, node_state)
+    was_managed = node_state.component(ALERTMANAGER).is_managed_by_app
+    has_secrets = webhooks.unstored_secret_refs(state.receivers) or find_secret_source(state, node_state)
     if was_managed or has_secrets or state.receivers.named:
         yield from sync_receivers_steps(state, node_state, state.receivers)
     for silence in state.silences:
-        if is_central and silence.ends_at > plan_time() and not silence.external:
+        if is_central and silence.ends_at > plan_time() and not silence.only_in_alertmanager:
             yield from add_silence_steps(silence, [node_state], silence if was_managed else None)
 
 
 def _demotion_steps(node_state: MonitoringNode, alerting_nodes: Collection[str]) -> Iterator[Step]:
     """Remove the rules and Alertmanager from a former central or standby node."""
-    if node_state.node not in alerting_nodes and node_state.component(ALERTMANAGER).managed:
+    if node_state.node not in alerting_nodes and node_state.component(ALERTMANAGER).is_managed_by_app:
         yield from load_rules_steps(node_state.node, ())
         yield _remove_step(node_state.node, [ALERTMANAGER])
 
@@ -373,19 +385,19 @@ def _catch_up_steps(
     """
     verifiers = {item.verifier for step in earlier if step.node == node_state.node for item in step.postconditions}
     steps: list[Step] = []
-    if MonitoringVerifier.RULES not in verifiers and unloaded_rules(state, node_state):
+    if MonitoringVerifier.RULES not in verifiers and out_of_sync_rules(state, node_state):
         steps += load_rules_steps(node_state.node, state.rules)
     if is_central or node_state.is_peer_missing:
         if MonitoringVerifier.SILENCES not in verifiers:
             for silence in missing_silences(state, node_state, plan_time()):
                 steps += add_silence_steps(silence, [node_state])
-        for silence_id in leftover_silences(state, node_state):
+        for silence_id in leftover_silence_ids(state, node_state):
             steps += expire_silence_steps([node_state], silence_id)
     is_outdated = needs_receiver_sync(state, node_state)
     if MonitoringVerifier.RECEIVERS not in verifiers and (is_outdated or _can_move_urls(state, node_state)):
         steps += sync_receivers_steps(state, node_state, state.receivers)
-    if is_outdated and state.is_shared:
-        unused = set(node_state.webhook_files or ()) - webhooks.file_names(state.receivers)
+    if is_outdated and state.uses_shared_store:
+        unused = set(node_state.webhook_files or ()) - webhooks.secret_file_names(state.receivers)
         steps += delete_urls_steps(node_state.node, unused)
     return steps
 
@@ -393,7 +405,7 @@ def _catch_up_steps(
 def _can_move_urls(state: MonitoringState, node_state: MonitoringNode) -> bool:
     """Return whether the store holds webhook URLs in plain text that the node can take over."""
     is_possible = not state.store_error and not _is_unmanaged(node_state.component(ALERTMANAGER))
-    return is_possible and bool(webhooks.pending_webhooks(state.receivers))
+    return is_possible and bool(webhooks.unstored_secret_refs(state.receivers))
 
 
 def _reduces_retention(state: MonitoringState, days: int, retention_size: int) -> bool:
@@ -407,28 +419,33 @@ def _install_step(node: str, names: Sequence[str]) -> Step:
     title = _("Install {programs}").format(programs=", ".join(names))
     undo_text = _("Undo: remove the packages")
     step = Step(
-        title, node, commands.install(names), "nodes", undo_text=undo_text, undo=commands.remove_configuration(names)
+        title,
+        node,
+        commands.install_command(names),
+        driver="nodes",
+        undo_text=undo_text,
+        undo_command=commands.removal_command(names),
     )
     installed = packages_are_installed([PACKAGES[name] for name in names])
-    return step.verified_by(installed, undo=[postconditions.components_are_removed(names)])
+    return step.with_postconditions(installed, after_undo=[postconditions.components_are_removed(names)])
 
 
 def _configure_step(
     node: str, component: MonitoringComponent, settings: commands.ComponentSettings, *, deletes_metrics: bool
 ) -> Step:
     title = _("Configure and start {program}").format(program=component.name)
-    step = Step(title, node, commands.configure(component, settings), "nodes")
-    step = step.verified_by(*postconditions.component_is_running(component.name))
+    step = Step(title, node, commands.configure_command(component, settings), driver="nodes")
+    step = step.with_postconditions(*postconditions.component_is_running(component.name))
     if deletes_metrics:
         step = replace(step, risk=Risk.CAUTION, undo_text=_("No undo: older metrics are deleted"))
-    if component.managed:
+    if component.is_managed_by_app:
         return step
-    step = replace(step, undo=commands.remove_configuration([component.name]))
-    return step.verified_by(undo=[postconditions.components_are_removed([component.name])])
+    step = replace(step, undo_command=commands.removal_command([component.name]))
+    return step.with_postconditions(after_undo=[postconditions.components_are_removed([component.name])])
 
 
 def _removal_steps(node_state: MonitoringNode, risk: Risk = Risk.DESTRUCTIVE) -> Iterator[Step]:
-    if managed := [component.name for component in node_state.components if component.managed]:
+    if managed := [component.name for component in node_state.components if component.is_managed_by_app]:
         yield _remove_step(node_state.node, managed, risk)
 
 
@@ -437,12 +454,12 @@ def _remove_step(node: str, names: Collection[str], risk: Risk = Risk.CAUTION) -
     step = Step(
         title=title,
         node=node,
-        command=commands.remove_configuration(names),
+        command=commands.removal_command(names),
         driver="nodes",
         risk=risk,
         undo_text=_("No undo: run the setup again"),
     )
-    return step.verified_by(postconditions.components_are_removed(names))
+    return step.with_postconditions(postconditions.components_are_removed(names))
 
 
 def _federation_steps(
@@ -464,18 +481,20 @@ def _federation_steps(
         }
         if current_targets != {commands.prometheus_address(host) + FEDERATION_PATH for host in hosts.values()}:
             title = _("Set the federation targets: {nodes}").format(nodes=", ".join(hosts) or _("no nodes"))
-            command, undo = commands.write_federation_targets(hosts)
-            step = Step(title, node_state.node, command, "nodes", undo=undo, args=SHOW_STDIN)
+            command, undo = commands.federation_targets_commands(hosts)
+            step = Step(title, node_state.node, command, driver="nodes", undo_command=undo, driver_args=SHOW_STDIN)
             yield _verify_targets(step, hosts.values(), node_state)
 
 
 def _verify_targets(step: Step, hosts: Collection[str], node_state: MonitoringNode) -> Step:
     """Add the postcondition, unless Prometheus is stopped: that must not keep a node from joining or leaving."""
     server = node_state.component(PROMETHEUS_SERVER)
-    if server.managed and (node_state.error or not server.running):
+    if server.is_managed_by_app and (node_state.error or not server.running):
         reason = _("Prometheus on {node} is not responding; it loads its targets at startup.")
-        return replace(step, unverified=reason.format(node=node_state.node))
-    return step.verified_by(postconditions.targets_are_loaded([commands.prometheus_address(host) for host in hosts]))
+        return replace(step, unverified_reason=reason.format(node=node_state.node))
+    return step.with_postconditions(
+        postconditions.targets_are_loaded([commands.prometheus_address(host) for host in hosts])
+    )
 
 
 def _setup_consequences(
@@ -485,8 +504,8 @@ def _setup_consequences(
     if unreachable := unreachable_central_nodes(state):
         title = _("{node} becomes the central node; the previous one is unreachable ({nodes})")
         text = _(
-            "Set up Prometheus again as soon as it is back online. "
-            "Until then both collect metrics and send alerts, some of them false."
+            "Set up Prometheus again as soon as the previous central node is back online. "
+            "Until then both nodes collect metrics and send alerts, some of them false."
         )
         yield Consequence(WARN, title.format(node=central_node, nodes=", ".join(unreachable)), text)
     if _reduces_retention(state, days, retention_size):
@@ -497,7 +516,7 @@ def _setup_consequences(
             and not node_state.unreachable
             and not _is_unmanaged(node_state.component(ALERTMANAGER))
         ):
-            yield from webhook_warnings(node_state.node, lost_webhooks(state, node_state))
+            yield from webhook_warnings(node_state.node, receivers_with_lost_secrets(state, node_state))
     if skipped := [other.node for other in state.nodes if other.unreachable]:
         text = _("Run the setup again once they are reachable; it adds only what is missing.")
         yield Consequence(WARN, _("Skipped: {nodes}").format(nodes=", ".join(skipped)), text)
@@ -521,7 +540,7 @@ def _setup_consequences(
         )
         yield Consequence(WARN, title, _("The node exporter there is not managed by the application."))
     if state.receivers.smtp_user and not any(
-        other.component(ALERTMANAGER).managed or find_secret_source(state, other)
+        other.component(ALERTMANAGER).is_managed_by_app or find_secret_source(state, other)
         for other in state.nodes
         if other.node == central_node
     ):
@@ -530,8 +549,8 @@ def _setup_consequences(
     if node_count > 1:
         yield standby.standby_consequence(alerting_nodes)
     text = _("About {size} on {node}, which stores the metrics of all nodes.").format(
-        node=central_node, size=size(METRIC_BYTES_PER_DAY * days * node_count)
+        node=central_node, size=format_size(METRIC_BYTES_PER_DAY * days * node_count)
     )
     yield Consequence(
-        INFO, _("Metrics take about {size} per node").format(size=size(METRIC_BYTES_PER_DAY * days)), text
+        INFO, _("Metrics take about {size} per node").format(size=format_size(METRIC_BYTES_PER_DAY * days)), text
     )

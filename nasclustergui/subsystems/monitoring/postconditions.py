@@ -11,8 +11,8 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds, un
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import receivers_revision
 from nasclustergui.subsystems.monitoring.model import SILENCES_FILE, AlertRule, Receivers
-from nasclustergui.subsystems.monitoring.parse import silence_mark
-from nasclustergui.subsystems.monitoring.read import MANAGED_MARK, PACKAGES
+from nasclustergui.subsystems.monitoring.parse import silence_comment_marker
+from nasclustergui.subsystems.monitoring.read import MANAGED_CONFIG_MARKER, PACKAGES
 
 DRIVER = "monitoring"  # The subsystem whose verifiers check these postconditions
 
@@ -36,7 +36,7 @@ def component_is_running(name: str) -> tuple[Postcondition, ...]:
 def components_are_removed(names: Iterable[str]) -> Postcondition:
     """Require that none of the application's options or files remain for these components."""
     script = f"""for unit; do
-  ! grep -s '^{MANAGED_MARK}' "/etc/default/$unit" >&2 || exit 1
+  ! grep -s '^{MANAGED_CONFIG_MARKER}' "/etc/default/$unit" >&2 || exit 1
   ! ls -d "/etc/prometheus/nascluster-$unit" >&2 2> /dev/null || exit 1
 done"""
     description = _("The application's configuration is removed")
@@ -73,7 +73,7 @@ def silence_is_ended(silence_id: str) -> Postcondition:
 
 def silence_is_on_disk(silence_id: str) -> Postcondition:
     """Require that the silence would survive a power cut."""
-    command = shell('grep -qaF -- "$1" "$2"', silence_mark(silence_id), SILENCES_FILE)
+    command = shell('grep -qaF -- "$1" "$2"', silence_comment_marker(silence_id), SILENCES_FILE)
     return command_succeeds(_("Alertmanager has saved the silence to disk"), command)
 
 
@@ -94,4 +94,4 @@ def alertmanagers_are_connected() -> Postcondition:
 def file_is_private(path: str) -> Postcondition:
     """Require that the file exists and only its owner can read it."""
     description = _("Only Alertmanager and root can read {file}").format(file=path)
-    return command_succeeds(description, shell('stat -c %a -- "$1"', path), output="600")
+    return command_succeeds(description, shell('stat -c %a -- "$1"', path), expected_output="600")

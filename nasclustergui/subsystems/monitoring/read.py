@@ -17,10 +17,12 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringComponent,
     MonitoringNode,
 )
-from nasclustergui.subsystems.monitoring.scraping.read import SCRAPING_SCRIPT, parse_scraping
+from nasclustergui.subsystems.monitoring.scraping.read import SCRAPING_FACTS_SCRIPT, parse_scraping_facts
 
-MANAGED_MARK = "# nascluster"  # Marks configuration that the application wrote
-PAIR_MARK = "# central and standby node:"  # Precedes their URL-encoded names in the configuration of Prometheus
+MANAGED_CONFIG_MARKER = "# nascluster"  # Marks configuration that the application wrote
+CENTRAL_STANDBY_MARKER = (
+    "# central and standby node:"  # Precedes their URL-encoded names in the configuration of Prometheus
+)
 PACKAGES = {
     NODE_EXPORTER: "prometheus-node-exporter",
     PROMETHEUS_SERVER: "prometheus",
@@ -36,12 +38,12 @@ _SCRIPT = f"""\
 said=$(dpkg-query -W -f='@ ${{Package}} ${{db:Status-Status}} ${{Version}}\\n${{Conffiles}}\\n' {_PACKAGE_NAMES})
 echo "$said"
 echo "$said" | awk '/^ .*(default|yml)/ {{print $2 "  " $1}}' | md5sum -c --quiet
-grep -Hs '^{MANAGED_MARK}' /etc/default/prometheus*
-grep -s '^{PAIR_MARK}' /etc/prometheus/nascluster-prometheus/config.yml
+grep -Hs '^{MANAGED_CONFIG_MARKER}' /etc/default/prometheus*
+grep -s '^{CENTRAL_STANDBY_MARKER}' /etc/prometheus/nascluster-prometheus/config.yml
 grep -Eho ':({_HEX_PORTS}) [0:]+ 0A' /proc/net/tcp /proc/net/tcp6
 du -sk {DEBIAN_DATA_DIR} {MANAGED_DATA_DIR}
-{SCRAPING_SCRIPT}"""
-READ_COMPONENTS = Command(("sh", "-c", f"{{ {_SCRIPT}; }} 2>/dev/null"), timeout=10.0, root=False)
+{SCRAPING_FACTS_SCRIPT}"""
+READ_COMPONENTS = Command(("sh", "-c", f"{{ {_SCRIPT}; }} 2>/dev/null"), timeout=10.0, needs_root=False)
 
 
 def components_query() -> Query[tuple[tuple[MonitoringComponent, ...], int]]:
@@ -55,7 +57,7 @@ def node_query(node: str) -> Query[tuple[MonitoringNode, int]]:
 
     def parse(result: Result) -> tuple[MonitoringNode, int]:
         components, used_bytes = query.parse(result)
-        return MonitoringNode(node, components, scraping=parse_scraping(result)), used_bytes
+        return MonitoringNode(node, components, scraping_facts=parse_scraping_facts(result)), used_bytes
 
     return Query(query.command, parse)
 
@@ -71,7 +73,9 @@ class AlertingFiles(NamedTuple):
 def alerting_files_query() -> Query[AlertingFiles]:
     """Build the query for `AlertingFiles`. It does not need root and reveals no secrets."""
     script = '{ stat -c %Y "$1" || echo 0; ls "$2" | xargs; cat "$1"; } 2>/dev/null; true'
-    command = Command(("sh", "-c", script, "sh", RULES_FILE, WEBHOOKS_DIR), timeout=10.0, root=False, recorded=False)
+    command = Command(
+        ("sh", "-c", script, "sh", RULES_FILE, WEBHOOKS_DIR), timeout=10.0, needs_root=False, include_in_recording=False
+    )
 
     def parse(result: Result) -> AlertingFiles:
         modified_at, _newline, rest = check_result("", command, result).stdout.partition("\n")
@@ -85,10 +89,10 @@ def _parse_components(result: Result) -> tuple[tuple[MonitoringComponent, ...], 
     output = check_result("", READ_COMPONENTS, result).stdout
     versions = dict(re.findall(r"^@ (\S+) installed (\S+)$", output, re.MULTILINE))
     ports = {int(port, 16) for port in re.findall(r"^:([0-9A-F]{4}) ", output, re.MULTILINE)}
-    marks = dict(re.findall(rf"^/etc/default/([^\s:]+):{MANAGED_MARK} ?(.*)$", output, re.MULTILINE))
+    marks = dict(re.findall(rf"^/etc/default/([^\s:]+):{MANAGED_CONFIG_MARKER} ?(.*)$", output, re.MULTILINE))
     changed = set(re.findall(r"^/etc/(?:default|prometheus)/([^\s:]+): ", output, re.MULTILINE))
     used = re.findall(r"^(\d+)\t/var/lib/prometheus/", output, re.MULTILINE)
-    pair = re.search(rf"^{PAIR_MARK} (\S+) (\S+)$", output, re.MULTILINE)
+    pair = re.search(rf"^{CENTRAL_STANDBY_MARKER} (\S+) (\S+)$", output, re.MULTILINE)
 
     def component(name: str, package: str) -> MonitoringComponent:
         version = re.split("[+-]", versions.get(package, ""))[0]
@@ -98,10 +102,10 @@ def _parse_components(result: Result) -> tuple[tuple[MonitoringComponent, ...], 
             name=name,
             version=version,
             running=PORTS[name] in ports,
-            managed=is_managed,
+            is_managed_by_app=is_managed,
             setup_marker=marks.get(package, ""),
             config_modified=is_modified,
-            alerting_pair=tuple(map(unquote, pair.groups())) if pair and name == PROMETHEUS_SERVER else (),
+            central_and_standby=tuple(map(unquote, pair.groups())) if pair and name == PROMETHEUS_SERVER else (),
         )
 
     return tuple(component(*entry) for entry in PACKAGES.items()), sum(map(int, used)) << 10

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.masking import mask_secrets
 from nasclustergui.core.resources import resource_text
@@ -21,7 +21,7 @@ _MAX_REASON_LENGTH = 300  # Characters of the checker's output
 
 def check_reboot(
     state: MonitoringState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield a reason against the reboot (an `Effect`) for each component on these nodes that would not start again."""
     yield from notification_effects(state, nodes)
     for node_state in state.nodes:
@@ -34,34 +34,34 @@ def check_reboot(
 
 
 def _run_script(node: Node, name: str, job: Job) -> str:
-    command = Command(("sh", "-c", resource_text("monitoring", name)), recorded=False, only_reads=True)
+    command = Command(("sh", "-c", resource_text("monitoring", name)), include_in_recording=False, read_only=True)
     return run_checked(node, command, job).stdout
 
 
-def notification_effects(state: MonitoringState, nodes: frozenset[str]) -> Iterator[Effect]:
+def notification_effects(state: MonitoringState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
     """Yield a note, which does not prevent the reboot, if no other node would send the notifications."""
     senders = [item.node for item in running_alerting_nodes(state) if item.component(PROMETHEUS_SERVER).running]
     if state.receivers.entries and senders and nodes.issuperset(senders):
         title = _("No notifications are sent while {node} is down").format(node=", ".join(senders))
-        yield Effect(Harm.DEGRADED, title)
+        yield FailureEffect(Harm.DEGRADED, title)
 
 
-def parse_disabled_units(node: str, output: str) -> Iterator[Effect]:
+def parse_disabled_units(node: str, output: str) -> Iterator[FailureEffect]:
     """Convert the output of find_disabled_units.sh into reasons against the reboot."""
     for unit in output.split():
         title = _("{name} would not start again on {node}").format(name=unit, node=node)
-        yield Effect(Harm.OUTAGE, title, todo=_("Enable the unit."))
+        yield FailureEffect(Harm.OUTAGE, title, advice=_("Enable the unit."))
 
 
-def parse_rejections(node: str, output: str) -> Iterator[Effect]:
+def parse_rejections(node: str, output: str) -> Iterator[FailureEffect]:
     """Convert the output of check_config.sh into reasons against the reboot."""
     for section in re.split(r"^@refused ", output, flags=re.MULTILINE)[1:]:
         head, _newline, details = section.partition("\n")
         component, _space, path = head.partition(" ")
         reason = mask_secrets(" ".join(details.split("FAILED:", 1)[-1].split()))[:_MAX_REASON_LENGTH]
-        yield Effect(
+        yield FailureEffect(
             Harm.OUTAGE,
             _("{name} would not start again on {node}").format(name=component.capitalize(), node=node),
-            _("It rejects {path}: {reason}").format(path=path, reason=reason),
+            _("The daemon rejects {path}: {reason}").format(path=path, reason=reason),
             _("Correct the configuration first."),
         )

@@ -10,12 +10,12 @@ from typing import Any, get_args
 
 import numpy as np
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import Times, Values
+from nasclustergui.core.series import TimeArray, ValueArray
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
-from nasclustergui.recording.states import FRESH_SECONDS, STATE
+from nasclustergui.recording.states import FRESH_SECONDS, STATE_REQUEST
 from nasclustergui.subsystem import Subsystem
 
 MAX_STATES = 100  # Per request; decoding a large state takes 20 ms
@@ -23,17 +23,17 @@ MAX_STATES = 100  # Per request; decoding a large state takes 20 ms
 
 def load_recorded_charts(
     files: Sequence[RecordingFile], subsystem: Subsystem[Any, Any], since: float, until: float, points: int, job: Job
-) -> dict[str, dict[str, tuple[Times, Values]]]:
+) -> dict[str, dict[str, tuple[TimeArray, ValueArray]]]:
     """Return chart ID → series name → evenly spaced values, trimmed to the first and last known value."""
     step = max((until - since) / min(points, MAX_STATES), 10.0)
     times = until - step * np.arange(int((until - since) / step), -1, -1.0)  # Live data continues from the last point
     charts = [*chain(*subsystem.charts().values())]
     state_class = _state_class(subsystem)
-    rows_by_chart: dict[str, dict[str, Values]] = {chart.id: {} for chart in charts}
+    rows_by_chart: dict[str, dict[str, ValueArray]] = {chart.id: {} for chart in charts}
     decoded_record_time = -1.0
     values: dict[str, dict[str, float]] = {}
     for index, at in enumerate(times.tolist()):
-        job.check()
+        job.raise_if_cancelled()
         if (record := _recorded_state_at(files, subsystem.id, at)) is None:
             continue
         if record.since != decoded_record_time:
@@ -41,7 +41,7 @@ def load_recorded_charts(
             values = {}
             # Skip a state that a release with a different format recorded.
             with suppress(TypeError, KeyError, ValueError, AttributeError):
-                state = from_plain(state_class, json.loads(record.body))
+                state = from_json_data(state_class, json.loads(record.body))
                 values = {chart.id: {**chart.values_of(state)} for chart in charts}
         for name, series_values in values.items():
             for series, value in series_values.items():
@@ -57,13 +57,13 @@ def _recorded_state_at(files: Sequence[RecordingFile], subsystem: str, at: float
     """Return the state that was recorded for that time, or None if there is no fresh one."""
     for file in reversed(files):
         with suppress(NasError):
-            record = file.answer(subsystem, STATE, at)
+            record = file.answer_at(subsystem, STATE_REQUEST, at)
             if record is not None:
                 return record if at <= record.until + FRESH_SECONDS else None
     return None
 
 
-def _trim_unknown(times: Times, values: Values) -> tuple[Times, Values]:
+def _trim_unknown(times: TimeArray, values: ValueArray) -> tuple[TimeArray, ValueArray]:
     known_indexes = np.flatnonzero(~np.isnan(values))
     part = slice(known_indexes[0], known_indexes[-1] + 1) if len(known_indexes) else slice(0)
     return times[part], values[part]

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.monitoring.model import MonitoringState
 
 
 def search_items(state: MonitoringState) -> Iterator[SearchItem]:
-    tab = partial(SearchItem, kind=SearchKind.PAGE, icon="activity", subject=_("Metrics"))
+    tab = partial(SearchItem, kind=SearchKind.PAGE, icon="activity", parent_name=_("Metrics"))
     action = partial(SearchItem, kind=SearchKind.ACTION)
     yield tab(_("Charts"), "monitoring.tab:charts", keywords="charts graphs cpu memory disk network monitoring")
     if not state.nodes:  # Recordings of earlier releases contain only charts
@@ -37,7 +37,7 @@ def search_items(state: MonitoringState) -> Iterator[SearchItem]:
     for rule in state.rules:
         name = rule.name
         yield SearchItem(name, f"monitoring.open-rule:{name}", icon="bell", category=_("Alert rule"), keywords="rule")
-        rule_action = partial(action, subject=name, category=_("Alert rule"))
+        rule_action = partial(action, parent_name=name, category=_("Alert rule"))
         yield rule_action(_("Edit…"), f"monitoring.edit-rule:{name}", icon="pencil", keywords="edit rule threshold")
         yield rule_action(
             _("Delete…"), f"monitoring.delete-rule:{name}", icon="trash-2", keywords="delete rule", destructive=True

@@ -30,7 +30,7 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     read_lifecycle_steps = lazy_hook("grafana.lifecycle")
     check_reboot = lazy_hook("reboot")
 
-    def connect(self, cluster: Cluster) -> MonitoringManager:
+    def create_manager(self, cluster: Cluster) -> MonitoringManager:
         """Create the manager for this cluster."""
         from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 
@@ -48,7 +48,7 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         from nasclustergui.subsystems.monitoring.grafana.model import SETUP_RESOURCE
 
-        if SETUP_RESOURCE not in plan.touches:
+        if SETUP_RESOURCE not in plan.affected_resources:
             return None
         return _("Log in to Grafana as admin."), Action("grafana.open", subject="", label=_("Open in Grafana"))
 

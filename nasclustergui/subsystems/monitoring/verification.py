@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from nasclustergui.core.command import Command, check_result
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.subsystems.monitoring import parse as api
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -28,11 +28,11 @@ T = TypeVar("T")
 
 
 def _get(node: SshNode, component: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
-    return api.parse_response(node.name, HttpNode(node, PORTS[component]).request(path, job), parse)
+    return api.parse_response(node.name, NodeHttpClient(node, PORTS[component]).request(path, job), parse)
 
 
 def _modified_at(node: SshNode, path: str, job: Job) -> int:
-    command = Command(("stat", "-c", "%Y", "--", path), recorded=False)
+    command = Command(("stat", "-c", "%Y", "--", path), include_in_recording=False)
     return int(check_result(node.name, command, node.run(command, job)).stdout)
 
 
@@ -77,14 +77,14 @@ def _verify_silences(node: SshNode, args: Mapping[str, str], job: Job) -> str:
     actual = _get(node, component=ALERTMANAGER, path="/api/v2/silences", job=job, parse=count)
     expected = int(args["count"])
     if actual < expected:
-        return _("Alertmanager on {node} does not list it.").format(node=node.name)
+        return _("Alertmanager on {node} does not list the silence.").format(node=node.name)
     if actual and not expected:
-        return _("Alertmanager on {node} still lists it.").format(node=node.name)
+        return _("Alertmanager on {node} still lists the silence.").format(node=node.name)
     return ""
 
 
 def _verify_receivers(node: SshNode, args: Mapping[str, str], job: Job) -> str:
-    alertmanager = HttpNode(node, PORTS[ALERTMANAGER])
+    alertmanager = NodeHttpClient(node, PORTS[ALERTMANAGER])
     metrics = alertmanager.request("/metrics", job).decode("utf-8", "replace")
     reload = dict(re.findall(r"^alertmanager_config_last_reload_(\w+) ([\d.e+]+)$", metrics, re.MULTILINE))
     loaded_at = float(reload.get("success_timestamp_seconds", 0))
@@ -109,7 +109,7 @@ def read_receivers_revision(node: SshNode, job: Job) -> str:
 
 
 def has_connected_peer(node: SshNode, job: Job) -> bool:
-    metrics = HttpNode(node, PORTS[ALERTMANAGER]).request("/metrics", job)
+    metrics = NodeHttpClient(node, PORTS[ALERTMANAGER]).request("/metrics", job)
     members = re.search(rb"^alertmanager_cluster_members (\d+)$", metrics, re.MULTILINE)
     return members is not None and int(members[1]) > 1
 

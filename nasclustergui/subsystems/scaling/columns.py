@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext
-from nasclustergui.core.units import decimal, duration, percent
+from nasclustergui.core.units import format_decimal, format_duration, format_percent
 from nasclustergui.subsystems.scaling.history import PolicyPreview
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingPolicy, ScalingState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -19,13 +19,13 @@ class PolicyRow(NamedTuple):
     Attributes:
         badge: The `DisplayState` and the text of its status.
         task_count: The service's number of tasks; 0 if it is unknown.
-        text: The leading engine's explanation of why it does or does not scale the service.
+        explanation: The leading engine's explanation of why it does or does not scale the service.
     """
 
     policy: ScalingPolicy
     badge: tuple[str, str]
     task_count: int = 0
-    text: str = ""
+    explanation: str = ""
 
 
 def mode_text(policy: ScalingPolicy) -> str:
@@ -36,7 +36,7 @@ def mode_text(policy: ScalingPolicy) -> str:
 
 def target_range_text(policy: ScalingPolicy) -> str:
     """Describe the target range, such as "CPU 25 % to 70 %"."""
-    format_value: Callable[[float], str] = decimal if policy.metric == "query" else percent
+    format_value: Callable[[float], str] = format_decimal if policy.metric == "query" else format_percent
     metric_name = {"cpu": _("CPU"), "memory": _("Memory"), "query": _("Query")}[policy.metric]
     return _("{metric} {low} to {high}").format(
         metric=metric_name, low=format_value(policy.low), high=format_value(policy.high)
@@ -67,7 +67,7 @@ def policy_rows(scaling: ScalingState) -> list[PolicyRow]:
     rows = []
     for policy in scaling.policies:
         status = statuses.get(policy.service)
-        badge = _policy_badge(scaling, policy, faulty=status is not None and bool(status.fault))
+        badge = _policy_badge(scaling, policy, faulty=status is not None and bool(status.has_error))
         rows.append(PolicyRow(policy, badge, scaling.task_count(policy.service), status.text if status else ""))
     return rows
 
@@ -80,13 +80,13 @@ def policy_columns() -> tuple[Column[PolicyRow], ...]:
             ColumnKind.NAME,
             width=170,
             icon="trending-up",
-            strong=lambda _row: True,
+            bold=lambda _row: True,
         ),
         Column(_("Status"), lambda row: row.badge, ColumnKind.STATE, width=200),
         Column(_("Tasks"), lambda row: str(row.task_count) if row.task_count else None, ColumnKind.NUMBER, width=70),
         Column(_("Limits"), lambda row: f"{row.policy.minimum}–{row.policy.maximum}", ColumnKind.NUMBER, width=80),
         Column(_("Target range"), lambda row: target_range_text(row.policy), width=190, hide_below_width=900),
-        Column(_("Details"), lambda row: row.text or None, ColumnKind.ELIDED, width=STRETCH),
+        Column(_("Details"), lambda row: row.explanation or None, ColumnKind.ELIDED, width=STRETCH),
     )
 
 
@@ -100,7 +100,12 @@ def decision_columns() -> tuple[Column[ScalingDecision], ...]:
     return (
         Column(_("Time"), lambda decision: decision.at, ColumnKind.TIME, width=105),
         Column(_("Service"), lambda decision: decision.service, width=100),
-        Column(_("Tasks"), lambda decision: f"{decision.before} → {decision.after}", ColumnKind.NUMBER, width=80),
+        Column(
+            _("Tasks"),
+            lambda decision: f"{decision.replicas_before} → {decision.replicas_after}",
+            ColumnKind.NUMBER,
+            width=80,
+        ),
         Column(
             _("Status"),
             lambda decision: states.get(decision.state, (DisplayState.UNKNOWN, decision.state)),
@@ -131,7 +136,7 @@ def engine_columns() -> tuple[Column[ScalingEngine], ...]:
 
 
 def _engine_badge(engine: ScalingEngine) -> tuple[str, str]:
-    if not engine.version:
+    if not engine.installed_version:
         return (DisplayState.UNKNOWN, _("Not read")) if engine.error else (DisplayState.STOPPED, _("None"))
     if not engine.running:
         return DisplayState.WARNING, _("Stopped")
@@ -141,12 +146,12 @@ def _engine_badge(engine: ScalingEngine) -> tuple[str, str]:
         return DisplayState.INFO, _("Other version")
     if engine.is_leader:
         return DisplayState.OK, _("Leader")
-    return DisplayState.OK, _("Standby") if engine.is_manager else _("Collecting metrics")
+    return DisplayState.OK, _("Standby") if engine.is_swarm_manager else _("Collecting metrics")
 
 
 def preview_text(preview: PolicyPreview) -> str:
     """Summarize how often the policy would have scaled the service, and the peak number of replicas."""
-    time = duration(round(preview.until - preview.since))
+    time = format_duration(round(preview.until - preview.since))
     n = len(preview.decisions)
     if not n:
         return _("In the last {time}, this policy would have changed nothing.").format(time=time)
@@ -155,4 +160,6 @@ def preview_text(preview: PolicyPreview) -> str:
         "In the last {time}, this policy would have scaled the service {n} times (maximum replicas: {maximum}).",
         n,
     )
-    return text.format(time=time, n=n, maximum=max(max(item.before, item.after) for item in preview.decisions))
+    return text.format(
+        time=time, n=n, maximum=max(max(item.replicas_before, item.replicas_after) for item in preview.decisions)
+    )

@@ -49,11 +49,11 @@ START_SCRIPT = f"""systemctl daemon-reload && systemctl enable -q {UNIT} && syst
 journalctl -u {UNIT} _COMM=python3 -n 1 -o cat --no-pager -q >&2; exit 1"""
 REMOVE_SCRIPT = f"rm -rf {UNIT_PATH} {UNIT_PATH}.old {INSTALL_DIR} && systemctl daemon-reload"
 
-START = Command(("sh", "-c", START_SCRIPT), timeout=60.0)
+START_COMMAND = Command(("sh", "-c", START_SCRIPT), timeout=60.0)
 # The stopped engine's keys disappear at once, and another engine becomes the leader
-STOP = Command(("systemctl", "disable", "--now", UNIT))
-ENABLE_AND_START = Command(("systemctl", "enable", "--now", UNIT), timeout=60.0)
-REMOVE = Command(("sh", "-c", REMOVE_SCRIPT))
+STOP_COMMAND = Command(("systemctl", "disable", "--now", UNIT))
+ENABLE_AND_START_COMMAND = Command(("systemctl", "enable", "--now", UNIT), timeout=60.0)
+REMOVE_COMMAND = Command(("sh", "-c", REMOVE_SCRIPT))
 
 
 def status_command(store: StoreKind) -> Command:
@@ -72,24 +72,26 @@ def engine_digest(node: str, store: StoreKind) -> str:
     return sha256("".join(engine_files(node, store).values()).encode()).hexdigest()
 
 
-def is_current(node: str, store: StoreKind) -> Postcondition:
+def up_to_date_postcondition(node: str, store: StoreKind) -> Postcondition:
     """Require that the node has the engine that is shipped with the application."""
     command = shell('cat -- "$@" | sha256sum | cut -c1-64', *engine_files(node, store))
     return command_succeeds(
-        _("The scaling engine files match those of the application"), command, output=engine_digest(node, store)
+        _("The scaling engine files match those of the application"),
+        command,
+        expected_output=engine_digest(node, store),
     )
 
 
-def is_stopped() -> Postcondition:
+def stopped_postcondition() -> Postcondition:
     """Require that the engine is neither running nor enabled at boot."""
     command = shell('! systemctl is-active "$1" >&2 && ! systemctl is-enabled "$1" >&2', UNIT)
     return command_succeeds(_("The scaling engine is stopped and disabled"), command)
 
 
-def is_removed() -> Postcondition:
+def removed_postcondition() -> Postcondition:
     """Require that none of the engine's files remain."""
     command = shell('ls -d -- "$@" 2> /dev/null; true', INSTALL_DIR, UNIT_PATH)
-    return command_succeeds(_("The scaling engine files are deleted"), command, output="")
+    return command_succeeds(_("The scaling engine files are deleted"), command, expected_output="")
 
 
 @cache
@@ -109,12 +111,12 @@ def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingE
     swarm_state, _space, is_manager = fields["swarm"].strip().partition(" ")
     return ScalingEngine(
         node,
-        version=int(version) if version.isdigit() else 0,
+        installed_version=int(version) if version.isdigit() else 0,
         up_to_date=fields.get("digest") == engine_digest(node, store),
         running=fields.get("active") == "active",
-        is_manager=is_manager == "true",
+        is_swarm_manager=is_manager == "true",
         in_swarm=swarm_state == "active",
-        outside_swarm=swarm_state == "inactive",
+        has_docker_without_swarm=swarm_state == "inactive",
         missing_prerequisites=tuple(tags.get("lacks", ())),
         uses_heartbeat_user="own_user" in tags,
         store=StoreKind.CONSUL if "uses_consul" in tags else StoreKind.ETCD,

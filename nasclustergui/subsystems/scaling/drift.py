@@ -17,11 +17,11 @@ from nasclustergui.subsystems.scaling.plans import plan_install_engine
 
 def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) -> Iterator[Drift]:
     """Yield a drift for each outdated or modified engine. An engine from a newer release is not a drift."""
-    reason = _("It may make different decisions from those described on the Scaling tab.")
+    reason = _("This scaling engine may make different decisions from those described on the Scaling tab.")
     version_text = _("version {number}")
     for engine in state.engines:
-        if engine.version and not engine.up_to_date and engine.version <= shipped_version():
-            desired, installed = (version_text.format(number=n) for n in (shipped_version(), engine.version))
+        if engine.installed_version and not engine.up_to_date and engine.installed_version <= shipped_version():
+            desired, installed = (version_text.format(number=n) for n in (shipped_version(), engine.installed_version))
             installed = installed if installed != desired else _("modified manually")
             if engine.store is not state.store:
                 installed = _("Still uses {store}").format(store=engine.store.label)
@@ -38,5 +38,5 @@ def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) 
                 running_value=running,
                 explanation=reason,
                 severity=Severity.INFO,
-                enforce=enforce,
+                enforce_plan_factory=enforce,
             )

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingState
 
 # Another node is suggested when all nodes exceed this CPU percentage for this many seconds
@@ -51,20 +51,23 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
 
 
 def _store_problems(state: ScalingState) -> Iterator[Problem]:
-    if state.store_error and (state.policies or any(engine.version for engine in state.engines)):
+    if state.store_error and (state.policies or any(engine.installed_version for engine in state.engines)):
         refresh = Action("scaling.read", subject="", label=_("Refresh"))
         yield Problem(
             key="scaling/read",
             severity=Severity.WARN,
             title=_("The scaling status is unknown"),
             text=state.store_error,
-            todo=(),
+            advice=(),
             action=refresh,
         )
     if stray := state.engines_on_old_store:
         title = _("The scaling engine still uses {store} on {nodes}")
         title = title.format(store=stray[0].store.label, nodes=", ".join(engine.node for engine in stray))
-        text = _("It applies the old copy of the policies, and cannot be paused. Update the heartbeats first.")
+        text = _(
+            "The scaling engine applies the old copy of the policies, and cannot be paused. "
+            "Update the nodes' heartbeat services first."
+        )
         action = Action("scaling.install", subject="", label=_("Reinstall…"))
         yield Problem("scaling/store", Severity.WARN, title, text, action=action)
 
@@ -73,7 +76,7 @@ def _leader_problems(state: ScalingState) -> Iterator[Problem]:
     if (
         state.enabled_policies
         and not state.leader
-        and any(engine.running and engine.is_manager and engine.reported_at for engine in state.engines)
+        and any(engine.running and engine.is_swarm_manager and engine.reported_at for engine in state.engines)
     ):
         title = _("The scaling engines have no leader at the moment")
         text = _("Another scaling engine takes over within 30 seconds.")
@@ -82,7 +85,7 @@ def _leader_problems(state: ScalingState) -> Iterator[Problem]:
             severity=Severity.BUSY,
             title=title,
             text=text,
-            todo=(),
+            advice=(),
             action=Action("scaling.read", subject="", label=_("Refresh")),
         )
     elif state.enabled_policies and not state.leader and not state.pause:
@@ -97,7 +100,7 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
     without_engine = [
         engine.node
         for engine in state.engines
-        if engine.in_swarm and not engine.version and not engine.missing_prerequisites
+        if engine.in_swarm and not engine.installed_version and not engine.missing_prerequisites
     ]
     if without_engine and any(engine.running for engine in state.engines):
         title = _("No scaling engine on {nodes}")
@@ -107,7 +110,7 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
             "scaling/lacking", Severity.INFO, title.format(nodes=", ".join(without_engine)), text, action=action
         )
     for engine in state.engines:
-        if engine.version and engine.outside_swarm:
+        if engine.installed_version and engine.has_docker_without_swarm:
             title = _("{node} has left the swarm but still has a scaling engine").format(node=engine.node)
             action = Action("scaling.remove", engine.node, _("Remove scaling engine…"))
             text = _("The scaling engine has nothing to measure there.")
@@ -116,11 +119,11 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
                 severity=Severity.INFO,
                 title=title,
                 text=text,
-                todo=(),
+                advice=(),
                 action=action,
                 subject=engine.node,
             )
-        elif engine.version and not engine.running and engine.node not in unreachable:
+        elif engine.installed_version and not engine.running and engine.node not in unreachable:
             title = _("The scaling engine on {node} is not running").format(node=engine.node)
             action = Action("scaling.install", engine.node, _("Reinstall…"))
             text = engine.error or _("The resource usage of tasks on this node is not measured.")
@@ -129,7 +132,7 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
                 severity=Severity.WARN,
                 title=title,
                 text=text,
-                todo=(),
+                advice=(),
                 action=action,
                 subject=engine.node,
             )
@@ -141,19 +144,20 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
                 severity=Severity.WARN,
                 title=title,
                 text=engine.error,
-                todo=(),
+                advice=(),
                 action=action,
                 subject=engine.node,
             )
     outdated = [
         engine.node
         for engine in state.engines
-        if engine.running and engine.is_manager and _may_drop_service_settings(engine)
+        if engine.running and engine.is_swarm_manager and _may_drop_service_settings(engine)
     ]
     if outdated and any(not policy.observe_only for policy in state.enabled_policies):
         title = _("Update the scaling engine on {nodes}").format(nodes=", ".join(outdated))
         text = _(
-            "With Docker newer than 20.10, it can remove service settings such as security options when it scales."
+            "With Docker newer than 20.10, the installed scaling engine may drop service settings, such as security "
+            "options, when it scales."
         )
         action = Action("scaling.install", subject="", label=_("Reinstall…"))
         yield Problem("scaling/outdated", Severity.WARN, title, text, action=action)
@@ -161,7 +165,7 @@ def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Itera
 
 def _policy_problems(state: ScalingState) -> Iterator[Problem]:
     for status in state.statuses:
-        if status.fault and state.policy(status.service):
+        if status.has_error and state.policy(status.service):
             title = _("The scaling policy of {service} cannot be applied").format(service=status.service)
             yield _policy_problem(status.service, title, status.text)
     for policy in state.enabled_policies:
@@ -175,18 +179,18 @@ def _policy_problems(state: ScalingState) -> Iterator[Problem]:
         text = ", ".join(state.invalid_keys)
         page = "config" if state.store is StoreKind.ETCD else "consul"
         action = Action("page", page, _("Show {store}").format(store=state.store.label))
-        todo = tuple(
+        advice = tuple(
             _("Correct the policy, or delete it: {command}").format(
                 command=shlex.join(("nasclustergui", "scaling", "delete", service))
             )
             for service in state.services_with_invalid_policy
         )
-        yield Problem("scaling/wrong", Severity.WARN, title, text, todo=todo, action=action)
+        yield Problem("scaling/wrong", Severity.WARN, title, text, advice=advice, action=action)
 
 
 def _capacity_problems(state: ScalingState) -> Iterator[Problem]:
     if state.at_capacity_since and state.read_at - state.at_capacity_since >= SUSTAINED_SECONDS:
-        time = duration(round(state.read_at - state.at_capacity_since))
+        time = format_duration(round(state.read_at - state.at_capacity_since))
         title = _("All nodes are heavily loaded; consider adding one")
         text = _("CPU usage has been above {limit} % on every node for {time}.").format(
             time=time, limit=round(BUSY_CPU_PERCENT)
@@ -197,7 +201,7 @@ def _capacity_problems(state: ScalingState) -> Iterator[Problem]:
 
 
 def _may_drop_service_settings(engine: ScalingEngine) -> bool:
-    return not engine.up_to_date and 0 < engine.version < FIRST_VERSION_WITH_API_NEGOTIATION
+    return not engine.up_to_date and 0 < engine.installed_version < FIRST_VERSION_WITH_API_NEGOTIATION
 
 
 def _policy_problem(service: str, title: str, text: str) -> Problem:
@@ -207,7 +211,7 @@ def _policy_problem(service: str, title: str, text: str) -> Problem:
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=(),
+        advice=(),
         action=action,
         subject=service,
     )
@@ -220,7 +224,7 @@ def decision_event(decision: ScalingDecision) -> Event:
         "wanted": _("{service} is scaled from {before} to {after}"),
         "done": _("{service} was scaled from {before} to {after}"),
         "failed": _("{service} could not be scaled from {before} to {after}"),
-    }[decision.state].format(service=decision.service, before=decision.before, after=decision.after)
+    }[decision.state].format(service=decision.service, before=decision.replicas_before, after=decision.replicas_after)
     return Event(
         at=decision.at,
         severity=DECISION_SEVERITY[decision.state],

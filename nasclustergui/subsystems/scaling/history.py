@@ -12,12 +12,12 @@ from typing import Any, NamedTuple
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.recording.file import InvalidRecording
 from nasclustergui.recording.playback import open_files
 from nasclustergui.recording.retention import cluster_recordings
-from nasclustergui.recording.states import STATE
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.recording.states import STATE_REQUEST
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingPolicy
 
@@ -66,9 +66,12 @@ def _recorded_usage(cluster: Cluster, service: str, since: float, job: Job) -> I
     with suppress(InvalidRecording):
         for file in open_files(path for path in cluster_recordings(cluster.profile.name) if path.name >= first_day):
             with closing(file):
-                for at in file.change_times("scaling", STATE, since):
-                    job.check()
-                    if at < last_sample_at + STEP_SECONDS or (record := file.answer("scaling", STATE, at)) is None:
+                for at in file.change_times("scaling", STATE_REQUEST, since):
+                    job.raise_if_cancelled()
+                    if (
+                        at < last_sample_at + STEP_SECONDS
+                        or (record := file.answer_at("scaling", STATE_REQUEST, at)) is None
+                    ):
                         continue
                     for usage in json.loads(record.body).get("uses", ()):  # The stored name of `ScalingState.usage`
                         if usage["service"] == service:
@@ -78,15 +81,15 @@ def _recorded_usage(cluster: Cluster, service: str, since: float, job: Job) -> I
 
 def _query_prometheus(cluster: Cluster, query: str, since: float, until: float, job: Job) -> TimedValues:
     """Run the query on the Prometheus with the most targets, as the engines do."""
-    servers = {name: HttpNode(cluster.nodes[name], PROMETHEUS_PORT) for name in cluster.nodes}
-    results = gather({name: partial(_count_targets, server) for name, server in servers.items()}, job)
+    servers = {name: NodeHttpClient(cluster.nodes[name], PROMETHEUS_PORT) for name in cluster.nodes}
+    results = gather_outcomes({name: partial(_count_targets, server) for name, server in servers.items()}, job)
     target_counts = {name: number for name, number in results.items() if isinstance(number, float)}
     if not target_counts:
         raise NasError(_("No Prometheus server is responding on any node."))
     step = max(STEP_SECONDS, (until - since) / MAX_POINTS)
     params = {"query": query, "start": since, "end": until, "step": step}
     response = servers[max(target_counts, key=lambda name: target_counts[name])].request(
-        "/api/v1/query_range", job, params, seconds=30.0
+        "/api/v1/query_range", job, params, timeout_seconds=30.0
     )
     with suppress(KeyError, TypeError, ValueError):
         (series,) = json.loads(response)["data"]["result"]
@@ -94,7 +97,7 @@ def _query_prometheus(cluster: Cluster, query: str, since: float, until: float, 
     raise NasError(_("The query does not return a single number."))
 
 
-def _count_targets(server: HttpNode, job: Job) -> float:
+def _count_targets(server: NodeHttpClient, job: Job) -> float:
     """Return the server's number of scrape targets. Raises NasError."""
     response = server.request("/api/v1/query", job, {"query": "count(up) or vector(0)"})
     with suppress(KeyError, TypeError, ValueError):

@@ -12,17 +12,17 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import Reader
-from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.core.recipe import PlanInputReader
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store_kind
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.session.shared_settings import read as read_shared_settings
@@ -63,7 +63,7 @@ class ScalingManager(Manager[ScalingState]):
 
     @property
     def _store(self) -> StoreKind:
-        return require_cluster_store(self._cluster.profile)
+        return require_cluster_store_kind(self._cluster.profile)
 
     @record_and_replay
     def read(self, job: Job) -> ScalingState:
@@ -74,34 +74,38 @@ class ScalingManager(Manager[ScalingState]):
         try:
             self._state = self.read_or_raise(job)
         except NasError as error:
-            self._state = replace(self._state, store_error=error.with_hint, store=self._store)
+            self._state = replace(self._state, store_error=error.message_with_hint, store=self._store)
         return self._state
 
     def read_or_raise(self, job: Job) -> ScalingState:
         """Read the current state. Raises NasError if the store is unavailable, or Cancelled."""
         texts = read_shared_settings(self._cluster, KEY_PREFIX, job)
         if time.monotonic() >= self._next_node_read:
-            results = gather({name: partial(self._read_engine, name) for name in self._cluster.nodes}, job).items()
+            results = gather_outcomes(
+                {name: partial(self._read_engine, name) for name in self._cluster.nodes}, job
+            ).items()
             engines = (
                 item if isinstance(item, ScalingEngine) else ScalingEngine(name, error=str(item), store=self._store)
                 for name, item in results
             )
             self._engines = tuple(engines)
-            is_in_use = texts or any(item.version for item in self._engines)
+            is_in_use = texts or any(item.installed_version for item in self._engines)
             self._next_node_read = time.monotonic() + (ENGINE_POLL_INTERVAL if is_in_use else IDLE_POLL_INTERVAL)
-        samples = {node.name: node.sample for node in self._cluster.machines.read().nodes if node.online}
+        samples = {
+            node.name: node.last_sample for node in self._cluster.nodes_manager.current_state().nodes if node.online
+        }
         busy_since = self._load.update({name: item.cpu_percent for name, item in samples.items() if item}, wall_time())
         return replace(build_state(texts, self._engines, self._store), at_capacity_since=busy_since)
 
-    def expire(self) -> None:
+    def invalidate_cache(self) -> None:
         """Make the next `read` ask the nodes for their engine status again."""
         self._next_node_read = 0.0
 
-    allow_retry = expire  # Called when the user asks for a refresh
+    allow_retry = invalidate_cache  # Called when the user asks for a refresh
 
     def apply_profile(self, profile: Profile) -> None:
         """Expire the cache, because the profile may have a new node."""
-        self.expire()
+        self.invalidate_cache()
 
     def past_events(self, job: Job) -> tuple[Event, ...]:
         return tuple(decision_event(item) for item in self.read(job).decisions)
@@ -129,11 +133,11 @@ class ScalingManager(Manager[ScalingState]):
     def _read_engine(self, name: str, job: Job) -> ScalingEngine:
         return parse_engine_status(name, self._cluster.nodes[name].run(status_command(self._store), job), self._store)
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return how to read a fresh `ScalingState`, from which a confirmed plan is rebuilt before it runs."""
 
         def read_again(job: Job) -> ScalingState:
-            self.expire()
+            self.invalidate_cache()
             return self.read_or_raise(job)
 
         return {ScalingState: lambda _old, replanner: replanner.read_once(ScalingState, read_again)}
@@ -151,7 +155,7 @@ def build_state(
         try:
             value = json.loads(values[name])
             if folder == "policies":
-                policy = from_plain(ScalingPolicy, value | {"service": rest})
+                policy = from_json_data(ScalingPolicy, value | {"service": rest})
                 validate_policy(policy)
                 policies.append(policy)
             elif folder == "decisions":
@@ -185,9 +189,9 @@ def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEng
         if engine.is_unknown:
             version = int(report["version"])
             is_manager = bool(report["manages"])
-            engine = engine._replace(version=version, up_to_date=version == shipped_version(), running=True)
-            engine = engine._replace(is_manager=is_manager, in_swarm=True)
-        engine = engine._replace(peak_usage=from_plain(PeakUsage, report["week"]))  # The peak of the past week
+            engine = engine._replace(installed_version=version, up_to_date=version == shipped_version(), running=True)
+            engine = engine._replace(is_swarm_manager=is_manager, in_swarm=True)
+        engine = engine._replace(peak_usage=from_json_data(PeakUsage, report["week"]))  # The peak of the past week
     return engine
 
 
@@ -219,7 +223,7 @@ def _policy_statuses(report: Mapping[str, Any]) -> Iterator[PolicyStatus]:
     By service, "faults" says why a policy cannot be applied, and "verdicts" holds the result of its latest evaluation.
     """
     for name, text in report.get("faults", {}).items():
-        yield PolicyStatus(name, text=error_text(text), fault=True)
+        yield PolicyStatus(name, text=error_text(text), has_error=True)
     for name, verdict in report.get("verdicts", {}).items():
         with suppress(*PARSE_ERRORS):
             yield PolicyStatus(name, verdict["before"], reason_text(verdict))

@@ -61,6 +61,7 @@ class ScalingPolicy:
     enabled: bool = True
 
 
+@stored_as(replicas_after="after", replicas_before="before")
 class ScalingDecision(NamedTuple):
     """A scaling change that was made, or in observe mode would have been made.
 
@@ -75,8 +76,8 @@ class ScalingDecision(NamedTuple):
     number: int
     at: float
     service: str
-    before: int  # The number of replicas before the change.
-    after: int  # The number of replicas after it.
+    replicas_before: int  # The number of replicas before the change.
+    replicas_after: int  # The number of replicas after it.
     value: float
     state: str
     reason: str = ""
@@ -84,11 +85,11 @@ class ScalingDecision(NamedTuple):
     error: str = ""
 
 
-@stored_as(cores_used="busy", memory_used="used")
+@stored_as(history_hours="hours", cores_used="busy", memory_used="used")
 class PeakUsage(NamedTuple):
-    """A node's CPU cores and bytes of memory, and their usage in the busiest of the last `hours` hours."""
+    """A node's CPU cores and bytes of memory, and their usage in the busiest of the last `history_hours` hours."""
 
-    hours: int = 0
+    history_hours: int = 0
     cores: float = 0.0
     cores_used: float = 0.0
     memory: int = 0
@@ -96,13 +97,14 @@ class PeakUsage(NamedTuple):
 
 
 @stored_as(
+    installed_version="version",
+    has_docker_without_swarm="outside",
+    is_swarm_manager="manages",
     up_to_date="current",
     uses_heartbeat_user="own_user",
     is_leader="leads",
     reported_at="seen",
-    is_manager="manages",
     in_swarm="swarm",
-    outside_swarm="outside",
     missing_prerequisites="lacks",
     peak_usage="week",
 )
@@ -110,14 +112,14 @@ class ScalingEngine(NamedTuple):
     """The status of the scaling engine on a node.
 
     Attributes:
-        version: Version of its script; 0 if it is not installed.
+        installed_version: Version of its script; 0 if it is not installed.
         up_to_date: Whether the script is the one shipped with the application.
         running: Whether its systemd unit is active.
         is_leader: Whether it is the leader, which makes the decisions.
         reported_at: Unix time of its last report; 0 for none.
-        is_manager: Whether the node is a Swarm manager. Only those can lead.
+        is_swarm_manager: Whether the node is a Swarm manager. Only those can lead.
         in_swarm: Whether the node is in a swarm.
-        outside_swarm: Whether the node has Docker but is not in a swarm.
+        has_docker_without_swarm: Whether the node has Docker but is not in a swarm.
         missing_prerequisites: Missing prerequisites: "python3", "etcdctl" or "login".
         uses_heartbeat_user: Whether it logs in to etcd as the restricted user of the node's heartbeat service, whose
             role must be granted access to the engine's keys.
@@ -126,14 +128,14 @@ class ScalingEngine(NamedTuple):
     """
 
     node: str
-    version: int = 0
+    installed_version: int = 0
     up_to_date: bool = False
     running: bool = False
     is_leader: bool = False
     reported_at: float = 0.0
-    is_manager: bool = False
+    is_swarm_manager: bool = False
     in_swarm: bool = False
-    outside_swarm: bool = False
+    has_docker_without_swarm: bool = False
     missing_prerequisites: tuple[str, ...] = ()
     uses_heartbeat_user: bool = False
     peak_usage: PeakUsage = PeakUsage()
@@ -143,7 +145,7 @@ class ScalingEngine(NamedTuple):
     @property
     def is_unknown(self) -> bool:
         """Whether its node could not be read, so that it may or may not be installed."""
-        return bool(self.error) and not self.version
+        return bool(self.error) and not self.installed_version
 
     @property
     def is_failing(self) -> bool:
@@ -151,13 +153,14 @@ class ScalingEngine(NamedTuple):
         return self.running and not self.reported_at and bool(self.error)
 
 
+@stored_as(has_error="fault")
 class PolicyStatus(NamedTuple):
-    """The leader's current assessment of a policy. With `fault`, it cannot be applied and `text` says why."""
+    """The leader's current assessment of a policy. With `has_error`, it cannot be applied and `text` says why."""
 
     service: str
     tasks: int = 0
     text: str = ""
-    fault: bool = False
+    has_error: bool = False
 
 
 class ServiceUsage(NamedTuple):
@@ -219,7 +222,7 @@ class ScalingState:
     @property
     def engines_on_old_store(self) -> list[ScalingEngine]:
         """The engines that still use the store from which the cluster has switched."""
-        return [engine for engine in self.engines if engine.version and engine.store is not self.store]
+        return [engine for engine in self.engines if engine.installed_version and engine.store is not self.store]
 
     @property
     def enabled_policies(self) -> list[ScalingPolicy]:

@@ -15,14 +15,14 @@ from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat.commands import write_step
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
-from nasclustergui.session.shared_settings import put as put_setting
+from nasclustergui.session.shared_settings import put_step as put_setting
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
 from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
 
 ICON = "trending-up"
-TOUCHES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
+AFFECTED_RESOURCES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
 ROLE_PERMISSION = "role-permission"  # Name of the verifier in `ScalingManager`
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -69,7 +69,9 @@ def _policy_consequences(state: ScalingState, policy: ScalingPolicy) -> Iterator
     if (clamped := clamp_to_limits(policy, tasks, plan_time())) != tasks:
         title = _("{service} is scaled from {before} to {after}")
         text = title.format(service=policy.service, before=tasks, after=clamped)
-        yield Consequence(INFO, text, _("The current number is outside the policy's limits for this time of day."))
+        yield Consequence(
+            INFO, text, _("The current number of replicas is outside the policy's limits for this time of day.")
+        )
     yield Consequence(
         INFO, _("The scaling engine applies the policy from its next check"), _("That takes at most ten seconds.")
     )
@@ -87,8 +89,8 @@ def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
     if before is not None:
         return _single_step_plan(title, cluster, step, consequence)
     no_undo = _("A policy that cannot be parsed cannot be restored.")
-    step = replace(step, undo=None, undo_postconditions=(), undo_text=no_undo, risk=Risk.CAUTION)
-    return replace(_single_step_plan(title, cluster, step, consequence), undo=no_undo)
+    step = replace(step, undo_command=None, undo_postconditions=(), undo_text=no_undo, risk=Risk.CAUTION)
+    return replace(_single_step_plan(title, cluster, step, consequence), undo_text=no_undo)
 
 
 def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
@@ -109,7 +111,7 @@ def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
         put_setting(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}, store=state.store),
         consequence,
     )
-    return replace(plan, touches=(), takes_cluster_lock=False)
+    return replace(plan, affected_resources=(), takes_cluster_lock=False)
 
 
 @replannable
@@ -157,9 +159,9 @@ def _single_step_plan(title: str, cluster: str, step: Step, *consequences: Conse
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
-        touches=TOUCHES,
-        seconds=1.0,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=1.0,
         icon=ICON,
     )
 
@@ -184,12 +186,12 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         if engine in state.engines_on_old_store or not (engine.up_to_date and engine.running)
     ]
     if not nodes and not any(engine.in_swarm for engine in state.engines):
-        hint = _("Create one on the Docker Swarm page.")
+        hint = _("Create a swarm on the Docker Swarm page.")
         raise InvalidInput(_("No node is in a swarm."), hint=hint, field="nodes")
     if not requested and state.engines:
         _require_prerequisites(max(state.engines, key=lambda engine: engine.in_swarm), state.store)
     if not selected:
-        raise AlreadyInEffect(_("The scaling engine is already running there."))
+        raise AlreadyInEffect(_("The scaling engine is already running on these nodes."))
     for engine in selected:
         _require_prerequisites(engine, state.store)
     steps = [_permission_step("grant")] if any(engine.uses_heartbeat_user for engine in selected) else []
@@ -200,7 +202,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         engine for engine in state.engines if (engine.running and engine not in on_old_store) or engine in selected
     ]
     consequences = [*_store_switch_consequences(state), *_start_consequences(state)]
-    if sum(engine.is_manager for engine in running_after) < 2:
+    if sum(engine.is_swarm_manager for engine in running_after) < 2:
         text = _("Nothing is scaled while that node is down. Install the scaling engine on all managers.")
         consequences.insert(0, Consequence(WARN, _("Fewer than two Swarm managers have a scaling engine"), text))
     if missing := [engine.node for engine in state.engines if engine.in_swarm and engine not in running_after]:
@@ -213,9 +215,9 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo,
-        touches=TOUCHES,
-        seconds=3.0 * len(selected),
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=3.0 * len(selected),
         icon=ICON,
     )
 
@@ -226,7 +228,9 @@ def _store_switch_consequences(state: ScalingState) -> Iterator[Consequence]:
     if unknown := [engine.node for engine in state.engines if engine.is_unknown]:
         title = _("Not checked: {nodes}").format(nodes=", ".join(unknown))
         yield Consequence(
-            WARN, title, _("An engine there would keep applying the old policies until it is reinstalled.")
+            WARN,
+            title,
+            _("A scaling engine on these nodes would keep applying the old policies until it is reinstalled."),
         )
     title = _("All engines that use {store} are stopped first").format(store=state.engines_on_old_store[0].store.label)
     yield Consequence(INFO, title, _("Otherwise two leaders would scale the same services."))
@@ -246,7 +250,7 @@ def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
 def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan removing the engine from `nodes`, or from all nodes if none are given. Raises InvalidInput."""
     requested = [engine for engine in state.engines if not nodes or engine.node in nodes]
-    selected = [engine for engine in requested if engine.version]
+    selected = [engine for engine in requested if engine.installed_version]
     unknown = [engine for engine in requested if engine.is_unknown]
     if unknown and (nodes or not selected):
         raise InvalidInput(unknown[0].error, field="nodes")
@@ -257,9 +261,13 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
     for engine in selected:
         steps.append(_stop_step(engine))
         deleting = Step(
-            delete, engine.node, commands.REMOVE, "nodes", undo_text=_("Undo: reinstall the scaling engine")
+            delete,
+            engine.node,
+            commands.REMOVE_COMMAND,
+            driver="nodes",
+            undo_text=_("Undo: reinstall the scaling engine"),
         )
-        steps.append(deleting.verified_by(commands.is_removed()))
+        steps.append(deleting.with_postconditions(commands.removed_postcondition()))
     consequences = [
         Consequence(
             INFO,
@@ -267,7 +275,9 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
             _("A scaling engine that is installed later uses them."),
         )
     ]
-    if not any(engine.is_manager and engine.version for engine in state.engines if engine not in selected):
+    if not any(
+        engine.is_swarm_manager and engine.installed_version for engine in state.engines if engine not in selected
+    ):
         consequences.insert(
             0,
             Consequence(WARN, _("Services are no longer scaled"), _("Services keep their current number of replicas.")),
@@ -276,7 +286,7 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
             steps.append(_permission_step("revoke"))
     for engine in unknown:
         skipped = _("{node} is skipped because it is not responding").format(node=engine.node)
-        consequences.insert(0, Consequence(WARN, skipped, _("Repeat this when it is back online.")))
+        consequences.insert(0, Consequence(WARN, skipped, _("Repeat this when the node is back online.")))
     title = _("Remove the scaling engine")
     undo = _("Use “Install…” on the Scaling tab.")
     return Plan(
@@ -284,9 +294,9 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo,
-        touches=TOUCHES,
-        seconds=2.0 * len(selected),
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=2.0 * len(selected),
         icon=ICON,
     )
 
@@ -294,15 +304,15 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
 def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Return the steps that remove the engine from a leaving node, or install it on a joining one if others run it."""
     target = next((engine for engine in state.engines if engine.node == node), ScalingEngine(node))
-    if event == LifecycleEvent.LEAVE and target.version:
+    if event == LifecycleEvent.LEAVE and target.installed_version:
         plan = plan_remove_engine(state, (node,), cluster="")
         return LifecycleSteps(
             plan.steps, tuple(consequence for consequence in plan.consequences if consequence.severity >= WARN)
         )
     # By the time these steps run, the node has joined the swarm and has its heartbeat login.
     is_eligible = (
-        (target.in_swarm or target.outside_swarm)
-        and not target.version
+        (target.in_swarm or target.has_docker_without_swarm)
+        and not target.installed_version
         and {*target.missing_prerequisites} <= {"login"}
     )
     is_in_use = any(engine.running for engine in state.engines) and not state.engines_on_old_store
@@ -325,9 +335,9 @@ def _require_prerequisites(engine: ScalingEngine, store: StoreKind) -> None:
 
 
 def _stop_step(engine: ScalingEngine) -> Step:
-    undo = commands.ENABLE_AND_START if engine.running else None
-    step = Step(_("Stop the scaling engine"), engine.node, commands.STOP, "nodes", undo=undo)
-    return step.verified_by(commands.is_stopped(), undo=[unit_is_active(commands.UNIT)])
+    undo = commands.ENABLE_AND_START_COMMAND if engine.running else None
+    step = Step(_("Stop the scaling engine"), engine.node, commands.STOP_COMMAND, driver="nodes", undo_command=undo)
+    return step.with_postconditions(commands.stopped_postcondition(), after_undo=[unit_is_active(commands.UNIT)])
 
 
 def _install_steps(engine: ScalingEngine, store: StoreKind) -> list[Step]:
@@ -340,10 +350,14 @@ def _install_steps(engine: ScalingEngine, store: StoreKind) -> list[Step]:
     title = _("Start the scaling engine and wait until it has connected to {store} and Docker").format(
         store=store.label
     )
-    undo = None if engine.running else commands.STOP
-    start = Step(title, node, commands.START, "nodes", undo=undo)
-    running = commands.is_current(node, store), unit_is_active(commands.UNIT), unit_is_enabled(commands.UNIT)
-    return [*steps, start.verified_by(*running, undo=[commands.is_stopped()])]
+    undo = None if engine.running else commands.STOP_COMMAND
+    start = Step(title, node, commands.START_COMMAND, driver="nodes", undo_command=undo)
+    running = (
+        commands.up_to_date_postcondition(node, store),
+        unit_is_active(commands.UNIT),
+        unit_is_enabled(commands.UNIT),
+    )
+    return [*steps, start.with_postconditions(*running, after_undo=[commands.stopped_postcondition()])]
 
 
 def _permission_step(verb: str) -> Step:
@@ -363,10 +377,14 @@ def _permission_step(verb: str) -> Step:
     step = Step(
         title=title.format(role=HEARTBEAT_ROLE),
         node="",
-        command=Command(("etcdctl", "role", *args), root=False),
+        command=Command(("etcdctl", "role", *args), needs_root=False),
         driver="etcd",
         risk=Risk.SAFE,
     )
-    expected = _("The role {role} may write {keys}") if verb == "grant" else _("The role {role} may not write {keys}")
+    expected = (
+        _("The role {role} has write access to {keys}")
+        if verb == "grant"
+        else _("The role {role} has no write access to {keys}")
+    )
     description = expected.format(role=HEARTBEAT_ROLE, keys=KEY_PREFIX)
-    return step.verified_by(Postcondition(description, ROLE_PERMISSION, {"verb": verb}, driver="scaling"))
+    return step.with_postconditions(Postcondition(description, ROLE_PERMISSION, {"verb": verb}, driver="scaling"))

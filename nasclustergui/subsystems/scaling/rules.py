@@ -10,10 +10,10 @@ from runpy import run_path
 from statistics import median
 from typing import Any
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import N_, _
-from nasclustergui.core.resources import resource
-from nasclustergui.core.units import count, decimal, duration, percent
+from nasclustergui.core.resources import bundled_path
+from nasclustergui.core.units import format_count, format_decimal, format_duration, format_percent
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingPolicy
 
 METRIC_NAMES = {"cpu": N_("CPU"), "memory": N_("memory"), "query": N_("the query")}
@@ -47,26 +47,27 @@ ERROR_TEXTS = {
 @cache
 def _engine_rules() -> Mapping[str, Any]:
     """Load the rules that run on the nodes. The file is not a module, because it is sent there as text."""
-    return run_path(str(resource("scaling", "rules.py")))
+    return run_path(str(bundled_path("scaling", "rules.py")))
 
 
 def reason_text(record: Mapping[str, Any]) -> str:
     """Explain why the engine did or did not scale. Raises KeyError, TypeError or ValueError for an unknown format."""
     metric = record["metric"]
     reason = record["why"]
-    format_value: Callable[[float], str] = decimal if metric == "query" else percent
+    format_value: Callable[[float], str] = format_decimal if metric == "query" else format_percent
     if reason in ("minimum", "maximum"):
-        format_value = count
+        format_value = format_count
     value = format_value(record["value"])
     limit = format_value(record["limit"])
-    time = duration(round(record["seconds"]))
+    time = format_duration(round(record["seconds"]))
     text = _(REASON_TEXTS[reason]).format(metric=_(METRIC_NAMES[metric]), value=value, limit=limit, time=time)
     return f"{text[:1].upper()}{text[1:]}."
 
 
 def parse_decision(record: Mapping[str, Any]) -> ScalingDecision:
     """Parse a decision as the engine wrote it. Raises the same errors as `reason_text`."""
-    fields = {name: record[name] for name in ScalingDecision._fields if name != "reason"}
+    record_keys = {"replicas_before": "before", "replicas_after": "after"}
+    fields = {name: record[record_keys.get(name, name)] for name in ScalingDecision._fields if name != "reason"}
     return ScalingDecision(**fields | {"reason": reason_text(record), "error": error_text(record["error"])})
 
 
@@ -77,7 +78,7 @@ def error_text(error: str) -> str:
 
 def clamp_to_limits(policy: ScalingPolicy, tasks: int, at: float) -> int:
     """Return the number of tasks after applying the policy's limits at that time, regardless of load."""
-    minimum, maximum = _engine_rules()["replica_limits"](to_plain(policy), at)
+    minimum, maximum = _engine_rules()["replica_limits"](to_json_data(policy), at)
     return min(max(tasks, minimum), maximum) if tasks else 0
 
 
@@ -95,7 +96,7 @@ def simulate_policy(
     """
     decide = _engine_rules()["decide"]
     change_type = _engine_rules()["Change"]
-    policy_data = to_plain(policy)
+    policy_data = to_json_data(policy)
     points = [(at, value) for at, value in measurements if isfinite(value)]
     max_gap = 3 * median([later - earlier for earlier, later in pairwise(at for at, _value in points)] or [10.0])
     current_tasks = tasks

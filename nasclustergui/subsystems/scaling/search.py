@@ -11,9 +11,9 @@ from nasclustergui.subsystems.scaling.model import ScalingState
 
 
 def search_items(state: ScalingState) -> Iterator[SearchItem]:
-    if not state.policies and not any(engine.in_swarm or engine.version for engine in state.engines):
+    if not state.policies and not any(engine.in_swarm or engine.installed_version for engine in state.engines):
         return
-    action = partial(SearchItem, kind=SearchKind.ACTION, subject=_("Scaling"))
+    action = partial(SearchItem, kind=SearchKind.ACTION, parent_name=_("Scaling"))
     yield action(_("Create policy…"), "scaling.create", icon="plus", keywords="create new scaling policy autoscale")
     yield action(_("Install scaling engine…"), "scaling.install", icon="download", keywords="install scaling engine")
     if state.pause is not None:
@@ -24,7 +24,7 @@ def search_items(state: ScalingState) -> Iterator[SearchItem]:
     for policy in state.policies:
         name = policy.service
         yield SearchItem(name, f"scaling.policy:{name}", icon="trending-up", category=category, keywords="policy")
-        policy_action = partial(action, subject=name, category=category)
+        policy_action = partial(action, parent_name=name, category=category)
         yield policy_action(_("Edit…"), f"scaling.edit:{name}", icon="pencil", keywords="edit policy")
         yield policy_action(
             _("Delete…"), f"scaling.delete:{name}", icon="trash-2", keywords="delete policy", destructive=True

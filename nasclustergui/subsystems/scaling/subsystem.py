@@ -10,7 +10,7 @@ from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.subsystem import Cluster, NodeComponent, Subsystem, lazy_hook
 from nasclustergui.subsystems.scaling import health
 from nasclustergui.subsystems.scaling.model import ScalingState
@@ -26,15 +26,15 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
     search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("plans")
 
-    def connect(self, cluster: Cluster) -> ScalingManager:
+    def create_manager(self, cluster: Cluster) -> ScalingManager:
         """Create the manager for this cluster."""
         from nasclustergui.subsystems.scaling.manager import ScalingManager
 
         return ScalingManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         """Return why scaling is unavailable, if it is: the engines need a store to elect a leader."""
-        if cluster_store(profile):
+        if cluster_store_kind(profile):
             return None
         hint = _("Install etcd with “Add service”, or add etcd or Consul in the cluster settings.")
         return InvalidInput(_("Scaling requires etcd or Consul."), hint=hint)
@@ -77,7 +77,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
 
     def node_components(self, state: ScalingState, profile: Profile) -> Iterator[NodeComponent]:
         for engine in state.engines:
-            if engine.version:
+            if engine.installed_version:
                 # The severity, status text and remark of the engine's row below its node
                 if not engine.running:
                     row = ("warn", _("Stopped"), "")
@@ -85,7 +85,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
                     row = ("warn", _("Not reporting"), engine.error)
                 else:
                     row = ("ok", _("Leader") if engine.is_leader else _("Running"), "")
-                yield NodeComponent(engine.node, name=_("Scaling"), icon="trending-up", key="scaling", row=row)
+                yield NodeComponent(engine.node, name=_("Scaling"), icon="trending-up", key="scaling", row_status=row)
 
 
 SUBSYSTEM = SCALING = Scaling()

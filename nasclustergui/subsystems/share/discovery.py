@@ -10,8 +10,18 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeService, with_service_nodes
 from nasclustergui.machines.daemons.catalog import CTDB, NFS_GANESHA, ClusterService
-from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, missing_node_gap, unchecked_service_gap
-from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer, is_local
+from nasclustergui.machines.daemons.coverage import (
+    CoverageGap,
+    DaemonInventory,
+    missing_node_gap,
+    unchecked_service_gap,
+)
+from nasclustergui.machines.daemons.detection import (
+    DetectedPeer,
+    ProfileProposal,
+    ServiceDetection,
+    is_loopback_or_wildcard,
+)
 from nasclustergui.machines.daemons.model import NodeDaemons
 
 if TYPE_CHECKING:
@@ -22,12 +32,12 @@ SAMBA = ClusterService("samba", "Samba", ("smbd",))
 SERVICES = (CTDB, SAMBA, NFS_GANESHA)
 
 
-def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     yield from _ganesha_gaps(state, inventory)
     for node, daemons in inventory.nodes_running(CTDB):
         if any(daemon.in_container for daemon in daemons):
             yield unchecked_service_gap(
-                CTDB, node, _("It runs in a container."), _("Check it with its own tools before a reboot.")
+                CTDB, node, _("The service runs in a container."), _("Check it with its own tools before a reboot.")
             )
     for node, service in _unlisted_nodes(inventory).items():
         reason = _("Only nodes that the profile lists as share nodes are checked.")
@@ -35,7 +45,7 @@ def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[
             service, node, reason, _("Add them to the share nodes in the profile."), profile_can_fix=True
         )
         # Many NAS machines run a Samba of their own, on which the cluster does not depend.
-        yield replace(gap, blocks=frozenset()) if service is SAMBA else gap
+        yield replace(gap, blocks_reboot_of=frozenset()) if service is SAMBA else gap
     members = state.ctdb.members if state and state.ctdb else ()
     names = [
         member.node if inventory.profile.node(member.node) else inventory.find_node_by_address([member.address])
@@ -44,37 +54,39 @@ def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[
     if not inventory.could_be_offline_nodes(names):
         for member, name in zip(members, names, strict=True):
             if not name:
-                yield missing_node_gap(CTDB, member.address, _("Its mounts and users cannot be checked."))
+                yield missing_node_gap(CTDB, member.address, _("The node's mounts and users cannot be checked."))
 
 
-def _ganesha_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+def _ganesha_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
     for node, daemons in inventory.nodes_running(NFS_GANESHA):
-        is_foreign = state is not None and state.nfs.server(node).has_foreign_server
+        is_foreign = state is not None and state.nfs.server(node).has_unmanaged_server
         if is_foreign or node not in inventory.profile.share.nodes or any(daemon.in_container for daemon in daemons):
             reason = _("Only the exports of the Shares page are checked.")
             yield unchecked_service_gap(NFS_GANESHA, node, reason, _("Check it with its own tools before a reboot."))
 
 
-def detect(node: SshNode, scan: NodeDaemons, job: Job) -> Detection:
+def detect(node: SshNode, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Return the other members of the node's CTDB cluster."""
     from nasclustergui.subsystems.share.parse.status import parse_status
     from nasclustergui.subsystems.share.read import query_node
 
     if not scan.daemons_of(CTDB.id):
-        return Detection()
+        return ServiceDetection()
     status = query_node(node, "status", parse_status, job)
     neighbours = (
-        Neighbour((member.address,), confirmed=member.is_active)
+        DetectedPeer((member.address,), is_current_member=member.is_active)
         for member in (status.ctdb.members if status.ctdb else ())
-        if member.address != status.private_address and not is_local(member.address)
+        if member.address != status.private_address and not is_loopback_or_wildcard(member.address)
     )
-    return Detection(tuple(neighbours))
+    return ServiceDetection(tuple(neighbours))
 
 
-def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detection]) -> ProfileOffer:
+def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, ServiceDetection]) -> ProfileProposal:
     new_nodes = _unlisted_nodes(inventory)
     profile = with_service_nodes(inventory.profile, NodeService.SHARE, (*inventory.profile.share.nodes, *new_nodes))
-    return ProfileOffer(profile, (_("Share nodes: {nodes}").format(nodes=", ".join(new_nodes)),) if new_nodes else ())
+    return ProfileProposal(
+        profile, (_("Share nodes: {nodes}").format(nodes=", ".join(new_nodes)),) if new_nodes else ()
+    )
 
 
 def _unlisted_nodes(inventory: DaemonInventory) -> dict[str, ClusterService]:

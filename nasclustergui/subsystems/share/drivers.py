@@ -2,7 +2,7 @@
 
 from nasclustergui.session.driver_tables import DriverTables
 
-DRIVERS = DriverTables(
+DRIVER_TABLES = DriverTables(
     "nasclustergui.subsystems.share",
     "ctdb.driver",
     "sessions.driver",

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.guards import configuration_error
+from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 
 
@@ -20,16 +20,16 @@ def _ctdb_changes(before: ShareState, state: ShareState) -> Iterator[tuple[str, 
         return
     if state.ctdb.leader not in ("", before.ctdb.leader):
         yield state.ctdb.leader, _("{node} became CTDB's leader").format(node=state.ctdb.leader)
-    for address in state.addresses:
+    for address in state.public_addresses:
         if address.node and address.address not in before.addresses_on(address.node):
             yield address.node, _("{node} took over {address}").format(node=address.node, address=address.address)
 
 
 def _share_changes(before: ShareState, state: ShareState) -> Iterator[tuple[str, str]]:
-    if configuration_error(before) or configuration_error(state):
+    if config_read_error(before) or config_read_error(state):
         return
     earlier = {share.name: share for share in before.shares}
-    known_nodes = {node.name for node in before.nodes if node.settings}
+    known_nodes = {node.name for node in before.nodes if node.global_parameters}
     for share in state.shares:
         previous = earlier.pop(share.name, None)
         if previous is None and known_nodes.intersection(share.nodes):

@@ -30,7 +30,7 @@ def require_all_members(state: ShareState) -> tuple[ShareNode, ...]:
     return tuple(node for node in state.clustered_nodes if not node.error)
 
 
-def configuration_error(state: ShareState) -> NasError | None:
+def config_read_error(state: ShareState) -> NasError | None:
     """Return why the shares and users are unknown or out of date, or None if they are current."""
     reasons = [node.error or node.config_error for node in state.clustered_nodes or state.samba_nodes]
     if not reasons or not all(reasons):
@@ -38,7 +38,7 @@ def configuration_error(state: ShareState) -> NasError | None:
     return NasError(_("Samba's configuration cannot be read on any node."), hint=reasons[0])
 
 
-def sessions_error(state: ShareState) -> NasError | None:
+def sessions_read_error(state: ShareState) -> NasError | None:
     """Return why the list of sessions is incomplete, or None."""
     reason = next((node.sessions_error for node in state.nodes if node.sessions_error), "")
     return NasError(join_sentences(_("The SMB sessions cannot be read")), hint=reason) if reason else None

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
-from nasclustergui.subsystems.share.availability import possible_holders, serving_nodes
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
+from nasclustergui.subsystems.share.availability import serving_nodes, takeover_candidates
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
-from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 
-def impact(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+def impact(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     yield from _unknown_effects(state, scenario)
     yield from _share_effects(state, scenario)
     yield from _address_effects(state, scenario)
@@ -23,61 +23,65 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
 
 def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:
     node_sets = {frozenset(serving_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
-    node_sets.update(possible_holders(state, address) for address in state.addresses)
+    node_sets.update(takeover_candidates(state, address) for address in state.public_addresses)
     node_sets.update(frozenset(state.nfs.serving_nodes(export)) for export in state.nfs.exports)
     return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
 
 
-def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     if (
         state.ctdb
         and (state.ctdb.in_recovery or state.ctdb.awaits_first_recovery)
-        and any(map(state.member, scenario.nodes))
+        and any(map(state.ctdb_member, scenario.failed_nodes))
     ):
-        yield Effect(Harm.UNKNOWN, _("CTDB is in recovery"), temporary=True)
+        yield FailureEffect(Harm.UNKNOWN, _("CTDB is in recovery"), temporary=True)
         return
     for node in state.nodes:
         reason = node.error or node.ctdb_error or node.sessions_error
         if node.smbd_running and (node.ctdb_leader or not node.is_clustered):
             reason = reason or node.config_error
-        if reason and node.name in scenario.nodes:
-            yield Effect(Harm.UNKNOWN, _("Samba cannot be read on {node}").format(node=node.name), reason)
+        if reason and node.name in scenario.failed_nodes:
+            yield FailureEffect(
+                Harm.UNKNOWN, _("Samba's status cannot be read on {node}").format(node=node.name), reason
+            )
 
 
-def _share_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+def _share_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     names: dict[tuple[frozenset[str], bool], list[str]] = {}
     for share in state.shares:
         serving = frozenset(serving_nodes(state, share))
-        if serving & scenario.nodes:
+        if serving & scenario.failed_nodes:
             names.setdefault((serving - scenario.offline_nodes, share.is_cluster_wide), []).append(share.name)
     for (survivors, is_cluster_wide), shares in names.items():
         values = {"shares": summarize_names(shares), "nodes": summarize_names(sorted(survivors))}
         if not is_cluster_wide:  # No other node could take over, so this must not rule out every reboot.
-            yield Effect(Harm.DEGRADED, _("The node's own SMB shares would be unavailable: {shares}").format(**values))
+            yield FailureEffect(
+                Harm.DEGRADED, _("The node's own SMB shares would be unavailable: {shares}").format(**values)
+            )
         elif survivors:
             title = _("{nodes} would keep serving these SMB shares: {shares}").format(**values)
-            yield Effect(Harm.REDUCED_REDUNDANCY, title, related_nodes=survivors)
+            yield FailureEffect(Harm.REDUCED_REDUNDANCY, title, surviving_nodes=survivors)
         else:
-            yield Effect(Harm.OUTAGE, _("These SMB shares would be unavailable: {shares}").format(**values))
+            yield FailureEffect(Harm.OUTAGE, _("These SMB shares would be unavailable: {shares}").format(**values))
 
 
-def _address_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
-    for address in state.addresses:
-        holders = possible_holders(state, address)
+def _address_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    for address in state.public_addresses:
+        holders = takeover_candidates(state, address)
         survivors = holders - scenario.offline_nodes
-        if not survivors and scenario.nodes & {address.node, *holders}:
-            yield Effect(Harm.OUTAGE, _("No node could take over {address}").format(address=address.address))
-        elif address.node in scenario.nodes:
+        if not survivors and scenario.failed_nodes & {address.node, *holders}:
+            yield FailureEffect(Harm.OUTAGE, _("No node could take over {address}").format(address=address.address))
+        elif address.node in scenario.failed_nodes:
             title = _("{address} would move to another node").format(address=address.address)
-            yield Effect(Harm.DEGRADED, title, related_nodes=survivors)
+            yield FailureEffect(Harm.DEGRADED, title, surviving_nodes=survivors)
 
 
-def _session_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
-    if sessions := [session for session in state.sessions if session.node in scenario.nodes]:
+def _session_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    if sessions := [session for session in state.sessions if session.node in scenario.failed_nodes]:
         title = ngettext("{n} SMB session would be interrupted", "{n} SMB sessions would be interrupted", len(sessions))
         files = (file for session in sessions for file in session.files)
-        yield Effect(
+        yield FailureEffect(
             Harm.DEGRADED,
             title.format(n=len(sessions)),
-            join_sentences(connected_text(sessions), unsaved_files_text(files)),
+            join_sentences(connected_clients_text(sessions), unsaved_files_text(files)),
         )

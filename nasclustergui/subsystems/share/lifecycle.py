@@ -30,22 +30,22 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
         return join_steps(read_smb_facts(cluster, job), node)
     if event is LifecycleEvent.LEAVE:
         facts = read_smb_facts(cluster, job)
-        return with_nfs_removal(leave_steps(facts, node), facts.state, node)
+        return with_nfs_removal(leave_steps(facts, node), facts.share_state, node)
     return LifecycleSteps()
 
 
 def lifecycle_steps(state: ShareState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Disable a drained node in CTDB, which moves its addresses away. Rolling maintenance drains each node first."""
-    member = state.member(node)
+    member = state.ctdb_member(node)
     share_node = state.node(node)
     if member is None or not member.is_active or share_node is None or share_node.error:
         return LifecycleSteps()
     is_disabled = CtdbFlag.DISABLED in member.flags
-    if event is LifecycleEvent.DRAIN and not is_disabled and state.addresses:
+    if event is LifecycleEvent.DRAIN and not is_disabled and state.public_addresses:
         return _drain_steps(state, node)
     if event is LifecycleEvent.UNDRAIN and is_disabled:
-        step = Step(_("Enable {node} in CTDB").format(node=node), node, _ENABLE, DRIVER, undo=_DISABLE)
-        return LifecycleSteps((step.verified_by(_is_enabled(node)),))
+        step = Step(_("Enable {node} in CTDB").format(node=node), node, _ENABLE, DRIVER, undo_command=_DISABLE)
+        return LifecycleSteps((step.with_postconditions(_is_enabled(node)),))
     return LifecycleSteps()
 
 
@@ -53,7 +53,9 @@ def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
     assert state.ctdb is not None
     others = {member.node for member in state.ctdb.members if member.is_ok and member.node != node}
     others -= {other.name for other in state.nodes if not all(map(other.listens_on, state.addresses_on(node)))}
-    lacks_successor = any(others.isdisjoint(entry.candidates) for entry in state.addresses if node in entry.candidates)
+    lacks_successor = any(
+        others.isdisjoint(entry.configured_nodes) for entry in state.public_addresses if node in entry.configured_nodes
+    )
     if lacks_successor or state.ctdb.is_takeover_disabled:
         title = _("No healthy node can take over the floating addresses of {node}").format(node=node)
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title),))
@@ -63,7 +65,7 @@ def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
         node=node,
         command=_DISABLE,
         driver=DRIVER,
-        undo=_ENABLE,
+        undo_command=_ENABLE,
         postconditions=(command_succeeds(has_moved, shell(_HOLDS_NO_ADDRESS), timeout=60.0),),
         undo_postconditions=(_is_enabled(node),),
     )
@@ -93,5 +95,5 @@ def pending_recovery(
 
 
 def _is_healthy(state: ShareState, node: str) -> bool:
-    member = state.member(node)
+    member = state.ctdb_member(node)
     return member is not None and set(member.flags) <= {CtdbFlag.DISABLED}

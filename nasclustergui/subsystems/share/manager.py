@@ -12,10 +12,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.share.drivers import DRIVERS
+from nasclustergui.subsystems.share.drivers import DRIVER_TABLES
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
@@ -31,15 +31,15 @@ class ShareManager(Manager[ShareState]):
 
     @record_and_replay
     def read(self, job: Job) -> ShareState:
-        return self._read(job, POLL_TIMEOUT if self.cluster.live else READ_TIMEOUT)
+        return self._read(job, POLL_TIMEOUT if self.cluster.is_polling else READ_TIMEOUT)
 
     def read_fresh(self, job: Job) -> ShareState:
         """Like `read`, but use nothing that is cached, and wait longer for slow nodes."""
-        self.expire()
+        self.invalidate_cache()
         return self._read(job, READ_TIMEOUT) if self.cluster.playback is None else self.read(job)
 
     def read_once(self, job: Job) -> ShareState:
-        self.expire()
+        self.invalidate_cache()
         return self.read(job)
 
     def _read(self, job: Job, timeout: float) -> ShareState:
@@ -54,28 +54,28 @@ class ShareManager(Manager[ShareState]):
         self._nfs = state.nfs
         return state
 
-    def expire(self) -> None:
-        self._samba.expire()
+    def invalidate_cache(self) -> None:
+        self._samba.mark_due()
 
-    allow_retry = expire
+    allow_retry = invalidate_cache
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a command on the node. Raises CommandFailed or a NodeError."""
         return check_result(node, command, self.nodes[node].run(command, job))
 
-    def check(self, step: Step, job: Job) -> None:
-        if step.check:
-            DRIVERS.checks[step.check](self, step, job)
+    def check_precondition(self, step: Step, job: Job) -> None:
+        if step.precondition:
+            DRIVER_TABLES.preconditions[step.precondition](self, step, job)
 
-    def follow(self, step: Step, job: Job) -> None:
-        if step.follow:
-            DRIVERS.follows[step.follow](self, step, job)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        if step.background_task:
+            DRIVER_TABLES.task_waiters[step.background_task](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        observed: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
+        observed: str = DRIVER_TABLES.verifiers[condition.verifier](self, condition, job)
         return observed
 
-    def plan_input_readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
             ShareState: lambda _old, replanner: replanner.read_once(ShareState, self.read_fresh),
         }

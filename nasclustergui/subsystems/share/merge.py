@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare, is_enabled
+from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.parse.config import NodeConfig
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 
@@ -47,17 +47,17 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         ctdb_leader=names.get(leader, leader),
         failed_checks=status.failed_checks,
         mounts=status.mounts,
-        settings=config.settings,
+        global_parameters=config.global_parameters,
         config_error=config.error,
         users=config.users,
         groups=config.groups,
-        accounts=config.accounts,
+        samba_accounts=config.samba_accounts,
         volumes=config.volumes,
         directories=config.directories,
         vfs_modules=config.vfs_modules,
         bound_addresses=status.bound_addresses,
-        ignored_shares=config.ignored_shares,
-        floating_host=floating_host,
+        unloaded_registry_shares=config.unloaded_registry_shares,
+        floating_profile_host=floating_host,
     )
 
 
@@ -77,7 +77,7 @@ def _merge_ctdb(reports: Sequence[NodeReport], names: Mapping[str, str]) -> Ctdb
         for address in views[name].addresses:
             known = addresses.get(address.address) or replace(address, node=names.get(address.node, address.node))
             addresses[address.address] = replace(
-                known, interface=known.interface or address.interface, candidates=(*known.candidates, name)
+                known, interface=known.interface or address.interface, configured_nodes=(*known.configured_nodes, name)
             )
     best = views[ranked[0]]
     return replace(
@@ -103,7 +103,7 @@ def _merge_shares(reports: Sequence[NodeReport], state: ShareState) -> tuple[Smb
     for report, node in zip(reports, state.nodes, strict=True):
         shares = list(report.config.shares)
         # Without any settings, the node's configuration has never been read.
-        loads_registry = not node.settings or is_enabled(node.settings.get("registry shares", ""))
+        loads_registry = not node.global_parameters or parse_smb_bool(node.global_parameters.get("registry shares", ""))
         if node.name in clustered_names and loads_registry:
             shares = [*registry, *(share for share in shares if not share.in_registry)]
         for share in shares:
@@ -114,20 +114,20 @@ def _merge_shares(reports: Sequence[NodeReport], state: ShareState) -> tuple[Smb
                 volume, directory = _location(share, node)
                 known = replace(known, volume=volume, directory=directory)
             merged[share.name.lower()] = replace(known, nodes=(*known.nodes, report.name))
-    return tuple(replace(merged[name], is_local=_is_local(merged[name], state)) for name in sorted(merged))
+    return tuple(replace(merged[name], is_on_local_disk=_is_local(merged[name], state)) for name in sorted(merged))
 
 
 def _is_local(share: SmbShare, state: ShareState) -> bool:
     if share.volume or not share.needs_directory:
         return False
     directories = filter(None, (node.directory(share.path) for node in state.nodes))
-    return {directory.is_local for directory in directories if not directory.error} == {True}
+    return {directory.is_on_local_disk for directory in directories if not directory.error} == {True}
 
 
 def _location(share: SmbShare, node: ShareNode) -> tuple[str, str]:
     """Return the share's volume and its directory there, or two empty strings."""
     if share.uses_libgfapi:
-        return share.value("glusterfs:volume", share.name), share.path.strip("/")
+        return share.parameter_value("glusterfs:volume", share.name), share.path.strip("/")
     if mount := node.mount_of(share.path):
         inside = posixpath.join("/", mount.directory, posixpath.relpath(share.path, mount.path))
         return mount.volume, posixpath.normpath(inside).strip("/")

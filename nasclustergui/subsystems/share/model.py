@@ -10,12 +10,13 @@ from functools import cached_property
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.share.nfs.model import NfsState
 
 DRIVER = "share"
 
 
-def is_enabled(value: str) -> bool:
+def parse_smb_bool(value: str) -> bool:
     """Interpret a boolean of smb.conf."""
     return value.lower() in ("yes", "true", "on", "1")
 
@@ -33,14 +34,15 @@ class VolumeMount:
         return f"{path}/".startswith(f"{self.path}/")
 
 
+@stored_as(is_on_local_disk="is_local")
 @dataclass(frozen=True)
 class ShareDirectory:
-    """The directory of a share on one node. `is_local` means that it is on one of the node's own disks."""
+    """The directory of a share on one node. `is_on_local_disk` means that it is on one of the node's own disks."""
 
     path: str
     error: str = ""
     is_hung: bool = False
-    is_local: bool = False
+    is_on_local_disk: bool = False
 
 
 @dataclass(frozen=True)
@@ -83,14 +85,15 @@ class CtdbMember:
         return set(self.flags) <= {CtdbFlag.UNHEALTHY, CtdbFlag.DISABLED}
 
 
+@stored_as(configured_nodes="candidates")
 @dataclass(frozen=True)
 class PublicAddress:
-    """A floating address. `node` holds it ("" for nobody), and `candidates` are known to be configured for it."""
+    """A floating address. `node` holds it ("" for nobody), and `configured_nodes` are known to be configured for it."""
 
     address: str
     node: str = ""
     interface: str = ""
-    candidates: tuple[str, ...] = ()
+    configured_nodes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -143,6 +146,12 @@ class SambaAccount:
     is_disabled: bool = False
 
 
+@stored_as(
+    samba_accounts="accounts",
+    floating_profile_host="floating_host",
+    unloaded_registry_shares="ignored_shares",
+    global_parameters="settings",
+)
 @dataclass(frozen=True)
 class ShareNode:
     """What one node reports about itself.
@@ -153,14 +162,14 @@ class ShareNode:
         is_clustered: Whether Samba is configured with `clustering = yes`.
         ctdb_error: Why the running CTDB does not respond.
         ctdb_leader: The leader as this node sees it.
-        settings: The parameters of `[global]` that differ from Samba's defaults.
+        global_parameters: The parameters of `[global]` that differ from Samba's defaults.
         config_error: Why Samba's configuration cannot be read. It is then the last known one.
         sessions_error: Why its sessions are unknown.
         users: The entries of /etc/passwd, like `groups` for /etc/group.
         vfs_modules: The modules that Samba can load. Empty if they are unknown.
         bound_addresses: The only addresses on which Samba listens. Empty if it is not restricted.
-        ignored_shares: The shares in the registry, if Samba does not load it.
-        floating_host: Its host in the profile, if that is a floating address.
+        unloaded_registry_shares: The shares in the registry, if Samba does not load it.
+        floating_profile_host: Its host in the profile, if that is a floating address.
     """
 
     name: str
@@ -173,25 +182,29 @@ class ShareNode:
     ctdb_leader: str = ""
     failed_checks: tuple[FailedCheck, ...] = ()
     mounts: tuple[VolumeMount, ...] = ()
-    settings: Mapping[str, str] = field(default_factory=dict)
+    global_parameters: Mapping[str, str] = field(default_factory=dict)
     config_error: str = ""
     sessions_error: str = ""
     users: tuple[LocalUser, ...] = ()
     groups: tuple[LocalGroup, ...] = ()
-    accounts: tuple[SambaAccount, ...] = ()
+    samba_accounts: tuple[SambaAccount, ...] = ()
     volumes: tuple[PoolVolume, ...] = ()
     directories: tuple[ShareDirectory, ...] = ()
     vfs_modules: tuple[str, ...] = ()
     bound_addresses: tuple[str, ...] = ()
-    ignored_shares: tuple[str, ...] = ()
-    floating_host: str = ""
+    unloaded_registry_shares: tuple[str, ...] = ()
+    floating_profile_host: str = ""
 
     @property
     def domain(self) -> str:
         """The Windows domain that Samba belongs to, or "" for a standalone server."""
-        role = self.settings.get("server role", "").lower()
-        if self.settings.get("security", "").lower() in ("ads", "domain") or "member" in role or "controller" in role:
-            return self.settings.get("realm") or self.settings.get("workgroup", "WORKGROUP")
+        role = self.global_parameters.get("server role", "").lower()
+        if (
+            self.global_parameters.get("security", "").lower() in ("ads", "domain")
+            or "member" in role
+            or "controller" in role
+        ):
+            return self.global_parameters.get("realm") or self.global_parameters.get("workgroup", "WORKGROUP")
         return ""
 
     @property
@@ -219,7 +232,7 @@ class ShareNode:
     def listens_on(self, address: str) -> bool:
         return not self.bound_addresses or address in self.bound_addresses
 
-    def has_mounted(self, path: str) -> bool:
+    def is_on_mounted_volume(self, path: str) -> bool:
         """Return whether the path is on a volume that is mounted."""
         mount = self.mount_of(path)
         return mount is not None and mount.is_mounted
@@ -234,10 +247,11 @@ class ShareNode:
     def group(self, name: str) -> LocalGroup | None:
         return next((group for group in self.groups if group.name == name), None)
 
-    def account(self, name: str) -> SambaAccount | None:
-        return next((account for account in self.accounts if account.name == name), None)
+    def samba_account(self, name: str) -> SambaAccount | None:
+        return next((account for account in self.samba_accounts if account.name == name), None)
 
 
+@stored_as(inherited_parameters="inherited", is_on_local_disk="is_local")
 @dataclass(frozen=True)
 class SmbShare:
     """A section of Samba's configuration.
@@ -248,9 +262,9 @@ class SmbShare:
         in_registry: Whether it is in Samba's registry rather than in a file. Only these shares can be changed.
         volume: The GlusterFS volume that it is on, or "".
         directory: Its directory in that volume, without a leading slash.
-        inherited: The share parameters that it gets from `[global]`, or from a section of its name in smb.conf.
+        inherited_parameters: Those from `[global]`, or from a section of its name in smb.conf.
         differing_nodes: The nodes that define it differently from the first one.
-        is_local: Whether its directory was found only on the nodes' own disks.
+        is_on_local_disk: Whether its directory was found only on the nodes' own disks.
     """
 
     name: str
@@ -259,21 +273,21 @@ class SmbShare:
     in_registry: bool = True
     volume: str = ""
     directory: str = ""
-    inherited: Mapping[str, str] = field(default_factory=dict)
+    inherited_parameters: Mapping[str, str] = field(default_factory=dict)
     differing_nodes: tuple[str, ...] = ()
-    is_local: bool = False
+    is_on_local_disk: bool = False
 
-    def value(self, parameter: str, default: str = "") -> str:
-        return self.parameters.get(parameter, self.inherited.get(parameter, default))
+    def parameter_value(self, parameter: str, default: str = "") -> str:
+        return self.parameters.get(parameter, self.inherited_parameters.get(parameter, default))
 
     @property
     def path(self) -> str:
-        return self.value("path")
+        return self.parameter_value("path")
 
     @property
     def is_cluster_wide(self) -> bool:
         """Whether its files are on shared storage, unlike those of a node's own share."""
-        return bool(self.volume) or (self.in_registry and len(self.nodes) > 1 and not self.is_local)
+        return bool(self.volume) or (self.in_registry and len(self.nodes) > 1 and not self.is_on_local_disk)
 
     def overlaps(self, directory: str) -> bool:
         """Return whether its directory contains, or is inside, this directory of the same volume."""
@@ -281,7 +295,7 @@ class SmbShare:
 
     @property
     def vfs_modules(self) -> list[str]:
-        return self.value("vfs objects").replace(",", " ").split()
+        return self.parameter_value("vfs objects").replace(",", " ").split()
 
     @property
     def uses_libgfapi(self) -> bool:
@@ -292,12 +306,13 @@ class SmbShare:
     def needs_directory(self) -> bool:
         """Whether `path` must exist on the node before a client connects."""
         uses_library = not {"glusterfs", "ceph", "ceph_new"}.isdisjoint(self.vfs_modules)
-        return not uses_library and not any(map(self.value, ("root preexec", "preexec", "msdfs proxy")))
+        return not uses_library and not any(map(self.parameter_value, ("root preexec", "preexec", "msdfs proxy")))
 
 
+@stored_as(lock_count="locks")
 @dataclass(frozen=True)
 class OpenFile:
-    """One handle of a file. `oplock` is the oplock or lease, and `locks` counts byte-range locks."""
+    """One handle of a file. `oplock` is the oplock or lease, and `lock_count` counts byte-range locks."""
 
     id: str
     name: str
@@ -305,7 +320,7 @@ class OpenFile:
     is_writing: bool = False
     is_exclusive: bool = False
     oplock: str = ""
-    locks: int = 0
+    lock_count: int = 0
     opened_at: float | None = None
     denies_writing: bool = False
 
@@ -313,13 +328,14 @@ class OpenFile:
         return self.share_path.rstrip("/") == share.path.rstrip("/")
 
 
+@stored_as(pid="process")
 @dataclass(frozen=True)
 class SmbSession:
-    """A logged-in client. `process` is the ID of the smbd process on `node` that serves its connection."""
+    """A logged-in client. `pid` is the ID of the smbd process on `node` that serves its connection."""
 
     id: str
     node: str
-    process: int
+    pid: int
     user: str
     client: str
     protocol: str = ""
@@ -341,7 +357,7 @@ class ShareState:
     nfs: NfsState = field(default_factory=NfsState)
 
     @property
-    def addresses(self) -> tuple[PublicAddress, ...]:
+    def public_addresses(self) -> tuple[PublicAddress, ...]:
         return self.ctdb.addresses if self.ctdb else ()
 
     @property
@@ -351,7 +367,7 @@ class ShareState:
 
     @property
     def clustered_nodes(self) -> tuple[ShareNode, ...]:
-        return tuple(node for node in self.nodes if node.is_clustered or (node.error and self.member(node.name)))
+        return tuple(node for node in self.nodes if node.is_clustered or (node.error and self.ctdb_member(node.name)))
 
     @property
     def domain(self) -> str:
@@ -369,14 +385,14 @@ class ShareState:
     def node(self, name: str) -> ShareNode | None:
         return next((node for node in self.nodes if node.name == name), None)
 
-    def member(self, node: str) -> CtdbMember | None:
+    def ctdb_member(self, node: str) -> CtdbMember | None:
         return self.ctdb.member(node) if self.ctdb else None
 
     def find_share(self, name: str) -> SmbShare | None:
         """Return the share with this name. Like Samba, ignore case."""
         return next((share for share in self.shares if share.name.lower() == name.lower()), None)
 
-    def share(self, name: str) -> SmbShare:
+    def require_share(self, name: str) -> SmbShare:
         if share := self.find_share(name):
             return share
         raise NotFound(_("There is no share named {name}.").format(name=name))
@@ -388,4 +404,4 @@ class ShareState:
         return [session for session in self.sessions if session.node == node]
 
     def addresses_on(self, node: str) -> list[str]:
-        return [address.address for address in self.addresses if address.node == node]
+        return [address.address for address in self.public_addresses if address.node == node]

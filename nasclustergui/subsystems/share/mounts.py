@@ -1,6 +1,6 @@
 """Mount the GlusterFS volumes that hold shares, now and at every boot.
 
-A mount is named like its volume, except for the second one of `snapshot_mount`.
+A mount is named like its volume, except for the second one of `snapshot_mount_name`.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ _IS_MOUNTED = (
 )
 
 
-def snapshot_mount(volume: str) -> str:
+def snapshot_mount_name(volume: str) -> str:
     """Return the name of the read-only mount through which Samba reads the volume's snapshots.
 
     With GlusterFS 11.1, only root can open `.snaps` on a mount that has the option `acl`.
@@ -64,7 +64,7 @@ def snapshot_mount(volume: str) -> str:
     return volume + _SNAPSHOT_SUFFIX
 
 
-def mounted_volume(name: str) -> str:
+def volume_of_mount(name: str) -> str:
     return name.removesuffix(_SNAPSHOT_SUFFIX)
 
 
@@ -79,7 +79,7 @@ def mount_unit(name: str) -> str:
 
 def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
     """Return the steps that set up the mount on these members of the pool. They are safe to repeat."""
-    volume = mounted_volume(name)
+    volume = volume_of_mount(name)
     names = {"volume": volume, "path": mount_point(name)}
     title = _("Mount volume {volume} at {path}").format(**names)
     unit = mount_unit(name)
@@ -95,8 +95,8 @@ def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
         shell(_IS_MOUNTED, mount_point(name), volume, unit),
         timeout=90.0,
     )
-    steps = (Step(title, node, mount, "nodes", args=SHOW_STDIN) for node in nodes)
-    return in_parallel(title, (step.verified_by(is_mounted, unit_is_enabled(unit)) for step in steps))
+    steps = (Step(title, node, mount, driver="nodes", driver_args=SHOW_STDIN) for node in nodes)
+    return in_parallel(title, (step.with_postconditions(is_mounted, unit_is_enabled(unit)) for step in steps))
 
 
 def unmount_command(*names: str) -> Command:

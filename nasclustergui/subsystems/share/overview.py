@@ -22,7 +22,11 @@ def _available_count(state: ShareState) -> int:
 
 def overview_tiles(state: ShareState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
     if state is None:
-        return (OverviewTile("share-2", _("SMB shares"), DASH, footer=_("no data yet"), state=DisplayState.UNKNOWN),)
+        return (
+            OverviewTile(
+                "share-2", _("SMB shares"), DASH, tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN
+            ),
+        )
     worst = next(iter(problems(state)), None)
     display_state = worst.severity.name.lower() if worst else DisplayState.OK
     tile = OverviewTile(
@@ -30,8 +34,8 @@ def overview_tiles(state: ShareState | None, error: NasError | None) -> tuple[Ov
         title=_("SMB shares"),
         value=str(_available_count(state)),
         unit=_("of {total} available").format(total=len(state.shares)),
-        footer=worst.title if worst else session_count_text(len(state.sessions)),
-        state=DisplayState.STALE if error else display_state,
+        tooltip_detail=worst.title if worst else session_count_text(len(state.sessions)),
+        display_state=DisplayState.STALE if error else display_state,
         stale=error is not None,
     )
     return (tile,) if state.shares else ()
@@ -62,11 +66,11 @@ def node_components(state: ShareState, profile: Profile) -> Iterator[NodeCompone
             remarks.append(session_count_text(len(sessions)))
         yield NodeComponent(
             node.name,
-            state=DisplayState.WARNING if is_faulty else DisplayState.OK,
+            node_severity=DisplayState.WARNING if is_faulty else DisplayState.OK,
             status_text=_("Shares offline") if is_faulty else "",
             name="Samba",
             icon="share-2",
             key="share/smb",
-            row=(display_state, status, ", ".join(remarks)),
+            row_status=(display_state, status, ", ".join(remarks)),
             stale=bool(node.error),
         )

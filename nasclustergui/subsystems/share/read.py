@@ -14,7 +14,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import unexpected_output_error
@@ -38,7 +38,9 @@ _SCRIPT_ALLOWANCE = 8.0
 
 def query_node(node: Node, part: Part, parse: Callable[[Any], T], job: Job, timeout: float = READ_TIMEOUT) -> T:
     argv = ("python3", "-ISc", resource_text("share", "snapshot.py"), part, str(timeout))
-    result = node.run(Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, recorded=False, only_reads=True), job)
+    result = node.run(
+        Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True), job
+    )
     try:
         return parse(json.loads(result.stdout))
     except (ValueError, LookupError, TypeError, AttributeError) as error:
@@ -78,7 +80,7 @@ class SambaReader:
         self._config_read_at = -math.inf
         self._expired_at = -math.inf
 
-    def expire(self) -> None:
+    def mark_due(self) -> None:
         self._expired_at = time.monotonic()
 
     def read(self, profile: Profile, job: Job, timeout: float) -> ShareState:
@@ -88,7 +90,7 @@ class SambaReader:
         is_due = config_read_at <= self._expired_at or started - config_read_at > CONFIG_INTERVAL
         known = {name: self._reports.get(name, NodeReport(name)) for name in profile.share.nodes if name in self._nodes}
         read_node = partial(self._read_node, with_config=is_due, timeout=timeout)
-        results = gather({name: partial(read_node, report) for name, report in known.items()}, job)
+        results = gather_outcomes({name: partial(read_node, report) for name, report in known.items()}, job)
         errors = [result for result in results.values() if isinstance(result, NasError)]
         if errors and len(errors) == len(results):
             raise errors[0]
@@ -99,7 +101,7 @@ class SambaReader:
         # Kept together, so that a slow poll cannot pass off its old configuration as that of a later reading.
         self._reports = reports
         self._config_read_at = started if is_due else config_read_at
-        state = build_state(list(reports.values()), profile.hosts)
+        state = build_state(list(reports.values()), profile.node_names_by_host)
         return self._with_sessions(state, job, timeout)
 
     def _read_node(self, previous: NodeReport, job: Job, *, with_config: bool, timeout: float) -> NodeReport:
@@ -122,7 +124,7 @@ class SambaReader:
             source = min(clustered, key=lambda node: (not node.ctdb_leader, bool(node.config_error)))
             sources.update({node.name: source.name for node in clustered})
         read = partial(read_sessions, ctdb=state.ctdb, timeout=timeout)
-        results = gather({name: partial(read, self._nodes[name]) for name in sources.values()}, job)
+        results = gather_outcomes({name: partial(read, self._nodes[name]) for name in sources.values()}, job)
         errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
         nodes = tuple(replace(node, sessions_error=errors.get(sources.get(node.name, ""), "")) for node in state.nodes)
         sessions = (session for result in results.values() if not isinstance(result, NasError) for session in result)
@@ -130,4 +132,4 @@ class SambaReader:
 
 
 def _failed_report(previous: NodeReport, error: NasError) -> NodeReport:
-    return replace(previous, status=NodeStatus(mounts=previous.status.mounts), error=error.with_hint)
+    return replace(previous, status=NodeStatus(mounts=previous.status.mounts), error=error.message_with_hint)

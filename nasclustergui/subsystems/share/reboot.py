@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import require_tagged_lines, shell
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
 
 def check_reboot(
     state: ShareState, manager: ShareManager, cluster: Cluster, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     yield from nfs_boot_effects(state.nfs, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
@@ -34,12 +34,12 @@ def _check_command(state: ShareState, node: ShareNode) -> Command:
     return shell(resource_text("share", "boot_check.sh"), *arguments).as_read_only()
 
 
-def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[Effect]:
-    def outage(name: str, text: str, todo: str) -> Effect:
+def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[FailureEffect]:
+    def outage(name: str, text: str, advice: str) -> FailureEffect:
         title = _("{name} would not start again on {node}").format(name=name, node=node)
-        return Effect(Harm.OUTAGE, title, text=text, todo=todo)
+        return FailureEffect(Harm.OUTAGE, title, text=text, advice=advice)
 
-    not_started = _("Nothing brings it up at boot.")
+    not_started = _("Automatic start at boot is not configured.")
     for name in tags.get("missing", ()):
         yield outage(
             name, not_started, _("Enable its systemd unit or, for a mount, add it to /etc/fstab without “noauto”.")
@@ -48,7 +48,7 @@ def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[Effe
         yield outage("smbd", not_started, _("Run “ctdb event script enable legacy 50.samba”."))
     faults = [_("Invalid entry in {detail}").format(detail=detail) for detail in tags.get("invalid", ())]
     if "nodes-differ" in tags:
-        faults.append(_("Its nodes file differs from the running cluster."))
+        faults.append(_("CTDB's nodes file does not match the running cluster."))
     if faults:
         yield outage("CTDB", join_sentences(*faults), _("Correct the files in /etc/ctdb."))
 

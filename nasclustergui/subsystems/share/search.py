@@ -14,7 +14,7 @@ _action = partial(SearchItem, kind=SearchKind.ACTION)
 
 
 def search_items(state: ShareState) -> Iterator[SearchItem]:
-    general = partial(_action, subject="SMB")
+    general = partial(_action, parent_name="SMB")
     yield general(_("Create share…"), "share.smb.create", icon="plus", keywords="create new share samba")
     yield general(_("Add user…"), "share.users.create", icon="user-plus", keywords="add new user samba")
     yield general(
@@ -24,16 +24,20 @@ def search_items(state: ShareState) -> Iterator[SearchItem]:
     for share in state.shares:
         category = _("SMB share")
         yield SearchItem(share.name, f"share.smb:{share.name}", icon="folder", category=category, keywords=share.path)
-        yield _action(_("Edit…"), f"share.smb.edit:{share.name}", icon="pencil", subject=share.name, category=category)
-    yield _action(_("Create export…"), "share.nfs.create", icon="plus", subject="NFS", keywords="create new export")
-    yield _action(_("Set up NFS…"), "share.nfs.setup", icon="wrench", subject="NFS", keywords="set up install ganesha")
+        yield _action(
+            _("Edit…"), f"share.smb.edit:{share.name}", icon="pencil", parent_name=share.name, category=category
+        )
+    yield _action(_("Create export…"), "share.nfs.create", icon="plus", parent_name="NFS", keywords="create new export")
+    yield _action(
+        _("Set up NFS…"), "share.nfs.setup", icon="wrench", parent_name="NFS", keywords="set up install ganesha"
+    )
     for export in state.nfs.exports:
         yield SearchItem(export.path, f"share.nfs:{export.path}", icon="folder", category=_("NFS export"))
     for user in smb_users(state):
         category = _("SMB user")
         yield SearchItem(user.name, f"share.users:{user.name}", icon="user", category=category)
         yield _action(
-            _("Change password…"), f"share.users.edit:{user.name}", icon="key", subject=user.name, category=category
+            _("Change password…"), f"share.users.edit:{user.name}", icon="key", parent_name=user.name, category=category
         )
-    for address in state.addresses:
+    for address in state.public_addresses:
         yield SearchItem(address.address, f"share.nodes:{address.node}", icon="globe", category=_("Floating address"))

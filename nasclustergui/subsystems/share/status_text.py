@@ -10,7 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
-from nasclustergui.subsystems.share.guards import configuration_error
+from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_columns, export_rows
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
@@ -20,7 +20,7 @@ from nasclustergui.ui.tables.columns import build_text_rows
 
 def state_json(state: ShareState) -> dict[str, Any]:
     return {
-        "smb": None if configuration_error(state) else [share_json(state, share) for share in state.shares],
+        "smb": None if config_read_error(state) else [share_json(state, share) for share in state.shares],
         "nfs": nfs_json(state),
         "nodes": [node_json(state, name) for name in node_names(state)],
     }

@@ -38,12 +38,12 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     drifts = lazy_hook("nfs.drift")
     plan_consequence = lazy_hook("volume_users")
 
-    def connect(self, cluster: Cluster) -> ShareManager:
+    def create_manager(self, cluster: Cluster) -> ShareManager:
         from nasclustergui.subsystems.share.manager import ShareManager
 
         return ShareManager(cluster)
 
-    def absence_error(self, profile: Profile) -> InvalidInput | None:
+    def not_configured_error(self, profile: Profile) -> InvalidInput | None:
         if profile.share.nodes:
             return None
         hint = _("Set up clustered SMB, or list the nodes that serve shares in the cluster settings.")

@@ -26,6 +26,7 @@ class SambaTable(ActionTable, Generic[T]):
     """Lists one kind of item of the state. `title` is its accessible name, marked with `N_`."""
 
     title: str
+    state: ShareState  # None until the first poll
     checks_menu_actions_lazily = True
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
@@ -34,7 +35,7 @@ class SambaTable(ActionTable, Generic[T]):
             profile=profile,
             loading_text=_("Loading shares…"),
             tree=build_table(_(self.title), self.columns(ShareState())),
-            rows=self._build_rows,
+            rows_factory=self._build_rows,
             actions=self.build_actions(),
         )
 

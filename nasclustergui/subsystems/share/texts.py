@@ -21,7 +21,7 @@ def client_text(session: SmbSession) -> str:
     return printable(f"{session.user} ({session.client})")
 
 
-def connected_text(sessions: Sequence[SmbSession]) -> str:
+def connected_clients_text(sessions: Sequence[SmbSession]) -> str:
     return _("Connected: {clients}.").format(clients=summarize_names(map(client_text, sessions)))
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.subsystems.share.availability import node_names, node_status, possible_holders
+from nasclustergui.subsystems.share.availability import node_names, node_status, takeover_candidates
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
 from nasclustergui.subsystems.share.nfs.topology import nfs_row
 from nasclustergui.subsystems.share.texts import session_count_text, share_count_text
@@ -16,7 +16,7 @@ from nasclustergui.ui.theme.states import DisplayState
 
 
 def topology_rows(state: ShareState, scenario: FailureScenario) -> Iterator[TopologyRow]:
-    if state.addresses:
+    if state.public_addresses:
         yield _address_row(state, scenario)
     if state.clustered_nodes or any(node.smbd_running for node in state.nodes):
         yield _with_online_count(_samba_row(state), scenario)
@@ -31,9 +31,9 @@ def _samba_row(state: ShareState) -> TopologyRow:
         Layer.CLIENT_ACCESS,
         "Samba",
         members,
-        kind=share_count_text(len(state.shares)),
+        type_label=share_count_text(len(state.shares)),
         icon="share-2",
-        action="share.smb",
+        open_action_id="share.smb",
     )
 
 
@@ -60,21 +60,23 @@ def _samba_member(state: ShareState, name: str) -> TopologyMember:
 
 
 def _address_row(state: ShareState, scenario: FailureScenario) -> TopologyRow:
-    members = tuple(TopologyMember(address.node, label=address.address) for address in state.addresses if address.node)
+    members = tuple(
+        TopologyMember(address.node, label=address.address) for address in state.public_addresses if address.node
+    )
     row = TopologyRow(
         "share/addresses",
         Layer.CLIENT_ACCESS,
         _("Floating addresses"),
         members,
-        kind="CTDB",
+        type_label="CTDB",
         icon="globe",
-        action="share.nodes",
+        open_action_id="share.nodes",
     )
-    held = sum(_stays_reachable(state, address, scenario) for address in state.addresses)
-    if held == len(state.addresses):
+    held = sum(_stays_reachable(state, address, scenario) for address in state.public_addresses)
+    if held == len(state.public_addresses):
         return row
-    return replace(row, state=DisplayState.CRITICAL, status_text=online_count_text(held, len(state.addresses)))
+    return replace(row, state=DisplayState.CRITICAL, status_text=online_count_text(held, len(state.public_addresses)))
 
 
 def _stays_reachable(state: ShareState, address: PublicAddress, scenario: FailureScenario) -> bool:
-    return bool(address.node and possible_holders(state, address) - scenario.offline_nodes)
+    return bool(address.node and takeover_candidates(state, address) - scenario.offline_nodes)

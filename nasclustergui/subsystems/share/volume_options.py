@@ -54,16 +54,16 @@ def volume_options_step(volume: str, node: str) -> Step:
     title = _("Set the options for Samba on volume {volume}").format(volume=volume)
     expected = {"performance.cache-samba-metadata": "on", "performance.write-behind": "off", **_OWN_OPTIONS}
     description = _("Volume {volume} has the options for Samba").format(volume=volume)
-    step = Step(title, node, _command(_SET, volume, _OWN_OPTIONS), "nodes")
-    return step.verified_by(command_succeeds(description, _command(_ARE_SET, volume, expected)))
+    step = Step(title, node, _command(_SET, volume, _OWN_OPTIONS), driver="nodes")
+    return step.with_postconditions(command_succeeds(description, _command(_ARE_SET, volume, expected)))
 
 
 def no_quick_read_step(volume: str, node: str) -> Step:
     """Return the step that keeps NFS-Ganesha from serving the old content of a small file that was just changed."""
     options = {"performance.quick-read": "off"}
     title = _("Turn off quick-read on volume {volume}").format(volume=volume)
-    step = Step(title, node, _command(_SET_OPTIONS, volume, options), "nodes")
-    return step.verified_by(command_succeeds(_("quick-read is off"), _command(_ARE_SET, volume, options)))
+    step = Step(title, node, _command(_SET_OPTIONS, volume, options), driver="nodes")
+    return step.with_postconditions(command_succeeds(_("quick-read is off"), _command(_ARE_SET, volume, options)))
 
 
 def serve_snapshots_step(volume: str, node: str) -> Step:
@@ -71,15 +71,15 @@ def serve_snapshots_step(volume: str, node: str) -> Step:
     options = {"features.uss": "on", "performance.open-behind": "off"}
     title = _("Let clients read the snapshots of {volume}").format(volume=volume)
     description = _("Volume {volume} shows its snapshots in .snaps").format(volume=volume)
-    step = Step(title, node, _command(_SET_OPTIONS, volume, options), "nodes")
-    return step.verified_by(command_succeeds(description, _command(_ARE_SET, volume, options)))
+    step = Step(title, node, _command(_SET_OPTIONS, volume, options), driver="nodes")
+    return step.with_postconditions(command_succeeds(description, _command(_ARE_SET, volume, options)))
 
 
 def with_options_undo(step: Step, volume: str, previous: Mapping[str, str], group_options: Iterable[str]) -> Step:
     """Let `volume_options_step` be undone, given the volume's options and the names of those in the group "samba"."""
     # In reverse, because later options of the group depend on earlier ones.
     values = {name: previous.get(name, "") for name in reversed((*group_options, *_OWN_OPTIONS))}
-    return replace(step, undo=_command(_RESTORE, volume, values))
+    return replace(step, undo_command=_command(_RESTORE, volume, values))
 
 
 def volume_options_consequence(volume: str) -> Consequence:

@@ -90,7 +90,7 @@ def text_in_span(first_line: int, lines: Sequence[TerminalLine], span: CellSpan)
         line = lines[number - first_line]
         start = span.start.column if number == span.start.line else 0
         end = span.end.column if number == span.end.line else len(line)
-        piece = "".join(line.cells[line.start_of(start) : end])
+        piece = "".join(line.cells[line.char_start_column(start) : end])
         continues = line.wrapped and number < span.end.line
         piece = piece if continues else piece.rstrip()
         if joined:

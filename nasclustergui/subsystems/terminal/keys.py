@@ -45,7 +45,7 @@ def encode_named_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
         return f"\x1b[{_TILDE_KEY_NUMBERS[name]}{extra}~".encode()
     if name == "tab" and modifiers & SHIFT:
         return b"\x1b[Z"
-    if name == "keypad-enter" and screen.KEYPAD in modes:
+    if name == "keypad-enter" and screen.APPLICATION_KEYPAD in modes:
         return b"\x1bOM"
     plain = {"enter": b"\r", "keypad-enter": b"\r", "tab": b"\t", "backspace": b"\x7f", "escape": b"\x1b"}[name]
     if name == "backspace" and modifiers & CONTROL:
@@ -57,7 +57,7 @@ def _encode_letter_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
     letter = _CURSOR_KEY_LETTERS.get(name) or _FUNCTION_KEY_LETTERS[name]
     if modifiers:
         return f"\x1b[1;{modifiers + 1}{letter}".encode()
-    application_mode = name in _FUNCTION_KEY_LETTERS or screen.CURSOR_KEYS in modes
+    application_mode = name in _FUNCTION_KEY_LETTERS or screen.APPLICATION_CURSOR_KEYS in modes
     return f"\x1b{'O' if application_mode else '['}{letter}".encode()
 
 

@@ -60,32 +60,32 @@ class TerminalSession:
         visible: Whether the terminal is on screen, in which case its processes are polled more often.
         program: The program to run in place of each new login shell, if any. Set it before `start`.
         line_entered_at: The monotonic time at which the user last pressed Enter.
-        received_at: The monotonic time of the last output.
+        last_output_at: The monotonic time of the last output.
     """
 
     def __init__(
         self,
         node: str,
-        shells: ShellOpener,
+        shell_opener: ShellOpener,
         on_change: Callable[[], None],
-        record: AuditCallback,
+        record_audit: AuditCallback,
         size: tuple[int, int] = (80, 24),
     ) -> None:
         """Create the session.
 
-        Its thread calls `on_change` whenever anything changes, and `record` when a shell opens or closes.
+        Its thread calls `on_change` whenever anything changes, and `record_audit` when a shell opens or closes.
         """
         self.node = node
         self.user = ""
-        self.terminal = TerminalEmulator(*size, reply=self._queue_reply)
+        self.terminal = TerminalEmulator(*size, send_reply=self._queue_reply)
         self.status = TerminalStatus(since=time.time())
         self.processes: ShellProcesses | None = None
         self.visible = True
         self.program: TerminalProgram | None = None
-        self.line_entered_at = self.received_at = 0.0
-        self._shell_opener = shells
+        self.line_entered_at = self.last_output_at = 0.0
+        self._shell_opener = shell_opener
         self._on_change = on_change
-        self._record = record
+        self._record = record_audit
         self._wakeup = WakeupEvent()
         self._lock = threading.Lock()
         self._outbox = bytearray()
@@ -96,7 +96,7 @@ class TerminalSession:
         self._thread = threading.Thread(target=self._run, name=f"terminal-{node}", daemon=True)
 
     def start(self) -> None:
-        self._unsubscribe = self._shell_opener.listen(self.node, self._wakeup.set)
+        self._unsubscribe = self._shell_opener.add_connection_listener(self.node, self._wakeup.set)
         self._thread.start()
 
     def send(self, data: bytes) -> bool:
@@ -180,7 +180,7 @@ class TerminalSession:
             if self.program is not None:
                 self._outbox += self.program.command_line()
         if self.status.shell_count:
-            self.terminal.new_shell(_("— new shell, {time} —").format(time=short_time(time.time())))
+            self.terminal.reset_for_new_shell(_("— new shell, {time} —").format(time=short_time(time.time())))
         now = time.time()
         self.processes = None
         self.line_entered_at = 0.0
@@ -224,7 +224,7 @@ class TerminalSession:
         data = memoryview(shell.read())
         if not data:
             return False
-        self.received_at = busy_since = time.monotonic()
+        self.last_output_at = busy_since = time.monotonic()
         for offset in range(0, len(data), FEED_SLICE_BYTES):
             self.terminal.feed(data[offset : offset + FEED_SLICE_BYTES])
             self._on_change()

@@ -59,7 +59,7 @@ class ShellProcesses:
     read_at: float = field(default_factory=time.monotonic)
 
     @property
-    def running(self) -> tuple[str, ...]:
+    def program_names(self) -> tuple[str, ...]:
         """The names of all processes that closing the terminal would end."""
         return ((self.foreground,) if self.foreground else ()) + self.background
 

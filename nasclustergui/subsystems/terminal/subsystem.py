@@ -22,11 +22,11 @@ def protected_paths(state: ClusterState) -> dict[str, tuple[NodeComponent, ...]]
 
 def terminal_blocker(state: ClusterState, node: NodeState) -> str:
     """Return why no terminal can be opened on the node, or "" if one can."""
-    if state.profile.recording_notice:
-        return state.profile.recording_notice
+    if state.profile.playback_mode_message:
+        return state.profile.playback_mode_message
     if state.profile.read_only:
-        return _("This cluster's profile is read-only. A terminal can change anything.")
-    if node.link is Link.ONLINE:
+        return _("Terminals are disabled because this cluster's profile is read-only.")
+    if node.connection_state is Link.ONLINE:
         return ""
     return node.error or _("{node} is not connected yet.").format(node=node.name)
 

@@ -10,7 +10,7 @@ import numpy as np
 from PySide6.QtCore import QLineF, QPointF, Qt
 from PySide6.QtGui import QColor, QImage, QPainter, QPen, QPixmap, QPolygonF
 
-from nasclustergui.core.series import Times, Values, min_max
+from nasclustergui.core.series import TimeArray, ValueArray, min_max_per_bucket
 from nasclustergui.ui.theme import manager as theme
 
 TimeSpan = tuple[float, float]  # Start and end as Unix times
@@ -27,9 +27,9 @@ _ANTIALIASING = QPainter.RenderHint.Antialiasing
 
 @dataclass(frozen=True)
 class CanvasScale:
-    """The vertical scale of a canvas: the value at its `top` edge, and the values of grid lines and thresholds."""
+    """The vertical scale of a canvas: the value at its top edge, and the values of grid lines and thresholds."""
 
-    top: float
+    max_value: float
     grid: tuple[float, ...]
     thresholds: tuple[float, ...] = ()
 
@@ -39,12 +39,12 @@ def dash_pattern(line: int) -> tuple[float, ...]:
     return _DASHES[(line - 1) % len(_DASHES)]
 
 
-def contiguous_runs(times: Times, values: Values, gap_after: float) -> list[slice]:
-    """Return the stretches that can be drawn as one line: without NaN or a step longer than `gap_after` seconds."""
+def contiguous_runs(times: TimeArray, values: ValueArray, max_gap_seconds: float) -> list[slice]:
+    """Return the sample ranges that can be drawn as one line: without NaN or a step longer than `max_gap_seconds`."""
     known = np.flatnonzero(~np.isnan(values))
     if not len(known):
         return []
-    breaks = np.flatnonzero((np.diff(known) > 1) | (np.diff(times[known]) > gap_after))
+    breaks = np.flatnonzero((np.diff(known) > 1) | (np.diff(times[known]) > max_gap_seconds))
     firsts = [0, *(breaks + 1).tolist()]
     lasts = [*breaks.tolist(), len(known) - 1]
     return [slice(int(known[a]), int(known[b]) + 1) for a, b in zip(firsts, lasts, strict=True)]
@@ -70,24 +70,30 @@ class ChartCanvas:
         width: In device pixels.
         height: In device pixels.
         dpr: The device pixel ratio.
-        seconds: The time range of the full width.
+        span_seconds: The time range of the full width.
         scale: The vertical scale.
-        static: Draw once into `image`, which works in any thread, instead of into the scrolling `pixmap`.
+        render_to_image: Draw once into `image`, which works in any thread, instead of into the scrolling `pixmap`.
     """
 
     def __init__(
-        self, width: int, height: int, dpr: float, seconds: float, scale: CanvasScale, static: bool = False
+        self,
+        width: int,
+        height: int,
+        dpr: float,
+        span_seconds: float,
+        scale: CanvasScale,
+        render_to_image: bool = False,
     ) -> None:
         self.width = width
         self.height = height
         self.dpr = dpr
         self.scale = scale
-        self.pixmap = QPixmap() if static else QPixmap(width, height)
-        self.image = QImage(width, height, QImage.Format.Format_RGB32) if static else None
+        self.pixmap = QPixmap() if render_to_image else QPixmap(width, height)
+        self.image = QImage(width, height, QImage.Format.Format_RGB32) if render_to_image else None
         (self.image or self.pixmap).setDevicePixelRatio(dpr)
-        self._pixels_per_second = (width - _MARGIN) / seconds
-        self._origin = 0.0
-        self._shift = 0  # Device pixels between `_origin` and the left edge
+        self._pixels_per_second = (width - _MARGIN) / span_seconds
+        self._origin_time = 0.0
+        self._scroll_offset = 0  # Device pixels between `_origin_time` and the left edge
         self._dash_offsets: dict[int, float] = {}  # Line index → length drawn so far, in pen widths
         self._pens: list[QPen] = []
         self._background = theme.role_color("surface")
@@ -98,37 +104,39 @@ class ChartCanvas:
         self._gap_fill = theme.role_color("unknown_bg")
         self._gap_line = QPen(theme.role_color("button"), dpr)
 
-    def redraw(self, lines: Sequence[tuple[Times, Values]], start: float, end: float, gap_after: float) -> None:
+    def redraw(
+        self, lines: Sequence[tuple[TimeArray, ValueArray]], start: float, end: float, max_gap_seconds: float
+    ) -> None:
         """Draw everything from `start` to `end` (Unix times), with `end` at the right edge."""
-        self._origin = end
-        self._shift = 0
-        self._shift = self._shift_for(end)
+        self._origin_time = end
+        self._scroll_offset = 0
+        self._scroll_offset = self._scroll_offset_for(end)
         self._dash_offsets.clear()
         covered: list[TimeSpan] = []
         painter = self._painter()
         self._clear_columns(painter, 0, self.width)
-        stretches = [contiguous_runs(times, values, gap_after) for times, values in lines]
+        stretches = [contiguous_runs(times, values, max_gap_seconds) for times, values in lines]
         for (times, _values), line_runs in zip(lines, stretches, strict=True):
             covered += [(float(times[run.start]), float(times[run.stop - 1])) for run in line_runs]
         known = [float(times[0]) for times, _values in lines if len(times)]
         if known:
             for a, b in uncovered_spans(covered, max(start, min(known)), end):
-                self._hatch(painter, a, b)
+                self._hatch_gap(painter, a, b)
         painter.setRenderHint(_ANTIALIASING)
         for index, (times, values) in enumerate(lines):
             for run in stretches[index]:
                 self._draw_run(painter, index, times[run], values[run])
         painter.end()
 
-    def advance(self, span: TimeSpan, value_pairs: Sequence[tuple[float, float]], gap_after: float) -> None:
+    def advance(self, span: TimeSpan, value_pairs: Sequence[tuple[float, float]], max_gap_seconds: float) -> None:
         """Scroll to the end of `span` and draw only that span.
 
         `value_pairs` holds one (previous, current) pair of values per line, with NaN for a missing value.
         """
         t0, t1 = span
-        moved = self._shift_for(t1) - self._shift
+        moved = self._scroll_offset_for(t1) - self._scroll_offset
         if moved > 0:
-            self._shift += moved
+            self._scroll_offset += moved
             self.pixmap.scroll(-moved, 0, 0, 0, self.width, self.height)
         painter = self._painter()
         if moved > 0:
@@ -136,10 +144,10 @@ class ChartCanvas:
         connected = [
             index
             for index, (a, b) in enumerate(value_pairs)
-            if t1 - t0 <= gap_after and not (math.isnan(a) or math.isnan(b))
+            if t1 - t0 <= max_gap_seconds and not (math.isnan(a) or math.isnan(b))
         ]
         if not connected:
-            self._hatch(painter, t0, t1)
+            self._hatch_gap(painter, t0, t1)
         painter.setRenderHint(_ANTIALIASING)
         x0 = self._x(t0)
         x1 = self._x(t1)
@@ -156,16 +164,16 @@ class ChartCanvas:
         painter.scale(1 / self.dpr, 1 / self.dpr)  # All coordinates here are device pixels
         return painter
 
-    def _shift_for(self, end: float) -> int:
-        """Return the shift that puts `end` at the right edge."""
-        return math.floor((end - self._origin) * self._pixels_per_second) - (self.width - _MARGIN - 1)
+    def _scroll_offset_for(self, end: float) -> int:
+        """Return the scroll offset that puts `end` at the right edge."""
+        return math.floor((end - self._origin_time) * self._pixels_per_second) - (self.width - _MARGIN - 1)
 
     def _x(self, t: float) -> float:
-        return (t - self._origin) * self._pixels_per_second - self._shift
+        return (t - self._origin_time) * self._pixels_per_second - self._scroll_offset
 
     def _y(self, value: float) -> float:
         plot_height = self.height - 1 - self.dpr
-        return self.height - 1 - plot_height * min(max(value, 0.0), self.scale.top) / self.scale.top
+        return self.height - 1 - plot_height * min(max(value, 0.0), self.scale.max_value) / self.scale.max_value
 
     def _clear_columns(self, painter: QPainter, left: int, right: int) -> None:
         """Clear these columns and draw the grid lines in them."""
@@ -179,13 +187,13 @@ class ChartCanvas:
     def _draw_thresholds(self, painter: QPainter, left: float, right: float) -> None:
         if not self.scale.thresholds:
             return
-        self._threshold_pen.setDashOffset((left + self._shift) / self._threshold_pen.widthF())
+        self._threshold_pen.setDashOffset((left + self._scroll_offset) / self._threshold_pen.widthF())
         painter.setPen(self._threshold_pen)
         for value in self.scale.thresholds:
             y = math.floor(self._y(value)) + 0.5
             painter.drawLine(QLineF(left, y, right, y))
 
-    def _hatch(self, painter: QPainter, t0: float, t1: float) -> None:
+    def _hatch_gap(self, painter: QPainter, t0: float, t1: float) -> None:
         """Hatch a span without data. The stripes line up across adjacent spans."""
         left = max(0, round(self._x(t0)))
         right = min(self.width, round(self._x(t1)))
@@ -197,7 +205,7 @@ class ChartCanvas:
         painter.setRenderHint(_ANTIALIASING)
         painter.setPen(self._gap_line)
         step = round(_HATCH_SPACING * self.dpr)
-        first = left - self.height - (left - self.height + self._shift) % step
+        first = left - self.height - (left - self.height + self._scroll_offset) % step
         painter.drawLines([QLineF(x, self.height, x + self.height, 0) for x in range(first, right, step)])
         painter.setRenderHint(_ANTIALIASING, False)
         self._draw_thresholds(painter, left, right)
@@ -229,7 +237,7 @@ class ChartCanvas:
         period = sum(dash_pattern(line))
         self._dash_offsets[line] = (self._dash_offsets.get(line, 0.0) + pixels / (_LINE_WIDTH * self.dpr)) % period
 
-    def _draw_run(self, painter: QPainter, line: int, times: Times, values: Values) -> None:
+    def _draw_run(self, painter: QPainter, line: int, times: TimeArray, values: ValueArray) -> None:
         run_width = float(times[-1] - times[0]) * self._pixels_per_second
         if self.image is not None and len(times) > max(run_width, _PIXELS_PER_MEAN):
             times, values = self._draw_min_max_band(
@@ -246,14 +254,14 @@ class ChartCanvas:
         if line:
             self._advance_dash(line, float(np.hypot(np.diff(xs), np.diff(ys)).sum()))
 
-    def _to_pixels(self, times: Times, values: Values) -> tuple[Times, Values]:
+    def _to_pixels(self, times: TimeArray, values: ValueArray) -> tuple[TimeArray, ValueArray]:
         plot_height = self.height - 1 - self.dpr
-        ys = self.height - 1 - plot_height * np.clip(values, 0.0, self.scale.top) / self.scale.top
-        return (times - self._origin) * self._pixels_per_second - self._shift, ys
+        ys = self.height - 1 - plot_height * np.clip(values, 0.0, self.scale.max_value) / self.scale.max_value
+        return (times - self._origin_time) * self._pixels_per_second - self._scroll_offset, ys
 
     def _draw_min_max_band(
-        self, painter: QPainter, line: int, times: Times, values: Values, count: int
-    ) -> tuple[Times, Values]:
+        self, painter: QPainter, line: int, times: TimeArray, values: ValueArray, count: int
+    ) -> tuple[TimeArray, ValueArray]:
         """Draw a pale min–max band, and return `count` mean values for a smooth line inside it."""
         cuts = np.linspace(0, len(times), count + 1).astype(int)[:-1]
         middles = np.add.reduceat(times, cuts) / np.diff(cuts, append=len(times))
@@ -270,15 +278,15 @@ class ChartCanvas:
         return middles, (np.add.reduceat(values, cuts) / np.diff(cuts, append=len(times))).astype(np.float32)
 
 
-def _polygon(xs: Times, ys: Values) -> QPolygonF:
+def _polygon(xs: TimeArray, ys: ValueArray) -> QPolygonF:
     return QPolygonF([QPointF(x, y) for x, y in zip(xs.tolist(), ys.tolist(), strict=True)])
 
 
-def _downsample(times: Times, values: Values, count: int) -> tuple[Times, Values]:
+def _downsample(times: TimeArray, values: ValueArray, count: int) -> tuple[TimeArray, ValueArray]:
     """Reduce the data to the minimum and maximum of each of `count` parts, so that no peak is lost."""
     start = float(times[0])
     end = float(np.nextafter(times[-1], np.inf))
-    low, high = min_max(times, values, start, end, count=count)
+    low, high = min_max_per_bucket(times, values, start, end, bucket_count=count)
     middles = start + (np.arange(count) + 0.5) * (end - start) / count
     filled = ~np.isnan(low)
     pairs = np.column_stack((low[filled], high[filled])).ravel()

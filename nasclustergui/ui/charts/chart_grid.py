@@ -23,7 +23,7 @@ class ChartGrid(QWidget):
     def __init__(self, charts: Iterable[TimeChart]) -> None:
         super().__init__()
         self.column_count = 0
-        self._shown: tuple[TimeChart, ...] = ()
+        self._visible_charts: tuple[TimeChart, ...] = ()
         self._grid = QGridLayout(self)
         self._grid.setSpacing(_GAP)
         self._grid.setContentsMargins(0, 0, 0, 0)
@@ -34,12 +34,12 @@ class ChartGrid(QWidget):
 
     def show_charts(self, charts: Sequence[TimeChart]) -> None:
         """Show these charts and hide the others."""
-        if tuple(charts) == self._shown:
+        if tuple(charts) == self._visible_charts:
             return
-        for chart in self._shown:
+        for chart in self._visible_charts:
             self._grid.removeWidget(chart)
             chart.setVisible(chart in charts)
-        self._shown = tuple(charts)
+        self._visible_charts = tuple(charts)
         self._arrange(self._fitting_column_count())
 
     def resizeEvent(self, _event: QResizeEvent) -> None:
@@ -51,16 +51,16 @@ class ChartGrid(QWidget):
             self._arrange(column_count)
 
     def _fitting_column_count(self) -> int:
-        if not self._shown:
+        if not self._visible_charts:
             return 0
-        chart_width = max(chart.sizeHint().width() for chart in self._shown)
+        chart_width = max(chart.sizeHint().width() for chart in self._visible_charts)
         fitting = max(1, (self.width() + _GAP) // (chart_width + _GAP))
-        row_count = ceil(len(self._shown) / fitting)
-        return ceil(len(self._shown) / row_count)  # Four charts make 2 + 2, not 3 + 1
+        row_count = ceil(len(self._visible_charts) / fitting)
+        return ceil(len(self._visible_charts) / row_count)  # Four charts make 2 + 2, not 3 + 1
 
     def _arrange(self, column_count: int) -> None:
         self.column_count = column_count
-        for index, chart in enumerate(self._shown):
+        for index, chart in enumerate(self._visible_charts):
             self._grid.removeWidget(chart)
             self._grid.addWidget(chart, *divmod(index, column_count))
             chart.show()

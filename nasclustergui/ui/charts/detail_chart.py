@@ -16,7 +16,7 @@ from PySide6.QtGui import QKeyEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QDialog, QSizePolicy, QVBoxLayout, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import duration, short_time
+from nasclustergui.core.units import format_duration, short_time
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, draw_legend
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import repeating_timer
@@ -69,15 +69,15 @@ class DetailChart(QWidget):
         self.lines = strip.lines
         self.quantity = strip.quantity
         self._threshold = strip.threshold
-        self._gap_after = strip.gap_after  # Samples more than this many seconds apart are not connected
+        self._max_gap_seconds = strip.max_gap_seconds  # Samples more than this many seconds apart are not connected
         self.cursor_at: float | None = None
         self._range_seconds = _TIME_RANGES[1]
-        self._following = True
+        self._follows_newest = True
         self._is_refreshing = False
         self._plot: DetailPlot | None = None
         self._values_label: Label = Label("", "body", "text_secondary")
         self._range_buttons = [
-            button(duration(span), "quiet", small=True, on_click=partial(self.show_newest, span))
+            button(format_duration(span), "quiet", small=True, on_click=partial(self.show_newest, span))
             for span in _TIME_RANGES
         ]
         self._plot_layout = QVBoxLayout()
@@ -100,34 +100,34 @@ class DetailChart(QWidget):
     def show_newest(self, seconds: float) -> None:
         """Show the last `seconds` and follow new values."""
         self._range_seconds = seconds
-        self._following = True
+        self._follows_newest = True
         self.refresh()
 
     def show_all(self) -> None:
-        first, last = self._extent()
+        first, last = self._data_time_range()
         self.show_newest(last - first)
 
     def refresh(self) -> None:
         """Draw appended values, scrolling along if the view is following the newest ones."""
         plot = self._plot
         if plot is not None:
-            first, last = self._extent()
+            first, last = self._data_time_range()
             self._is_refreshing = True
             plot.set_limits(min(first, last - self._range_seconds), last)
-            if self._following:
+            if self._follows_newest:
                 plot.set_range(last - self._range_seconds, last)
             else:
                 plot.redraw()
             self._is_refreshing = False
         for span, range_button in zip(_TIME_RANGES, self._range_buttons, strict=True):
-            range_button.setChecked(self._following and abs(span - self._range_seconds) < 1)
+            range_button.setChecked(self._follows_newest and abs(span - self._range_seconds) < 1)
         self._show_values()
 
     def visible_range(self) -> tuple[float, float]:
         """Return the visible time range as Unix times."""
         if self._plot is not None:
             return self._plot.visible_range()
-        last = self._extent()[1]
+        last = self._data_time_range()[1]
         return last - self._range_seconds, last
 
     def set_cursor(self, timestamp: float | None) -> None:
@@ -178,7 +178,7 @@ class DetailChart(QWidget):
             return
         self._import_timer.stop()
         module = sys.modules[_PLOT_MODULE]
-        self._plot = plot = module.DetailPlot(self.lines, self.quantity, self._threshold, self._gap_after)
+        self._plot = plot = module.DetailPlot(self.lines, self.quantity, self._threshold, self._max_gap_seconds)
         self._plot_layout.addWidget(plot.widget)
         plot.widget.setFocusPolicy(Qt.FocusPolicy.NoFocus)
         plot.on_range = self._on_range
@@ -188,11 +188,11 @@ class DetailChart(QWidget):
     def _on_range(self, start: float, end: float) -> None:
         if self._is_refreshing:  # Changed by `refresh`, not by the user
             return
-        last = self._extent()[1]
+        last = self._data_time_range()[1]
         self._range_seconds = end - start
-        self._following = last <= end + self._range_seconds * _FOLLOW_TOLERANCE
+        self._follows_newest = last <= end + self._range_seconds * _FOLLOW_TOLERANCE
 
-    def _extent(self) -> tuple[float, float]:
+    def _data_time_range(self) -> tuple[float, float]:
         """Return the Unix times of the oldest and newest value of all lines."""
         time_arrays = [line.series.times for line in self.lines if len(line.series)]
         if not time_arrays:
@@ -225,10 +225,10 @@ class DetailChart(QWidget):
             if not len(line.series):
                 continue
             if self.cursor_at is None:
-                value = line.series.last
+                value = line.series.last_value
                 at = line.series.last_time
             else:
-                values = line.series.since(self.cursor_at)[1]
+                values = line.series.points_since(self.cursor_at)[1]
                 value = float(values[0]) if len(values) else math.nan
             parts.append(f"{line.name} {self.quantity.format_value(value)}".strip())
         if at is None or not parts:

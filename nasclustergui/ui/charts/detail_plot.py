@@ -11,7 +11,7 @@ from PySide6.QtCore import QPointF, QRectF, Qt
 from PySide6.QtGui import QBrush, QPen
 from PySide6.QtWidgets import QGraphicsRectItem, QWidget
 
-from nasclustergui.core.series import Times, Values, min_max
+from nasclustergui.core.series import TimeArray, ValueArray, min_max_per_bucket
 from nasclustergui.ui.charts.axis import Quantity, ValueAxis
 from nasclustergui.ui.charts.canvas import TimeSpan, contiguous_runs, uncovered_spans
 from nasclustergui.ui.charts.strip_chart import ChartLine
@@ -20,7 +20,7 @@ from nasclustergui.ui.theme import manager as theme
 # The possible distances between two time labels, in seconds
 _TICK_STEPS = (1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 43200, 86400)
 _TICK_WIDTH = 90  # Pixels per label of the time axis
-_MIN_RANGE = 10.0  # Seconds visible at the highest zoom
+_MIN_RANGE_SECONDS = 10.0  # Seconds visible at the highest zoom
 _GRID_OPACITY = 150  # From 0 to 255
 _LINE_WIDTH = 1  # Wider lines are many times slower in pyqtgraph
 
@@ -35,13 +35,13 @@ class DetailPlot:
     """
 
     def __init__(
-        self, lines: Sequence[ChartLine], quantity: Quantity, threshold: float | None, gap_after: float
+        self, lines: Sequence[ChartLine], quantity: Quantity, threshold: float | None, max_gap_seconds: float
     ) -> None:
         self.on_range: Callable[[float, float], None] = lambda start, end: None
         self.on_cursor: Callable[[float], None] = lambda timestamp: None
         self._lines = lines
         self._quantity = quantity
-        self._gap_after = gap_after  # Samples more than this many seconds apart are not connected
+        self._max_gap_seconds = max_gap_seconds  # Samples more than this many seconds apart are not connected
         self._axis: ValueAxis | None = None
         self._gaps: list[QGraphicsRectItem] = []
         self._plot = pg.PlotWidget(background=None)
@@ -86,12 +86,12 @@ class DetailPlot:
         self.redraw()
 
     def set_range(self, start: float, end: float) -> None:
-        self._view_box.setXRange(start, max(end, start + _MIN_RANGE), padding=0)
+        self._view_box.setXRange(start, max(end, start + _MIN_RANGE_SECONDS), padding=0)
         self.redraw()
 
     def set_limits(self, first: float, last: float) -> None:
-        span = max(last - first, _MIN_RANGE)
-        self._view_box.setLimits(xMin=first - span * 0.02, xMax=first + span * 1.02, minXRange=_MIN_RANGE)
+        span = max(last - first, _MIN_RANGE_SECONDS)
+        self._view_box.setLimits(xMin=first - span * 0.02, xMax=first + span * 1.02, minXRange=_MIN_RANGE_SECONDS)
 
     def visible_range(self) -> TimeSpan:
         """Return the visible time range as Unix times."""
@@ -112,14 +112,14 @@ class DetailPlot:
         covered = []
         first_times = []
         for line, curve in zip(self._lines, self._curves, strict=True):
-            times, values = line.series.since(start - self._gap_after)
-            stop = int(np.searchsorted(times, end + self._gap_after)) + 1
+            times, values = line.series.points_since(start - self._max_gap_seconds)
+            stop = int(np.searchsorted(times, end + self._max_gap_seconds)) + 1
             times = times[:stop]
             values = values[:stop]
             if len(times):
                 highest = float(np.fmax(highest, np.fmax.reduce(values)))
                 first_times.append(float(times[0]))
-            segments = contiguous_runs(times, values, self._gap_after)
+            segments = contiguous_runs(times, values, self._max_gap_seconds)
             covered += [(float(times[segment.start]), float(times[segment.stop - 1])) for segment in segments]
             curve.setData(
                 *_join_runs(times, values, segments, start, end=end, width=width),
@@ -135,8 +135,8 @@ class DetailPlot:
         axis = self._quantity.axis(highest, self._axis)
         if axis is not self._axis:
             self._axis = axis
-            self._view_box.setYRange(0, axis.top, padding=0.02)
-            self._left_axis.setTicks([[(axis.top * index / 2, label) for index, label in enumerate(axis.labels)]])
+            self._view_box.setYRange(0, axis.max_value, padding=0.02)
+            self._left_axis.setTicks([[(axis.max_value * index / 2, label) for index, label in enumerate(axis.labels)]])
 
     def _show_gaps(self, spans: Sequence[TimeSpan]) -> None:
         while len(self._gaps) < len(spans):
@@ -145,7 +145,7 @@ class DetailPlot:
             self._paint_gap(item)
             self._plot.addItem(item, ignoreBounds=True)
             self._gaps.append(item)
-        top = self._axis.top if self._axis else 1.0
+        top = self._axis.max_value if self._axis else 1.0
         for index, item in enumerate(self._gaps):
             item.setVisible(index < len(spans))
             if index < len(spans):
@@ -165,17 +165,17 @@ class DetailPlot:
 
 
 def _join_runs(
-    times: Times, values: Values, segments: Sequence[slice], start: float, end: float, width: int
-) -> tuple[Times, Values]:
+    times: TimeArray, values: ValueArray, segments: Sequence[slice], start: float, end: float, width: int
+) -> tuple[TimeArray, ValueArray]:
     """Join the runs into one curve with NaN between them, reduced to a minimum and maximum per pixel if it is
     dense.
     """
     if len(times) > 2 * width:
-        low, high = min_max(times, values, start, end, count=width)
+        low, high = min_max_per_bucket(times, values, start, end, bucket_count=width)
         middles = start + (np.arange(width) + 0.5) * (end - start) / width
         return np.repeat(middles, 2), np.column_stack((low, high)).ravel()
-    xs: list[Times] = []
-    ys: list[Values] = []
+    xs: list[TimeArray] = []
+    ys: list[ValueArray] = []
     for segment in segments:
         xs += [times[segment], times[segment.stop - 1 : segment.stop]]
         ys += [values[segment], np.full(1, np.nan, np.float32)]

@@ -11,13 +11,13 @@ from PySide6.QtWidgets import QLineEdit, QToolTip
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.time_input import parse_time
-from nasclustergui.core.units import NBSP, day
+from nasclustergui.core.units import NBSP, format_date
 from nasclustergui.ui.charts.time_slider import TimeSlider
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import Button, button
-from nasclustergui.ui.widgets.card import Background
+from nasclustergui.ui.widgets.card import BackgroundWidget
 from nasclustergui.ui.widgets.fields import combo, set_invalid
 from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import col, row, stretched
@@ -37,7 +37,7 @@ class PlaybackTimeField(QLineEdit):
     def __init__(self, slider: TimeSlider) -> None:
         super().__init__()
         self._slider = slider
-        self._at = 0.0  # The Unix time shown
+        self._displayed_time = 0.0  # The Unix time shown
         self.setAccessibleName(_("Playback time"))
         self.setAlignment(Qt.AlignmentFlag.AlignCenter)
         self.returnPressed.connect(self._on_return)
@@ -45,11 +45,11 @@ class PlaybackTimeField(QLineEdit):
         self.restyle()
 
     def restyle(self) -> None:
-        self.setFont(theme.font("strong", tabular=True))
-        self.setFixedWidth(theme.text_width("00:00:00", "strong", tabular=True) + theme.px(28))
+        self.setFont(theme.font("strong", tabular_digits=True))
+        self.setFixedWidth(theme.text_width("00:00:00", "strong", tabular_digits=True) + theme.px(28))
 
     def show_time(self, at: float) -> None:
-        self._at = at
+        self._displayed_time = at
         if not (self.hasFocus() and self.isModified()):
             text = time.strftime("%H:%M:%S", time.localtime(at))
             if text != self.text():
@@ -59,7 +59,7 @@ class PlaybackTimeField(QLineEdit):
     def discard_input(self) -> None:
         """Discard what was typed and show the playback time again."""
         self.setModified(False)
-        self.show_time(self._at)
+        self.show_time(self._displayed_time)
 
     def focusOutEvent(self, event: QFocusEvent) -> None:
         super().focusOutEvent(event)
@@ -75,10 +75,10 @@ class PlaybackTimeField(QLineEdit):
 
     def _on_return(self) -> None:
         try:
-            at = parse_time(self.text(), self._slider.first, self._slider.last)
+            at = parse_time(self.text(), self._slider.start_time, self._slider.end_time)
         except NasError as error:
             set_invalid(self, invalid=True)
-            self.setAccessibleDescription(error.with_hint)
+            self.setAccessibleDescription(error.message_with_hint)
             below = self.mapToGlobal(self.rect().bottomLeft())
             QToolTip.showText(below, f"{error}\n{error.hint}", self)
             return
@@ -87,7 +87,7 @@ class PlaybackTimeField(QLineEdit):
         self.seek_requested.emit(at)
 
 
-class PlaybackBar(Background):
+class PlaybackBar(BackgroundWidget):
     """The bar above all pages while a recording is open.
 
     Signals:
@@ -103,7 +103,9 @@ class PlaybackBar(Background):
     speed_requested = Signal(int)
 
     def __init__(self) -> None:
-        super().__init__(role="selected", line="line")  # The theme colours of the background and the bottom border
+        super().__init__(
+            color_role="selected", bottom_border="line"
+        )  # The theme colours of the background and the bottom border
         self.slider = TimeSlider()
         self.field = PlaybackTimeField(self.slider)
         self._day_label = Label("", "caption", "text_secondary")
@@ -142,7 +144,7 @@ class PlaybackBar(Background):
         )
 
     def show_time(self, at: float) -> None:
-        self._day_label.set_text(day(at))
+        self._day_label.set_text(format_date(at))
         self.field.show_time(at)
         if not self.slider.isSliderDown():
             self.slider.set_time(at)

@@ -11,19 +11,21 @@ import numpy as np
 import numpy.typing as npt
 from PySide6.QtGui import QColor, QImage
 
-from nasclustergui.core.series import Times, Values
+from nasclustergui.core.series import TimeArray, ValueArray
 from nasclustergui.ui.charts.axis import Quantity, ValueAxis
 from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas
 from nasclustergui.ui.theme import manager as theme
 
-SeriesByName = Mapping[str, tuple[Times, Values]]  # Series name → ascending times and their values; NaN marks a gap
+SeriesByName = Mapping[
+    str, tuple[TimeArray, ValueArray]
+]  # Series name → ascending times and their values; NaN marks a gap
 
 MAX_LINE_SERIES = 8  # More series are drawn as a heat map
 SHADE_COUNT = 8
 _MIDDLE_SHADE = 0.6  # Position of the chart colour on the scale from the palest shade to the text colour
-_GAP_STEPS = 3.0  # A pause of this many usual steps counts as a gap
+_GAP_STEPS = 3.0  # A pause of this many sampling intervals counts as a gap
 _MIN_GAP_SECONDS = 15.0
-_RANKING_PARTS = 24  # The range is split into this many parts; series are ranked by their worst part
+_RANKING_BUCKETS = 24  # The range is split into this many buckets; a series is ranked by its worst one
 _HATCH_SPACING = 6
 _MIN_SEPARATED_ROW_HEIGHT = 6  # Rows at least this high (logical pixels) get a separator line
 
@@ -55,10 +57,10 @@ class RenderedChart(NamedTuple):
     image: QImage
     axis: ValueAxis
     names: tuple[str, ...]
-    column_maxima: Values
+    column_maxima: ValueArray
     last_seen: tuple[float, ...]
 
-    def values_at(self, time: float) -> Values:
+    def values_at(self, time: float) -> ValueArray:
         """Return the values of all series at that Unix time; NaN outside the chart."""
         request = self.request
         column = int((time - request.since) / (request.until - request.since) * request.width)
@@ -73,7 +75,7 @@ class RenderedChart(NamedTuple):
 
 def render_chart(request: RenderRequest) -> RenderedChart:
     series = request.series
-    gap = _gap_after(series)
+    gap = _max_gap_seconds(series)
     names = (*series,)
     table = bucket_maxima(series, request.since, request.until, request.width)
     axis = request.quantity.axis(float(np.fmax.reduce(table, axis=None, initial=np.nan)), request.previous_axis)
@@ -94,24 +96,24 @@ def render_chart(request: RenderRequest) -> RenderedChart:
     )
 
 
-def bucket_maxima(series: SeriesByName, since: float, until: float, count: int) -> Values:
+def bucket_maxima(series: SeriesByName, since: float, until: float, count: int) -> ValueArray:
     """Return the maximum of each series in each of `count` equal time buckets, shape (series, count); NaN if empty."""
-    gap = _gap_after(series)
+    gap = _max_gap_seconds(series)
     edges = np.linspace(since, until, count + 1)
     edges[-1] = np.nextafter(until, np.inf)  # The newest value often lies exactly at `until`
-    table: Values = np.full((len(series), count), np.nan, np.float32)
+    table: ValueArray = np.full((len(series), count), np.nan, np.float32)
     for row, (times, values) in zip(table, series.values(), strict=True):
         _fill_row(row, times, values, edges, gap=gap)
     return table
 
 
-def _gap_after(series: SeriesByName) -> float:
+def _max_gap_seconds(series: SeriesByName) -> float:
     """Return the seconds without a value that count as a gap, based on the latest steps of the longest series."""
     times = max((times for times, _values in series.values()), key=len, default=np.empty(0))[-500:]
     return max(_MIN_GAP_SECONDS, _GAP_STEPS * float(np.median(np.diff(times)))) if len(times) > 1 else _MIN_GAP_SECONDS
 
 
-def _fill_row(row: Values, times: Times, values: Values, edges: Times, gap: float) -> None:
+def _fill_row(row: ValueArray, times: TimeArray, values: ValueArray, edges: TimeArray, gap: float) -> None:
     """Fill in each column's maximum. Where samples are sparser than columns, the previous value is held."""
     cuts = np.searchsorted(times, edges)
     filled = cuts[1:] > cuts[:-1]
@@ -124,7 +126,7 @@ def _fill_row(row: Values, times: Times, values: Values, edges: Times, gap: floa
         row[held] = values[before[held]]
 
 
-def _last_value_time(times: Times, values: Values, until: float) -> float:
+def _last_value_time(times: TimeArray, values: ValueArray, until: float) -> float:
     """Return the Unix time of the last value up to `until`, or NaN if there is none."""
     stop = int(np.searchsorted(times, until, side="right"))
     while stop > 0:  # Almost always found in the first pass
@@ -138,14 +140,14 @@ def _last_value_time(times: Times, values: Values, until: float) -> float:
 
 def _render_lines(request: RenderRequest, axis: ValueAxis, gap: float) -> QImage:
     thresholds = () if request.threshold is None else (request.threshold,)
-    scale = CanvasScale(axis.top, (0.0, axis.top / 2, axis.top), thresholds)
+    scale = CanvasScale(axis.max_value, (0.0, axis.max_value / 2, axis.max_value), thresholds)
     canvas = ChartCanvas(
         width=request.width,
         height=request.height,
         dpr=request.dpr,
-        seconds=request.until - request.since,
+        span_seconds=request.until - request.since,
         scale=scale,
-        static=True,
+        render_to_image=True,
     )
     parts = []
     for times, values in request.series.values():
@@ -156,12 +158,12 @@ def _render_lines(request: RenderRequest, axis: ValueAxis, gap: float) -> QImage
     return canvas.image
 
 
-def _worst_first(table: Values) -> list[int]:
-    """Rank the series by their worst stretch, so that one bad hour outranks a slightly busy day.
+def _worst_first(table: ValueArray) -> list[int]:
+    """Rank the series by their worst time bucket, so that one bad hour outranks a slightly busy day.
 
     Unknown ones come last.
     """
-    cuts = np.unique(np.linspace(0, table.shape[1], _RANKING_PARTS + 1).astype(int)[:-1])
+    cuts = np.unique(np.linspace(0, table.shape[1], _RANKING_BUCKETS + 1).astype(int)[:-1])
     known = ~np.isnan(table)
     sums = np.add.reduceat(np.where(known, table, 0), cuts, axis=1)
     means = sums / np.maximum(np.add.reduceat(known, cuts, axis=1, dtype=int), 1)
@@ -188,11 +190,11 @@ def _rgb(color: QColor) -> tuple[int, int, int]:
     return color.red(), color.green(), color.blue()
 
 
-def _render_heat_map(table: Values, request: RenderRequest, axis: ValueAxis) -> QImage:
+def _render_heat_map(table: ValueArray, request: RenderRequest, axis: ValueAxis) -> QImage:
     """Render the heat map, hatching unknown values after the first known column."""
     colors = np.array([color.rgb() for color in (*heat_map_colors(), theme.role_color("surface"))], np.uint32)
     unknown = np.isnan(table)
-    level = np.clip(np.where(unknown, 0, table) / axis.top * SHADE_COUNT, 0, SHADE_COUNT - 1).astype(np.int8)
+    level = np.clip(np.where(unknown, 0, table) / axis.max_value * SHADE_COUNT, 0, SHADE_COUNT - 1).astype(np.int8)
     known = np.flatnonzero(~unknown.all(axis=0))
     level[:, : known[0] if len(known) else None] = SHADE_COUNT
     unknown &= level != SHADE_COUNT

@@ -20,18 +20,18 @@ _NO_PEN = Qt.PenStyle.NoPen
 
 
 def draw_sparkline(
-    painter: QPainter, rect: QRectF, values: Sequence[float], stale: bool = False, min_top: float = 1.0
+    painter: QPainter, rect: QRectF, values: Sequence[float], stale: bool = False, smallest_axis_max: float = 1.0
 ) -> None:
     """Draw evenly spaced values on a scale from 0, with a gap for each NaN.
 
-    The scale reaches at least `min_top`, so that noise near 0 does not look like load.
+    The scale reaches at least `smallest_axis_max`, so that noise near 0 does not look like load.
     """
     color = theme.role_color("unknown") if stale else theme.series_color(0)
     area_color = QColor(color)
     area_color.setAlpha(_AREA_ALPHA)
     painter.save()
     painter.translate(rect.topLeft())
-    for line, area in _segments(tuple(values), rect.width(), rect.height(), min_top):
+    for line, area in _segments(tuple(values), rect.width(), rect.height(), smallest_axis_max):
         painter.setRenderHint(_ANTIALIASING, False)
         painter.setPen(_NO_PEN)
         painter.setBrush(area_color)
@@ -63,12 +63,12 @@ def _segments(
 
 
 class Sparkline(QWidget):
-    """A sparkline that takes the available width. See `draw_sparkline` for `min_top`."""
+    """A sparkline that takes the available width. See `draw_sparkline` for `smallest_axis_max`."""
 
-    def __init__(self, min_top: float = 1.0) -> None:
+    def __init__(self, smallest_axis_max: float = 1.0) -> None:
         super().__init__()
         self.values: tuple[float, ...] = ()
-        self._min_top = min_top
+        self._smallest_axis_max = smallest_axis_max
         self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Fixed)
 
     def show_values(self, values: Sequence[float], description: str) -> None:
@@ -82,4 +82,4 @@ class Sparkline(QWidget):
         return QSize(theme.px(120), theme.px(30))
 
     def paintEvent(self, _event: QPaintEvent) -> None:
-        draw_sparkline(QPainter(self), QRectF(self.rect()), self.values, min_top=self._min_top)
+        draw_sparkline(QPainter(self), QRectF(self.rect()), self.values, smallest_axis_max=self._smallest_axis_max)

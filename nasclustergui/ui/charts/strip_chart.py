@@ -26,7 +26,7 @@ SeriesVersions = tuple[tuple[int, int], ...]
 
 _TIME_RANGES = (120.0, 300.0, 900.0)  # Seconds; the ranges that a group of charts can share
 _MAX_INCREMENTAL_SAMPLES = 8  # With more new samples than this, the chart is redrawn from scratch
-_CLOCK_LABELS_FROM = 600  # From this range in seconds, the axis shows clock times instead of "… ago"
+_MIN_SPAN_FOR_CLOCK_LABELS = 600  # Seconds; from here on, the axis shows clock times instead of "… ago"
 _REDRAW_EVENTS = (QEvent.Type.DevicePixelRatioChange, QEvent.Type.PaletteChange, QEvent.Type.FontChange)
 _OPEN_KEYS = (Qt.Key.Key_Return, Qt.Key.Key_Enter, Qt.Key.Key_Space)
 ALIGN_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignVCenter
@@ -60,7 +60,7 @@ class StripCard:
         self.labels: tuple[str, ...] = ()
         self.header = QRectF(_PADDING, theme.px(8), size.width() - 2 * _PADDING, theme.px(18))
         self.legend_rect = self.header.adjusted(theme.text_width(title, "label") + theme.px(20), 0, 0, 0)
-        value = theme.text_width(_WIDEST_VALUE, "strong", tabular=True)
+        value = theme.text_width(_WIDEST_VALUE, "strong", tabular_digits=True)
         below = len(names) > 1 and _legend_width(names) + value > self.legend_rect.width()
         if below:
             self.legend_rect = self.header.translated(0, theme.px(18))
@@ -82,9 +82,9 @@ class StripCard:
             rect=QRectF(0, 0, self._size.width(), self._size.height()),
             radius=8,
             fill=theme.role_color("surface"),
-            line=theme.role_color("line"),
+            border=theme.role_color("line"),
         )
-        theme.draw_text(painter, rect=self.header, text=self._title, style="label", role="text_secondary")
+        theme.draw_text(painter, rect=self.header, text=self._title, style="label", color_role="text_secondary")
         painter.setFont(theme.font("tick"))
         painter.setPen(theme.role_color("text_muted"))
         self._draw_ticks(painter)
@@ -134,7 +134,7 @@ def draw_legend(painter: QPainter, rect: QRectF, names: Sequence[str], style: st
             rect=QRectF(x + _LEGEND_LINE_LENGTH + 4, rect.top(), width, rect.height()),
             text=name,
             style=style,
-            role="text_secondary",
+            color_role="text_secondary",
         )
         x += _LEGEND_LINE_LENGTH + 4 + width + theme.px(14)
 
@@ -169,19 +169,19 @@ class StripChart(QWidget):
         quantity: Quantity = PERCENT,
         *,
         threshold: float | None = None,
-        seconds: float = 900.0,
-        gap_after: float = 15.0,
+        span_seconds: float = 900.0,
+        max_gap_seconds: float = 15.0,
     ) -> None:
-        """`threshold` is in the unit of the series and `seconds` is the visible range.
+        """`threshold` is in the unit of the series and `span_seconds` is the visible range.
 
-        Samples more than `gap_after` seconds apart are not connected.
+        Samples more than `max_gap_seconds` apart are not connected.
         """
         super().__init__()
         self.title = title
         self.quantity = quantity
         self.threshold = threshold
-        self.seconds = seconds
-        self.gap_after = gap_after
+        self.seconds = span_seconds
+        self.max_gap_seconds = max_gap_seconds
         self.lines: tuple[ChartLine, ...] = tuple(lines)
         self.value_text = ""
         self._axis: ValueAxis | None = None
@@ -210,7 +210,7 @@ class StripChart(QWidget):
         text_changed = self._update_value_text()
         card = self._card
         canvas = self._canvas
-        if card is None or canvas is None or not self.isVisible() or not self._advance(canvas, versions):
+        if card is None or canvas is None or not self.isVisible() or not self._draw_new_samples(canvas, versions):
             self.restyle()
             return
         self._drawn_versions = versions
@@ -260,17 +260,17 @@ class StripChart(QWidget):
         painter = QPainter(self)
         if not card.plot_rect.contains(QRectF(event.rect())):
             painter.drawPixmap(0, 0, card.pixmap)
-            stale = not self.lines or math.isnan(self.lines[0].series.last)
-            painter.setFont(theme.font("caption") if stale else theme.font("strong", tabular=True))
+            stale = not self.lines or math.isnan(self.lines[0].series.last_value)
+            painter.setFont(theme.font("caption") if stale else theme.font("strong", tabular_digits=True))
             painter.setPen(theme.role_color("text_muted" if stale else "text"))
             painter.drawText(card.header, ALIGN_RIGHT, self.value_text)
         painter.drawPixmap(card.plot_rect.topLeft(), canvas.pixmap)
         painter.end()
 
     def _series_versions(self) -> SeriesVersions:
-        return tuple((line.series.total, line.series.generation) for line in self.lines)
+        return tuple((line.series.appended_count, line.series.generation) for line in self.lines)
 
-    def _advance(self, canvas: ChartCanvas, versions: SeriesVersions) -> bool:
+    def _draw_new_samples(self, canvas: ChartCanvas, versions: SeriesVersions) -> bool:
         """Draw the new samples on the canvas. Return False if a full redraw is needed instead."""
         if len(self._drawn_versions) != len(versions):
             return False
@@ -282,14 +282,14 @@ class StripChart(QWidget):
             return False
         if self._fitting_axis() != self._axis:
             return False
-        newest = [line.series.newest(count + 1) for line in self.lines]
+        newest = [line.series.newest_points(count + 1) for line in self.lines]
         times = newest[0][0].tolist()
         values = [part[1].tolist() for part in newest]
         for i in range(1, count + 1):
             canvas.advance(
                 (times[i - 1], times[i]),
                 [(line_values[i - 1], line_values[i]) for line_values in values],
-                self.gap_after,
+                self.max_gap_seconds,
             )
         return True
 
@@ -308,11 +308,11 @@ class StripChart(QWidget):
         width = round(card.plot_rect.width() * dpr)
         height = round(card.plot_rect.height() * dpr)
         thresholds = () if self.threshold is None else (self.threshold,)
-        scale = CanvasScale(axis.top, (0.0, axis.top / 2, axis.top), thresholds)
-        self._canvas = canvas = ChartCanvas(width=width, height=height, dpr=dpr, seconds=self.seconds, scale=scale)
+        scale = CanvasScale(axis.max_value, (0.0, axis.max_value / 2, axis.max_value), thresholds)
+        self._canvas = canvas = ChartCanvas(width=width, height=height, dpr=dpr, span_seconds=self.seconds, scale=scale)
         end = self._end_time()
-        lines = [line.series.since(end - self.seconds - self.gap_after) for line in self.lines]
-        canvas.redraw(lines, end - self.seconds, end, self.gap_after)
+        lines = [line.series.points_since(end - self.seconds - self.max_gap_seconds) for line in self.lines]
+        canvas.redraw(lines, end - self.seconds, end, self.max_gap_seconds)
         self._drawn_versions = self._series_versions()
         return card, canvas
 
@@ -327,12 +327,12 @@ class StripChart(QWidget):
         return max((line.series.last_time for line in self.lines if len(line.series)), default=wall_time())
 
     def _fitting_axis(self) -> ValueAxis:
-        if self.quantity.top is not None and self._axis is not None:
+        if self.quantity.fixed_axis_max is not None and self._axis is not None:
             return self._axis
         start = self._end_time() - self.seconds
         highest = math.nan
         for line in self.lines:
-            values = line.series.since(start)[1]
+            values = line.series.points_since(start)[1]
             if len(values):
                 highest = float(np.fmax(highest, np.fmax.reduce(values)))
         return self.quantity.axis(highest, self._axis)
@@ -342,8 +342,10 @@ class StripChart(QWidget):
         return int(self._end_time() // 60)
 
     def _time_labels(self) -> tuple[str, ...]:
-        if self.seconds < _CLOCK_LABELS_FROM:
-            ago = [_("{time} ago").format(time=units.duration(self.seconds * fraction)) for fraction in (1.0, 0.5)]
+        if self.seconds < _MIN_SPAN_FOR_CLOCK_LABELS:
+            ago = [
+                _("{time} ago").format(time=units.format_duration(self.seconds * fraction)) for fraction in (1.0, 0.5)
+            ]
             return (*ago, _now_label())
         end = self._end_time()
         self._labelled_minute = self._minute()
@@ -356,10 +358,12 @@ class StripChart(QWidget):
         if first is None or not len(first):
             value = units.DASH
             spoken = _("no values yet")
-        elif not math.isnan(first.last):
-            value = spoken = self.quantity.format_value(first.last)
+        elif not math.isnan(first.last_value):
+            value = spoken = self.quantity.format_value(first.last_value)
             if len(self.lines) > 1:
-                spoken = ", ".join(f"{line.name} {self.quantity.format_value(line.series.last)}" for line in self.lines)
+                spoken = ", ".join(
+                    f"{line.name} {self.quantity.format_value(line.series.last_value)}" for line in self.lines
+                )
         elif (seen := first.last_valid_time) is not None:
             value = spoken = _("Last seen {time}").format(time=units.short_time(seen))
         else:

@@ -12,7 +12,7 @@ from shiboken6 import isValid
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.series import Values
+from nasclustergui.core.series import ValueArray
 from nasclustergui.core.units import short_time
 from nasclustergui.ui.charts.axis import Quantity
 from nasclustergui.ui.charts.rendering import (
@@ -25,10 +25,10 @@ from nasclustergui.ui.charts.rendering import (
 )
 from nasclustergui.ui.charts.ruler import MARK_MERGE_DISTANCE, TimeRuler
 from nasclustergui.ui.charts.strip_chart import ALIGN_LEFT, ALIGN_RIGHT, line_pen
-from nasclustergui.ui.charts.time_view import TimeView
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.charts.time_view import TimeViewport
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
 
 _PADDING = 12
 _HEADER_HEIGHT = 38
@@ -49,41 +49,41 @@ _MAP_NAMES_WIDTH = 200
 _TALL_MAP_SERIES = 24  # A heat map with more rows also asks for more width
 _TALL_MAP_WIDTH = 760
 _COLOR_SCALE_HEIGHT = 120  # Height of the heat map's colour scale
-_MAX_SPOKEN_SERIES = 8  # Series whose values are given to screen readers
+_MAX_ACCESSIBLE_SERIES = 8  # Series whose values are given to screen readers
 
 
 class ChartRenderer(QObject):
     """Renders charts in a worker thread, one at a time, so that the GUI thread is not starved."""
 
-    def __init__(self, jobs: Jobs) -> None:
+    def __init__(self, jobs: JobRunner) -> None:
         super().__init__()
         self._jobs = jobs
-        self._busy = False
-        self._waiting: dict[TimeChart, RenderRequest] = {}
+        self._is_rendering = False
+        self._pending_requests: dict[TimeChart, RenderRequest] = {}
 
     def request(self, chart: TimeChart, request: RenderRequest) -> None:
-        self._waiting.pop(chart, None)
-        self._waiting[chart] = request
+        self._pending_requests.pop(chart, None)
+        self._pending_requests[chart] = request
         self._render_next()
 
     def _render_next(self) -> None:
-        if self._busy or not self._waiting:
+        if self._is_rendering or not self._pending_requests:
             return
-        chart, request = self._waiting.popitem()
-        self._busy = True
+        chart, request = self._pending_requests.popitem()
+        self._is_rendering = True
 
         def done(rendered: RenderedChart) -> None:
-            self._busy = False
+            self._is_rendering = False
             if isValid(chart):
                 chart.show_rendered(rendered)
             self._render_next()
 
         def failed(error: Exception) -> None:
-            self._busy = False
+            self._is_rendering = False
             self._render_next()
             raise error
 
-        self._jobs.submit_quiet(self, lambda: render_chart(request), done, failed)
+        self._jobs.submit_unlisted(self, lambda: render_chart(request), on_done=done, on_failed=failed)
 
 
 class _RenderKey(NamedTuple):
@@ -109,7 +109,7 @@ class TimeChart(TimeRuler, QWidget):
 
     series_count_changed = Signal()
 
-    def __init__(self, title: str, quantity: Quantity, view: TimeView, renderer: ChartRenderer) -> None:
+    def __init__(self, title: str, quantity: Quantity, view: TimeViewport, renderer: ChartRenderer) -> None:
         super().__init__()
         self.title = title
         self._quantity = quantity
@@ -188,7 +188,7 @@ class TimeChart(TimeRuler, QWidget):
         x0, y0, x1, y1 = (round(edge * dpr) / dpr for edge in edges)
         return QRectF(x0, y0, max(x1 - x0, 8.0), max(y1 - y0, 8.0))
 
-    def track(self) -> QRectF:
+    def track_rect(self) -> QRectF:
         """Return the line along which `TimeRuler` draws its ticks and event marks: the plot's bottom edge."""
         return self._track
 
@@ -215,7 +215,7 @@ class TimeChart(TimeRuler, QWidget):
         at = event.position()
         rendered = self._rendered
         if self._drag_x is not None:
-            self._view.pan((self._drag_x - at.x()) / plot.width() * self._view.seconds)
+            self._view.pan((self._drag_x - at.x()) / plot.width() * self._view.span_seconds)
             self._drag_x = at.x()
         inside = plot.contains(at)
         is_map = rendered is not None and len(rendered.names) > MAX_LINE_SERIES
@@ -245,7 +245,7 @@ class TimeChart(TimeRuler, QWidget):
     def _time_at(self, x: float) -> float:
         plot = self.plot_rect()
         view = self._view
-        return view.since + min(max((x - plot.x()) / plot.width(), 0.0), 1.0) * view.seconds
+        return view.since + min(max((x - plot.x()) / plot.width(), 0.0), 1.0) * view.span_seconds
 
     def _on_cursor_moved(self) -> None:
         if self.hasFocus():
@@ -254,12 +254,12 @@ class TimeChart(TimeRuler, QWidget):
 
     # ---- Values
 
-    def _current_values(self, rendered: RenderedChart) -> Values:
+    def _current_values(self, rendered: RenderedChart) -> ValueArray:
         """Return the values at the cursor, or the newest visible ones."""
         at = self._view.cursor_time
         return rendered.values_at(rendered.request.until if at is None else at)
 
-    def _value_text(self, rendered: RenderedChart, values: Values, row: int) -> str:
+    def _value_text(self, rendered: RenderedChart, values: ValueArray, row: int) -> str:
         """Format a value. If the newest one is missing, say when the series was last seen."""
         if math.isnan(values[row]) and self._view.cursor_time is None and not math.isnan(rendered.last_seen[row]):
             return _("Last seen {time}").format(time=short_time(rendered.last_seen[row]))
@@ -274,7 +274,7 @@ class TimeChart(TimeRuler, QWidget):
             at = self._view.cursor_time
             entries = (
                 f"{name} {self._value_text(rendered, values, index)}"
-                for index, name in enumerate(rendered.names[:_MAX_SPOKEN_SERIES])
+                for index, name in enumerate(rendered.names[:_MAX_ACCESSIBLE_SERIES])
             )
             text = _("{time}: {values}").format(
                 time=short_time(at or rendered.request.until), values=", ".join(entries)
@@ -289,7 +289,11 @@ class TimeChart(TimeRuler, QWidget):
         self._request_render(plot)
         painter = QPainter(self)
         theme.draw_round_rect(
-            painter, rect=QRectF(self.rect()), radius=8, fill=theme.role_color("surface"), line=theme.role_color("line")
+            painter,
+            rect=QRectF(self.rect()),
+            radius=8,
+            fill=theme.role_color("surface"),
+            border=theme.role_color("line"),
         )
         header = QRectF(_PADDING, theme.px(8), self.width() - 2 * _PADDING, theme.px(18))
         theme.draw_text(painter, rect=header, text=self.title, style="strong")
@@ -297,7 +301,9 @@ class TimeChart(TimeRuler, QWidget):
             if rendered is not None:
                 text = _("No values yet")
                 center = Qt.AlignmentFlag.AlignCenter
-                theme.draw_text(painter, rect=self.rect(), text=text, style="caption", role="text_muted", align=center)
+                theme.draw_text(
+                    painter, rect=self.rect(), text=text, style="caption", color_role="text_muted", align=center
+                )
             return
         values = self._current_values(rendered)
         if len(rendered.names) > MAX_LINE_SERIES:
@@ -306,9 +312,9 @@ class TimeChart(TimeRuler, QWidget):
             theme.draw_text(
                 painter,
                 rect=header,
-                text=self._summary(rendered, values),
+                text=self._heat_map_summary(rendered, values),
                 style="label",
-                role="text",
+                color_role="text",
                 align=ALIGN_RIGHT,
             )
         else:
@@ -319,7 +325,7 @@ class TimeChart(TimeRuler, QWidget):
                 rect=header,
                 text=short_time(at) if at is not None else "",
                 style="label",
-                role="text",
+                color_role="text",
                 align=ALIGN_RIGHT,
             )
         self._paint_value_axis(painter, plot, rendered)
@@ -331,9 +337,13 @@ class TimeChart(TimeRuler, QWidget):
     def _update_ruler(self, plot: QRectF) -> None:
         view = self._view
         track = QRectF(plot.x(), plot.bottom(), plot.width(), 0)
-        if (view.since, view.until, track) != (self.first, self.last, self._track) or view.events is not self.events:
-            self.first = view.since
-            self.last = view.until
+        if (view.since, view.until, track) != (
+            self.start_time,
+            self.end_time,
+            self._track,
+        ) or view.events is not self.events:
+            self.start_time = view.since
+            self.end_time = view.until
             self.events = view.events
             self._track = track
             self._marks = ()
@@ -363,7 +373,7 @@ class TimeChart(TimeRuler, QWidget):
     def _paint_image(self, painter: QPainter, plot: QRectF, rendered: RenderedChart) -> None:
         view = self._view
         request = rendered.request
-        per_second = plot.width() / view.seconds
+        per_second = plot.width() / view.span_seconds
         painter.setClipRect(plot)
         left = plot.x() + (request.since - view.since) * per_second
         painter.drawImage(
@@ -371,17 +381,19 @@ class TimeChart(TimeRuler, QWidget):
         )
         for mark in self.marks():
             if mark.severity >= Severity.WARN:
-                painter.setPen(QPen(theme.state_color(SEVERITY_STATES[mark.severity]), 1, Qt.PenStyle.DotLine))
+                painter.setPen(
+                    QPen(theme.state_color(DISPLAY_STATE_BY_SEVERITY[mark.severity]), 1, Qt.PenStyle.DotLine)
+                )
                 self._paint_time_marker(painter, plot, mark.events[0].at)
         if view.cursor_time is not None:
             painter.setPen(QPen(theme.role_color("text"), 1))
             self._paint_time_marker(painter, plot, view.cursor_time)
 
     def _paint_time_marker(self, painter: QPainter, plot: QRectF, at: float) -> None:
-        x = round(plot.x() + (at - self._view.since) / self._view.seconds * plot.width()) + 0.5
+        x = round(plot.x() + (at - self._view.since) / self._view.span_seconds * plot.width()) + 0.5
         painter.drawLine(QPointF(x, plot.top()), QPointF(x, plot.bottom()))
 
-    def _paint_legend(self, painter: QPainter, plot: QRectF, rendered: RenderedChart, values: Values) -> None:
+    def _paint_legend(self, painter: QPainter, plot: QRectF, rendered: RenderedChart, values: ValueArray) -> None:
         """Draw each line's sample, name and value below the time axis."""
         height = theme.px(_LEGEND_ROW_HEIGHT)
         width = min(self._legend_entry_width, self.width() - 2 * _PADDING)
@@ -410,12 +422,12 @@ class TimeChart(TimeRuler, QWidget):
             rect=QRectF(row.x(), row.y(), available, row.height()),
             text=name,
             style="caption",
-            role="text_secondary",
+            color_role="text_secondary",
             elide=not fits,
         )
-        theme.draw_text(painter, rect=row, text=value, style="caption", role=role, align=ALIGN_RIGHT)
+        theme.draw_text(painter, rect=row, text=value, style="caption", color_role=role, align=ALIGN_RIGHT)
 
-    def _paint_names(self, painter: QPainter, plot: QRectF, rendered: RenderedChart, values: Values) -> None:
+    def _paint_names(self, painter: QPainter, plot: QRectF, rendered: RenderedChart, values: ValueArray) -> None:
         """Draw as many names next to their rows as fit, always including the row under the pointer."""
         available = theme.px(_NAME_HEIGHT)
         row_height = plot.height() / len(rendered.names)
@@ -434,7 +446,7 @@ class TimeChart(TimeRuler, QWidget):
                 painter.fillRect(row.adjusted(-4, 0, 4, 0), theme.role_color("selected"))
             self._paint_name(painter, row, name, value=self._value_text(rendered, values, index), number=values[index])
 
-    def _summary(self, rendered: RenderedChart, values: Values) -> str:
+    def _heat_map_summary(self, rendered: RenderedChart, values: ValueArray) -> str:
         """Return the heat map's header text: the cursor time and the series with the highest value."""
         at = self._view.cursor_time
         known = [index for index, value in enumerate(values.tolist()) if not math.isnan(value)]
@@ -462,7 +474,7 @@ class TimeChart(TimeRuler, QWidget):
                 rect=QRectF(left, y - height / 2, self.width(), height),
                 text=text,
                 style="tick",
-                role="text_muted",
+                color_role="text_muted",
                 align=ALIGN_LEFT,
             )
 
@@ -480,7 +492,7 @@ def _legend_entry_width(rendered: RenderedChart) -> float:
         return 0.0
     newest = rendered.values_at(rendered.request.until).tolist()
     last_seen = [at for at, value in zip(rendered.last_seen, newest, strict=True) if math.isnan(value) and at > 0]
-    highest = rendered.request.quantity.format_value(rendered.axis.top)
+    highest = rendered.request.quantity.format_value(rendered.axis.max_value)
     # A lower value can be longer, so one more digit is reserved
     value = _("Last seen {time}").format(time=short_time(min(last_seen))) if last_seen else f"{highest}0"
     name_width = max(theme.text_width(name, "caption") for name in rendered.names)

@@ -16,7 +16,7 @@ from nasclustergui.ui.theme.manager import px, role_color
 
 
 class TimeSlider(TimeRuler, QSlider):
-    """The value is in whole seconds since `first`, so that keys and screen readers work as with any slider.
+    """The value is in whole seconds since `start_time`, so that keys and screen readers work as with any slider.
 
     Signals:
         seek_requested: Carries the Unix time that the user selected.
@@ -30,7 +30,7 @@ class TimeSlider(TimeRuler, QSlider):
         self.setMouseTracking(True)
         self.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
         self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Fixed)
-        self.actionTriggered.connect(lambda _action: self._request_seek(self.first + self.sliderPosition()))
+        self.actionTriggered.connect(lambda _action: self._request_seek(self.start_time + self.sliderPosition()))
         self.restyle()
 
     def restyle(self) -> None:
@@ -47,13 +47,13 @@ class TimeSlider(TimeRuler, QSlider):
 
     def set_span(self, first: float, last: float, gaps: Sequence[tuple[float, float]] = ()) -> None:
         """Set the range in Unix times. `gaps` are the spans in which nothing was recorded."""
-        if (first, last, tuple(gaps)) != (self.first, self.last, self.gaps):
-            at = self.first + self.value()
-            self.first = first
-            self.last = max(last, first + 1)
+        if (first, last, tuple(gaps)) != (self.start_time, self.end_time, self.gaps):
+            at = self.start_time + self.value()
+            self.start_time = first
+            self.end_time = max(last, first + 1)
             self.gaps = tuple(gaps)
             self._marks = ()
-            self.setRange(0, int(self.last - first))
+            self.setRange(0, int(self.end_time - first))
             self.setSingleStep(10)
             self.setPageStep(max(60, self.maximum() // 20))
             self.set_time(at)
@@ -68,11 +68,11 @@ class TimeSlider(TimeRuler, QSlider):
 
     def set_time(self, at: float) -> None:
         """Move the handle without emitting `seek_requested`."""
-        self.setValue(round(at - self.first))
+        self.setValue(round(at - self.start_time))
 
     # ---- Geometry
 
-    def track(self) -> QRectF:
+    def track_rect(self) -> QRectF:
         return QRectF(px(8), px(14), max(self.width() - 2 * px(8), 1), px(5))
 
     # ---- Input
@@ -99,7 +99,7 @@ class TimeSlider(TimeRuler, QSlider):
         self._request_seek(exact)
 
     def _request_seek(self, at: float) -> None:
-        self.seek_requested.emit(min(max(at, self.first), self.last))
+        self.seek_requested.emit(min(max(at, self.start_time), self.end_time))
 
     def event(self, event: QEvent) -> bool:
         if isinstance(event, QHelpEvent):
@@ -114,8 +114,8 @@ class TimeSlider(TimeRuler, QSlider):
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         painter = QPainter(self)
-        track = self.track()
-        handle_x = self.x_of(self.first + self.sliderPosition())
+        track = self.track_rect()
+        handle_x = self.x_of(self.start_time + self.sliderPosition())
         theme.draw_round_rect(painter, track, track.height() / 2, role_color("line"))
         for begin, end in self.gaps:
             x = self.x_of(begin)
@@ -134,6 +134,6 @@ class TimeSlider(TimeRuler, QSlider):
             rect=handle,
             radius=handle_size / 2,
             fill=role_color("surface"),
-            line=role_color("accent"),
-            width=3.0 if self.hasFocus() else 2.0,
+            border=role_color("accent"),
+            border_width=3.0 if self.hasFocus() else 2.0,
         )

@@ -24,7 +24,7 @@ _WHEEL_PER_ZOOM = 120 * 4  # Wheel rotation that halves the range
 _CURSOR_STEPS = 200  # Arrow key presses from one edge to the other
 
 
-class TimeView(QObject):
+class TimeViewport(QObject):
     """The visible time range and cursor of a group of charts. It lives in the GUI thread.
 
     Attributes:
@@ -56,7 +56,7 @@ class TimeView(QObject):
         self.events: tuple[Event, ...] = ()
 
     @property
-    def seconds(self) -> float:
+    def span_seconds(self) -> float:
         return self.until - self.since
 
     def set_newest(self, at: float) -> None:
@@ -65,7 +65,7 @@ class TimeView(QObject):
         if self.fits_data:
             self.fit_to_data()
         elif self.follows_newest:
-            self.show_newest(self.seconds)
+            self.show_newest(self.span_seconds)
 
     def set_data_span(self, oldest: float, newest: float) -> None:
         """Like `set_newest`, but also record where the data begins; -inf if that is unknown."""
@@ -95,7 +95,7 @@ class TimeView(QObject):
         """
         if at is None:
             at = self.cursor_time or (self.newest_time if self.follows_newest else (self.since + self.until) / 2)
-        factor = min(max(factor, MIN_RANGE_SECONDS / self.seconds), self.max_seconds / self.seconds)
+        factor = min(max(factor, MIN_RANGE_SECONDS / self.span_seconds), self.max_seconds / self.span_seconds)
         self._choose_range(at - (at - self.since) * factor, at + (self.until - at) * factor)
 
     def _choose_range(self, since: float, until: float) -> None:
@@ -127,7 +127,7 @@ class TimeView(QObject):
         """
         key = Qt.Key(event.key())
         if key in (Qt.Key.Key_Left, Qt.Key.Key_Right):
-            step = self.seconds / _CURSOR_STEPS * (1 if key == Qt.Key.Key_Right else -1)
+            step = self.span_seconds / _CURSOR_STEPS * (1 if key == Qt.Key.Key_Right else -1)
             at = (self.until if self.cursor_time is None else self.cursor_time) + step
             if not self.since <= at <= self.until:
                 self.pan(step * _CURSOR_STEPS / 4)
@@ -135,12 +135,12 @@ class TimeView(QObject):
         elif key in _NAVIGATION_KEYS:
             distance, factor = _NAVIGATION_KEYS[key]
             if distance:
-                self.pan(distance * self.seconds)
+                self.pan(distance * self.span_seconds)
             else:
                 self.zoom(factor)
         elif key == Qt.Key.Key_End:
             if not self.fits_data:
-                self.show_newest(self.seconds)
+                self.show_newest(self.span_seconds)
         elif key == Qt.Key.Key_Escape and self.cursor_time is not None:
             self.set_cursor(None)
         else:
@@ -157,7 +157,7 @@ class TimeView(QObject):
         if modifiers & Qt.KeyboardModifier.ControlModifier:
             self.zoom(2 ** (-delta.y() / _WHEEL_PER_ZOOM), at)
         elif delta.x() or modifiers & Qt.KeyboardModifier.ShiftModifier:
-            self.pan(-(delta.x() or delta.y()) / _WHEEL_PER_ZOOM / 2 * self.seconds)
+            self.pan(-(delta.x() or delta.y()) / _WHEEL_PER_ZOOM / 2 * self.span_seconds)
         else:
             return False
         return True

@@ -18,25 +18,25 @@ class BugDialogs(QObject):
     A bug in painting code can recur sixty times a second, so each bug is shown once, and none while a dialog is open.
     """
 
-    _raised = Signal(object)
+    _exception_raised = Signal(object)
 
     def __init__(self) -> None:
         super().__init__()
-        self._seen: set[tuple[object, ...]] = set()
+        self._reported_bugs: set[tuple[object, ...]] = set()
         self._dialog: QWidget | None = None
-        self._raised.connect(self._on_raised, Qt.ConnectionType.QueuedConnection)
+        self._exception_raised.connect(self._on_raised, Qt.ConnectionType.QueuedConnection)
 
     def show(self, error: BaseException) -> None:
         """Queue a dialog and print the traceback to standard error. Safe in any thread."""
         location = bug_signature(error)
-        if location in self._seen:
+        if location in self._reported_bugs:
             return
-        self._seen.add(location)
+        self._reported_bugs.add(location)
         with contextlib.suppress(OSError, ValueError, AttributeError):  # stderr is closed, or None under pythonw
             sys.stderr.write(format_traceback(error))
             sys.stderr.flush()
         with contextlib.suppress(RuntimeError):  # The application has already shut down
-            self._raised.emit(error)
+            self._exception_raised.emit(error)
 
     @Slot(object)
     def _on_raised(self, error: BaseException) -> None:

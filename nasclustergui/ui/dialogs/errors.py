@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING, NamedTuple
+
 from PySide6.QtCore import Qt
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QDialog, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import as_nas_error, is_bug
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.i18n import _
@@ -13,16 +16,24 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import state_icon
 from nasclustergui.ui.widgets.buttons import Button
-from nasclustergui.ui.widgets.card import Background, Separator
+from nasclustergui.ui.widgets.card import BackgroundWidget, Separator
 from nasclustergui.ui.widgets.console import OutputView
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 
 
-def describe_error(error: BaseException) -> tuple[str, str, str]:
+class ErrorDescription(NamedTuple):
+    """The texts that present an error to the user."""
+
+    title: str
+    hint: str
+    details: str
+
+
+def describe_error(error: BaseException) -> ErrorDescription:
     """Return an error's title, hint and details. Anything but a NasError is reported as a bug, with its traceback."""
     nas_error = as_nas_error(error)
-    return str(nas_error), nas_error.hint, nas_error.details
+    return ErrorDescription(str(nas_error), nas_error.hint, nas_error.details)
 
 
 def error_report(error: BaseException) -> str:
@@ -37,26 +48,27 @@ class ErrorDetails(QWidget):
         super().__init__()
         self.console = OutputView(_("Details"), wrap=True)
         self.console.setMinimumHeight(theme.px(140))
-        self.toggle = Button(_("Details"), "quiet", "chevron-right")
-        self.copy = Button(_("Copy details"), "quiet", "copy")
-        self.toggle.clicked.connect(self._on_toggled)
-        self.copy.clicked.connect(lambda: QGuiApplication.clipboard().setText(self._report))
+        self.toggle_button = Button(_("Details"), "quiet", "chevron-right")
+        self.copy_button = Button(_("Copy details"), "quiet", "copy")
+        self.toggle_button.clicked.connect(self._on_toggled)
+        self.copy_button.clicked.connect(lambda: QGuiApplication.clipboard().setText(self._report))
         self.setLayout(col(self.console, gap=0))
         self.hide()
         self.set_error(error)
 
     def set_error(self, error: BaseException | None) -> None:
         """Show the details of another error; None clears them."""
-        details, self._report = (describe_error(error)[2], error_report(error)) if error is not None else ("", "")
+        details = describe_error(error).details if error is not None else ""
+        self._report = error_report(error) if error is not None else ""
         self.console.set_text(details)
-        for control in (self.toggle, self.copy):
+        for control in (self.toggle_button, self.copy_button):
             control.setVisible(bool(details))
         if not details:
             self.hide()
 
     def _on_toggled(self) -> None:
         self.setVisible(self.isHidden())
-        self.toggle.set_icon("chevron-right" if self.isHidden() else "chevron-down")
+        self.toggle_button.set_icon("chevron-right" if self.isHidden() else "chevron-down")
 
 
 class ErrorDialog(QDialog):
@@ -78,10 +90,17 @@ class ErrorDialog(QDialog):
         close = Button(_("Close"))
         close.clicked.connect(self.accept)
         close.setDefault(True)
-        footer = row(self.details.toggle, self.details.copy, FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12))
+        footer = row(
+            self.details.toggle_button, self.details.copy_button, FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12)
+        )
         middle = row(stretched(self.details), margins=(24, 0, 24, 16))
         self.setLayout(
-            col(box(header), stretched(middle), Background("inset", col(Separator(), box(footer), gap=0)), gap=0)
+            col(
+                as_widget(header),
+                stretched(middle),
+                BackgroundWidget("inset", col(Separator(), as_widget(footer), gap=0)),
+                gap=0,
+            )
         )
         self.setMinimumWidth(theme.px(520))
         close.setFocus()
@@ -97,3 +116,7 @@ def show_error(parent: QWidget | None, error: BaseException) -> ErrorDialog | No
     dialog = ErrorDialog(error, parent)
     dialog.open()
     return dialog
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

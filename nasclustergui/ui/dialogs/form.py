@@ -63,7 +63,7 @@ class ProposalDialog(DialogFrame):
         """Build the plan from the dialog's input. Raises NasError."""
         raise NotImplementedError
 
-    def refuse(self, error: NasError) -> None:
+    def report_planning_error(self, error: NasError) -> None:
         self.refused.emit(error)
 
     def accept(self) -> None:
@@ -72,7 +72,7 @@ class ProposalDialog(DialogFrame):
         try:
             plan = self.make_plan()
         except NasError as error:
-            self.refuse(error)
+            self.report_planning_error(error)
         else:
             super().accept()
             self.plan_ready.emit(plan)
@@ -98,7 +98,7 @@ class ValidatingDialog(ProposalDialog):
         """Stack the items vertically. `buttons` go into the footer, before the standard ones."""
         footer_buttons = (*buttons, self.cancel_button, self.review_button)
         footer = row(stretched(self._note), *footer_buttons, gap=8, margins=(24, 12, 24, 12))
-        self.compose(col(*items, gap=12, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(col(*items, gap=12, margins=(24, 16, 24, 16)), footer)
         self.refresh()
 
     def validation_error(self) -> str:
@@ -108,7 +108,7 @@ class ValidatingDialog(ProposalDialog):
     def refresh(self) -> None:
         reason = self.validation_error()
         self._note.set_text(reason)
-        self.review_button.set_enabled(not reason, reason)
+        self.review_button.set_enabled(not reason, disabled_reason=reason)
 
     def accept(self) -> None:
         """Validate the current input again before accepting it."""
@@ -156,12 +156,12 @@ class FormDialog(ValidatingDialog):
         try:
             self.plan = self.make_plan()
         except NasError as error:
-            reason = error.with_hint
+            reason = error.message_with_hint
             invalid_field = error.field if isinstance(error, InvalidInput) else ""
         for name, field in self.fields.items():
             # An empty field is not marked as invalid
             is_empty = isinstance(field.editor, QLineEdit) and not field.editor.text()
-            field.set_invalid(reason if name == invalid_field and not is_empty else "")
+            field.set_error_text(reason if name == invalid_field and not is_empty else "")
         return reason
 
 

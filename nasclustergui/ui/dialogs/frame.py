@@ -6,11 +6,13 @@ Every dialog that can affect a cluster shows the cluster's name.
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtGui import QShowEvent
 from PySide6.QtWidgets import QDialog, QLayout, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.screen_size import max_window_size
@@ -20,11 +22,11 @@ from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_
 from nasclustergui.ui.widgets.layout import LayoutItem
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     Button,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -64,11 +66,13 @@ class DialogFrame(QDialog):
         self._header = row(*items, gap=12, margins=(24, 14, 24, 14))
         self._stripe = EnvironmentStripe(profile.environment, profile.colour) if profile is not None else None
 
-    def compose(self, body: QLayout, footer: QLayout) -> None:
+    def set_body_and_footer(self, body: QLayout, footer: QLayout) -> None:
         """Assemble the dialog from its body and footer. Call this once."""
         top: list[QWidget] = [self._stripe] if self._stripe is not None else []
-        lower = Background("inset", col(Separator(), box(footer), gap=0))
-        surface = Background("surface", col(*top, box(self._header), Separator(), stretched(body), lower, gap=0))
+        lower = BackgroundWidget("inset", col(Separator(), as_widget(footer), gap=0))
+        surface = BackgroundWidget(
+            "surface", col(*top, as_widget(self._header), Separator(), stretched(body), lower, gap=0)
+        )
         layout = col(surface, gap=0)
         self.setLayout(layout)
         if not self._preferred_size.height():
@@ -115,10 +119,10 @@ class SmallDialog(DialogFrame):
             title=title, subtitle=subtitle, profile=profile, size=QSize(width, 0), icon=icon, parent=parent
         )
 
-    def compose(self, body: QLayout, footer: QLayout) -> None:
+    def set_body_and_footer(self, body: QLayout, footer: QLayout) -> None:
         body.setContentsMargins(24, 16, 24, 20)
         footer.setContentsMargins(24, 12, 24, 12)
-        super().compose(body, footer)
+        super().set_body_and_footer(body, footer)
 
 
 class ConfirmationDialog(SmallDialog):
@@ -146,9 +150,15 @@ class ConfirmationDialog(SmallDialog):
         self.text = Label(text, "body", "text_secondary", wrap=True)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.confirm_button = confirm_button
-        self.compose(col(self.text, *details, gap=12), row(FLEXIBLE_SPACE, self.cancel_button, confirm_button))
+        self.set_body_and_footer(
+            col(self.text, *details, gap=12), row(FLEXIBLE_SPACE, self.cancel_button, confirm_button)
+        )
         self.cancel_button.setDefault(True)
         self.cancel_button.setFocus()
         confirm_button.clicked.connect(self.accept)
         self.accepted.connect(on_confirm)
         self.finished.connect(self.deleteLater)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -11,10 +11,10 @@ from PySide6.QtWidgets import QApplication, QMessageBox, QWidget
 from nasclustergui.core.errors import OutcomeUnknown
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job, JobState
-from nasclustergui.core.postcondition import NotInEffect
-from nasclustergui.core.units import duration, exact_time, percent
+from nasclustergui.core.postcondition import PostconditionFailed
+from nasclustergui.core.units import exact_time, format_duration, format_percent
 from nasclustergui.ui.dialogs.errors import ErrorDialog
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
@@ -24,12 +24,12 @@ from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.console import OutputView
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     Badge,
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -40,13 +40,13 @@ HEIGHT = 172
 AUTO_HIDE_MS = 1500  # Long enough to see that the job succeeded
 
 
-class JobsDock(Background):
-    """Shows the jobs of a `Jobs` runner.
+class JobsDock(BackgroundWidget):
+    """Shows the jobs of a `JobRunner`.
 
     If it was opened for a job and not by the user, it closes again once all jobs have succeeded.
     """
 
-    def __init__(self, jobs: Jobs) -> None:
+    def __init__(self, jobs: JobRunner) -> None:
         super().__init__("canvas")
         self._jobs = jobs
         self._lines_written = 0
@@ -62,14 +62,18 @@ class JobsDock(Background):
         headers = [(_("Job"), STRETCH), (_("Step"), 184), (_("Progress"), 236), (_("Started"), 124), (_("User"), 80)]
         # `hide_below_width` maps a column to the table width that it needs
         self.tree = Tree(
-            headers, flat=True, hide_below_width={4: 860, 3: 780, 1: 620}, name=_("Jobs"), severity_first=False
+            headers,
+            flat=True,
+            hide_below_width={4: 860, 3: 780, 1: 620},
+            accessible_name=_("Jobs"),
+            sort_by_severity=False,
         )
         self.console = OutputView(_("Output"), wrap=True)
         self._output_title = Label("", "label", "text_muted")
         self.setLayout(col(Separator(), self._build_header(), stretched(self._build_body()), gap=0))
         self.setFixedHeight(theme.px(HEIGHT))
         self.setAccessibleName(_("Jobs"))
-        self.tree.row_changed.connect(lambda _key: self._show_output())
+        self.tree.current_row_changed.connect(lambda _key: self._show_output())
         for signal in (jobs.added, jobs.changed, jobs.finished):
             signal.connect(self._on_job)
         jobs.finished.connect(self._on_finished)
@@ -119,7 +123,9 @@ class JobsDock(Background):
         self.hide_button = button("", "quiet", "chevron-down", small=True, tip=_("Hide jobs"))
         badges = (self._running_badge, self._waiting_badge, self._failed_badge)
         actions = (self.output_button, self.error_button, self.cancel_button, self.hide_button)
-        return box(row(Label(_("Jobs"), "heading"), *badges, FLEXIBLE_SPACE, *actions, gap=8, margins=(24, 4, 16, 4)))
+        return as_widget(
+            row(Label(_("Jobs"), "heading"), *badges, FLEXIBLE_SPACE, *actions, gap=8, margins=(24, 4, 16, 4))
+        )
 
     def _build_body(self) -> QWidget:
         title = row(self._output_title, FLEXIBLE_SPACE, margins=(12, 4, 12, 0))
@@ -127,7 +133,7 @@ class JobsDock(Background):
             col(title, stretched(self.console), gap=0, margins=(2, 0, 2, 4)), fill="inset", radius=8
         )
         table = Panel(col(self.tree, margins=(1, 1, 1, 6)), radius=8)
-        return box(
+        return as_widget(
             row(stretched(table, factor=10), stretched(self._output_panel, factor=7), gap=12, margins=(24, 0, 24, 8))
         )
 
@@ -141,10 +147,10 @@ class JobsDock(Background):
         self.refresh()
 
     def refresh(self) -> None:
-        self.tree.update_rows(job_rows(self._jobs.all))
-        if not self.tree.current_key() and self._jobs.all:
-            self.tree.select_key(str(self._jobs.all[0].number))
-        states = [job.state for job in self._jobs.all]
+        self.tree.update_rows(job_rows(self._jobs.listed_jobs))
+        if not self.tree.current_key() and self._jobs.listed_jobs:
+            self.tree.select_key(str(self._jobs.listed_jobs[0].number))
+        states = [job.state for job in self._jobs.listed_jobs]
         running, waiting, failed = map(states.count, (JobState.RUNNING, JobState.WAITING, JobState.FAILED))
         _update_count_badge(self._running_badge, ngettext("{n} running", "{n} running", running), running)
         _update_count_badge(self._waiting_badge, ngettext("{n} waiting", "{n} waiting", waiting), waiting)
@@ -187,7 +193,7 @@ class JobsDock(Background):
         job = self.current_job()
         if job is None or is_finished(job):
             return
-        if not job.cancel_effect:
+        if not job.cancel_effect_text:
             job.cancel()
             self.refresh()
             return
@@ -195,7 +201,7 @@ class JobsDock(Background):
         message_box.setTextFormat(Qt.TextFormat.PlainText)
         message_box.setWindowTitle(_("Cancel {job}").format(job=job.title))
         message_box.setText(_("Cancel {job}?").format(job=job.title))
-        message_box.setInformativeText(job.cancel_effect)
+        message_box.setInformativeText(job.cancel_effect_text)
         stop = message_box.addButton(_("Cancel job"), QMessageBox.ButtonRole.DestructiveRole)
         keep = message_box.addButton(_("Keep running"), QMessageBox.ButtonRole.RejectRole)
         message_box.setDefaultButton(keep)
@@ -219,17 +225,17 @@ _STATE_ORDER = (JobState.RUNNING, JobState.WAITING, JobState.FAILED, JobState.CA
 
 def job_rows(jobs: Sequence[Job]) -> list[Row]:
     """Build the rows: running jobs, then waiting ones, then finished ones, newest first within each group."""
-    ranked = sorted(jobs, key=lambda job: (min(_STATE_ORDER.index(job.state), 2), -(job.ended or job.created)))
+    ranked = sorted(jobs, key=lambda job: (min(_STATE_ORDER.index(job.state), 2), -(job.ended_at or job.created_at)))
     return [_job_row(job) for job in ranked]
 
 
 def _job_row(job: Job) -> Row:
     cells = (
-        Cell(job.title, CellKind.NAME, job.icon, strong=job.state is JobState.RUNNING),
+        Cell(job.title, CellKind.NAME, job.icon, bold=job.state is JobState.RUNNING),
         Cell(_step_text(job)),
         _progress_cell(job),
-        Cell(exact_time(job.started or job.created), role="text_muted"),
-        Cell(job.by, role="text_muted"),
+        Cell(exact_time(job.started_at or job.created_at), color_role="text_muted"),
+        Cell(job.started_by, color_role="text_muted"),
     )
     return Row(str(job.number), cells, data=job)
 
@@ -237,25 +243,27 @@ def _job_row(job: Job) -> Row:
 def _step_text(job: Job) -> str:
     if job.step_count:
         position = _("{n} of {count}").format(n=job.step_number, count=job.step_count)
-        return f"{position}: {job.step}" if job.step and job.state is JobState.RUNNING else position
-    return job.step
+        return f"{position}: {job.activity_text}" if job.activity_text and job.state is JobState.RUNNING else position
+    return job.activity_text
 
 
 def _progress_cell(job: Job) -> Cell:
     match job.state:
         case JobState.WAITING:
-            text = _("Waiting for {job}").format(job=job.waits_for) if job.waits_for else _("Waiting")
+            text = _("Waiting for {job}").format(job=job.waiting_for_text) if job.waiting_for_text else _("Waiting")
             return Cell(text, CellKind.STATE, state=DisplayState.WAITING)
         case JobState.RUNNING:
             return _running_cell(job)
         case JobState.DONE:
-            return Cell(_("Done in {time}").format(time=duration(job.elapsed)), CellKind.STATE, state=DisplayState.OK)
+            return Cell(
+                _("Done in {time}").format(time=format_duration(job.elapsed)), CellKind.STATE, state=DisplayState.OK
+            )
         case JobState.CANCELLED:
             return Cell(_("Cancelled"), CellKind.STATE, state=DisplayState.STOPPED)
         case _:
             if isinstance(job.error, OutcomeUnknown):  # Neither done nor failed: the change may have been applied
                 return Cell(_("Outcome unknown"), CellKind.STATE, state=DisplayState.UNKNOWN, tip=str(job.error))
-            if isinstance(job.error, NotInEffect):
+            if isinstance(job.error, PostconditionFailed):
                 return Cell(_("Not in effect"), CellKind.STATE, state=DisplayState.CRITICAL, tip=str(job.error))
             return Cell(_("Failed"), CellKind.STATE, state=DisplayState.CRITICAL, tip=str(job.error or ""))
 
@@ -263,11 +271,13 @@ def _progress_cell(job: Job) -> Cell:
 def _running_cell(job: Job) -> Cell:
     if job.cancelled:
         return Cell(_("Cancelling"), CellKind.STATE, state=DisplayState.WAITING)
-    if job.waits_for:  # Another administrator's change, or a lock held by a program
-        return Cell(_("Waiting"), CellKind.STATE, state=DisplayState.WAITING, tip=job.waits_for)
+    if job.waiting_for_text:  # Another administrator's change, or a lock held by a program
+        return Cell(_("Waiting"), CellKind.STATE, state=DisplayState.WAITING, tip=job.waiting_for_text)
     if job.progress is None:
-        return Cell(_("Running"), CellKind.STATE, state=DisplayState.BUSY, secondary_text=duration(int(job.elapsed)))
-    text = percent(100 * job.progress)
-    if job.seconds_left is not None:
-        text += ", " + _("about {time} left").format(time=duration(round(job.seconds_left[1])))
-    return Cell(text, CellKind.PROGRESS, value=job.progress)
+        return Cell(
+            _("Running"), CellKind.STATE, state=DisplayState.BUSY, secondary_text=format_duration(int(job.elapsed))
+        )
+    text = format_percent(100 * job.progress)
+    if job.seconds_left_range is not None:
+        text += ", " + _("about {time} left").format(time=format_duration(round(job.seconds_left_range[1])))
+    return Cell(text, CellKind.PROGRESS, bar_fraction=job.progress)

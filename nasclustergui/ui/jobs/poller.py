@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Qt, Signal, Slot
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import duration
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.core.units import format_duration
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import single_shot_timer
 
 HIDDEN_FACTOR = 5  # Multiplies the interval while the result is not visible
@@ -37,34 +39,34 @@ class Poller(QObject):
         job: The read in progress, or None.
         failures: The number of consecutive failed reads.
         deadline_ms: How long a read may take.
-        aligned: Whether reads start at multiples of the interval, together with those of other aligned pollers. This
-            may shorten the time between two reads, but never lengthens it.
+        align_to_interval: Whether reads start at multiples of the interval, together with other aligned pollers.
+            This may shorten the time between two reads, but never lengthens it.
 
     Signals:
-        state: Carries the result of `read`.
+        result_ready: Carries the result of `read`.
         failed: Carries the error of a failed read. A read that exceeds the deadline is reported once as ServiceDown and
             cancelled; the next one starts only after it has ended.
     """
 
-    state = Signal(object)
+    result_ready = Signal(object)
     failed = Signal(object)
 
     def __init__(
         self,
-        jobs: Jobs,
+        jobs: JobRunner,
         read: Callable[[Job], object],
         interval_ms: int,
         *,
         name: str = "poll",
         deadline_ms: int = READ_TIMEOUT_MS,
         parent: QObject | None = None,
-        aligned: bool = False,
+        align_to_interval: bool = False,
     ) -> None:
         super().__init__(parent)
-        self.aligned = aligned
+        self.align_to_interval = align_to_interval
         self.failures = 0
         self.deadline_ms = deadline_ms
-        self._allowed_ms = deadline_ms  # For the read in progress
+        self._current_deadline_ms = deadline_ms  # For the read in progress
         self._jobs = jobs
         self._read = read
         self._base_interval_ms = interval_ms
@@ -103,7 +105,7 @@ class Poller(QObject):
     def shorten_deadline(self, within_ms: int) -> None:
         """Give the read in progress at most this much more time, because a response is unlikely."""
         if self._deadline_timer.remainingTime() > within_ms:
-            self._allowed_ms = round(1000 * (time.monotonic() - self._started_at)) + within_ms
+            self._current_deadline_ms = round(1000 * (time.monotonic() - self._started_at)) + within_ms
             self._deadline_timer.start(within_ms)
 
     def set_visible(self, visible: bool) -> None:
@@ -126,7 +128,7 @@ class Poller(QObject):
         """
         interval_ms = self.interval_ms()
         due_ms = 1000 * self._started_at + interval_ms
-        if self.aligned and interval_ms % self._base_interval_ms == 0 and not self.failures:
+        if self.align_to_interval and interval_ms % self._base_interval_ms == 0 and not self.failures:
             due_ms -= _alignment_step(due_ms, self._base_interval_ms)
         self._next_timer.start(max(0, round(due_ms - 1000 * time.monotonic())))
 
@@ -135,10 +137,10 @@ class Poller(QObject):
         self._next_timer.stop()
         self._read_again = self._overdue = False
         self._started_at = time.monotonic()
-        self._allowed_ms = self.deadline_ms
+        self._current_deadline_ms = self.deadline_ms
         self._deadline_timer.start(self.deadline_ms)
-        self.job = Job(self._name, quiet=True)
-        self._jobs.submit(self, self.job, self._read, self._on_state, self._on_error, self._on_cancelled)
+        self.job = Job(self._name, unlisted=True)
+        self._jobs.submit(self, self.job, self._read, self._on_result, self._on_error, self._on_cancelled)
 
     def _finish_read(self) -> bool:
         """Record the end of a read, and return whether the poller is still running."""
@@ -154,10 +156,10 @@ class Poller(QObject):
             else:
                 self._schedule_next()
 
-    def _on_state(self, state: object) -> None:
+    def _on_result(self, state: object) -> None:
         if self._finish_read():
             self.failures = 0
-            self.state.emit(state)
+            self.result_ready.emit(state)
             self._continue_polling()
 
     def _on_error(self, error: Exception) -> None:
@@ -184,8 +186,12 @@ class Poller(QObject):
         self.job.cancel()
 
     def _timeout_error(self) -> NasError:
-        waited = duration(self._allowed_ms / 1000)
+        waited = format_duration(self._current_deadline_ms / 1000)
         return ServiceDown(
             _("Timed out after {time}").format(time=waited),
             hint=_("The data is refreshed as soon as the cluster responds."),
         )
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -19,7 +19,7 @@ from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job, JobState
-from nasclustergui.core.resource_paths import overlap
+from nasclustergui.core.resource_paths import resources_overlap
 from nasclustergui.ui.jobs.workers import WorkerPool
 from nasclustergui.ui.timers import repeating_timer
 
@@ -28,9 +28,9 @@ DoneCallback = Callable[[Any], object]
 FailedCallback = Callable[[Exception], object]
 CancelledCallback = Callable[[], object]
 
-MAX_LISTED_JOBS = 200  # Length of `Jobs.all`
+MAX_LISTED_JOBS = 200  # Length of `JobRunner.listed_jobs`
 PROGRESS_INTERVAL_MS = 100
-_DELIVERY_BUDGET = 0.008  # Seconds spent delivering results before yielding to the event loop
+_DELIVERY_BUDGET_SECONDS = 0.008  # Seconds spent delivering results before yielding to the event loop
 _FINAL_STATES = (JobState.DONE, JobState.FAILED, JobState.CANCELLED)
 
 
@@ -63,18 +63,18 @@ class _Task:
     def has_progressed(self) -> bool:
         """Return whether the job reported something, or ran for another second, since the last call."""
         job = self.job
-        step = job.state, job.step, job.step_number, job.step_count, job.progress, job.seconds_left
+        step = job.state, job.activity_text, job.step_number, job.step_count, job.progress, job.seconds_left_range
         before = self._last_progress
-        self._last_progress = (*step, job.waits_for, job.cancelled, job.output[-1:], int(job.elapsed))
+        self._last_progress = (*step, job.waiting_for_text, job.cancelled, job.output[-1:], int(job.elapsed))
         return before != self._last_progress
 
     def run(self) -> None:
         """Run the work in a worker thread and store the outcome in the job. Never raises."""
         job = self.job
-        job.started = time.time()
+        job.started_at = time.time()
         job.state = JobState.RUNNING
         try:
-            job.check()
+            job.raise_if_cancelled()
             job.result = self.work(job)
             state = JobState.DONE
         except Cancelled:
@@ -83,7 +83,7 @@ class _Task:
             job.error = error
             state = JobState.FAILED
             log_bug(error)
-        job.ended = time.time()
+        job.ended_at = time.time()
         job.state = state
 
     def call_back(self) -> None:
@@ -104,18 +104,18 @@ def _ignore(_outcome: object = None) -> None:
     pass
 
 
-class Jobs(QObject):
+class JobRunner(QObject):
     """Runs all background work of the application. Call its methods from the GUI thread.
 
     `work` runs in a worker thread. Callbacks run in the GUI thread, unless their owner has been deleted. The worker
     sets a job's state, times, result and error before any callback runs. An exception in a callback goes to
     `sys.excepthook` and does not affect other jobs.
 
-    A job's `touches` are the resource paths that it changes, such as "gluster/data". Jobs with overlapping paths run
-    one after the other. A quiet job is one that is not listed for the user.
+    A job's `affected_resources` are resource paths such as "gluster/data". Jobs with overlapping paths run
+    one after the other.
 
     Attributes:
-        all: The listed (not quiet) jobs, newest first. Finished ones are dropped beyond `MAX_LISTED_JOBS`.
+        listed_jobs: The jobs shown to the user, newest first. Finished ones are dropped beyond `MAX_LISTED_JOBS`.
 
     Signals, emitted in the GUI thread and only for listed jobs:
         added: A job was submitted.
@@ -130,9 +130,9 @@ class Jobs(QObject):
 
     def __init__(self, parent: QObject | None = None) -> None:
         super().__init__(parent)
-        self.all: list[Job] = []
+        self.listed_jobs: list[Job] = []
         self._workers = WorkerPool()
-        self._queued: list[_Task] = []  # Unfinished tasks whose job has `touches`, in submission order
+        self._queued: list[_Task] = []  # Unfinished tasks whose job has `affected_resources`, in submission order
         self._tasks: dict[Job, _Task] = {}
         self._outcomes: deque[Job] = deque()
         self._signal_pending = threading.Event()  # Set while a `_job_ended` signal is pending
@@ -145,45 +145,45 @@ class Jobs(QObject):
         owner: QObject,
         job: Job,
         work: Work,
-        done: DoneCallback = _ignore,
-        failed: FailedCallback = _ignore,
-        stopped: CancelledCallback = _ignore,
+        on_done: DoneCallback = _ignore,
+        on_failed: FailedCallback = _ignore,
+        on_cancelled: CancelledCallback = _ignore,
     ) -> Job:
         """Run `work(job)` in a worker thread and return the job immediately.
 
         Args:
             owner: If it is deleted in the meantime, the job continues but no callback is called.
-            done: Called with the result of `work`.
-            failed: Called with the exception it raised.
-            stopped: Called if the job was cancelled.
+            on_done: Called with the result of `work`.
+            on_failed: Called with the exception it raised.
+            on_cancelled: Called if the job was cancelled.
         """
-        task = _Task(owner=owner, job=job, work=work, done=done, failed=failed, stopped=stopped)
+        task = _Task(owner=owner, job=job, work=work, done=on_done, failed=on_failed, stopped=on_cancelled)
         if self._closed:
             job.state = JobState.CANCELLED
             return job
         self._tasks[job] = task
-        if not job.quiet:
+        if not job.unlisted:
             self._add_to_list(job)
-        if job.touches:
+        if job.affected_resources:
             self._enqueue(task)
         else:
             self._start(task)
         return job
 
-    def submit_quiet(
+    def submit_unlisted(
         self,
         owner: QObject,
         work: Callable[[], Any],
-        done: DoneCallback = _ignore,
-        failed: FailedCallback = _ignore,
-        touches: tuple[str, ...] = (),
+        on_done: DoneCallback = _ignore,
+        on_failed: FailedCallback = _ignore,
+        affected_resources: tuple[str, ...] = (),
     ) -> None:
         """Like `submit`, for short work that cannot be cancelled and is not listed."""
-        self.submit(owner, Job("", touches, quiet=True), lambda _job: work(), done, failed)
+        self.submit(owner, Job("", affected_resources, unlisted=True), lambda _job: work(), on_done, on_failed)
 
     def running(self) -> list[Job]:
         """Return the listed jobs that are waiting or running, newest first."""
-        return [job for job in self.all if not is_finished(job)]
+        return [job for job in self.listed_jobs if not is_finished(job)]
 
     def close(self, seconds: float = 1.5) -> bool:
         """Cancel all jobs and wait at most `seconds` for the workers. Return whether all of them ended.
@@ -202,11 +202,11 @@ class Jobs(QObject):
         return self._workers.close(deadline - time.monotonic())
 
     def _add_to_list(self, job: Job) -> None:
-        self.all.insert(0, job)
-        if len(self.all) > MAX_LISTED_JOBS:
-            oldest = next((listed for listed in reversed(self.all) if is_finished(listed)), None)
+        self.listed_jobs.insert(0, job)
+        if len(self.listed_jobs) > MAX_LISTED_JOBS:
+            oldest = next((listed for listed in reversed(self.listed_jobs) if is_finished(listed)), None)
             if oldest is not None:
-                self.all.remove(oldest)
+                self.listed_jobs.remove(oldest)
         self._progress_timer.start()
         self.added.emit(job)
 
@@ -214,7 +214,7 @@ class Jobs(QObject):
         self._queued.append(task)
         self._start_unblocked()
         if not task.has_started:
-            task.remove_cancel_handler = task.job.on_cancel(partial(self._post, task.job))
+            task.remove_cancel_handler = task.job.on_cancel(partial(self._post_outcome, task.job))
 
     def _start_unblocked(self) -> None:
         """Start each task whose resources overlap with no earlier task, running or not. This preserves their order."""
@@ -222,26 +222,28 @@ class Jobs(QObject):
             if task.has_started:
                 continue
             blockers = (
-                earlier.job for earlier in self._queued[:position] if overlap(earlier.job.touches, task.job.touches)
+                earlier.job
+                for earlier in self._queued[:position]
+                if resources_overlap(earlier.job.affected_resources, task.job.affected_resources)
             )
             first = next(blockers, None)
             if first is None:
                 self._start(task)
             else:
-                task.job.waits_for = first.title
+                task.job.waiting_for_text = first.title
 
     def _start(self, task: _Task) -> None:
         task.has_started = True
         task.remove_cancel_handler()
-        task.job.waits_for = ""
+        task.job.waiting_for_text = ""
 
         def run() -> None:
             task.run()
-            self._post(task.job)
+            self._post_outcome(task.job)
 
         self._workers.start(run)
 
-    def _post(self, job: Job) -> None:
+    def _post_outcome(self, job: Job) -> None:
         """Report, from any thread, that a job has ended or a waiting job was cancelled."""
         self._outcomes.append(job)
         if not self._closed and not self._signal_pending.is_set():
@@ -252,7 +254,7 @@ class Jobs(QObject):
     @Slot()
     def _on_job_ended(self) -> None:
         self._signal_pending.clear()  # Clear first, so that anything posted from now on emits the signal again
-        deadline = time.monotonic() + _DELIVERY_BUDGET
+        deadline = time.monotonic() + _DELIVERY_BUDGET_SECONDS
         while self._outcomes and not self._closed:
             self._finish(self._outcomes.popleft())
             if time.monotonic() > deadline and self._outcomes and not self._signal_pending.is_set():
@@ -264,23 +266,23 @@ class Jobs(QObject):
         task = self._tasks.get(job)
         if task is None:
             return
-        if job.touches and not self._dequeue(task):
+        if job.affected_resources and not self._dequeue(task):
             return
         del self._tasks[job]
         try:
             task.call_back()
         except Exception:
             sys.excepthook(*sys.exc_info())
-        if not job.quiet:
+        if not job.unlisted:
             self.finished.emit(job)
 
     def _dequeue(self, task: _Task) -> bool:
         """Remove the task from the queue and start those that waited for it. Return False if it is still running."""
         job = task.job
         if not task.has_started:  # Cancelled while waiting
-            job.ended = time.time()
+            job.ended_at = time.time()
             job.state = JobState.CANCELLED
-            job.waits_for = ""
+            job.waiting_for_text = ""
         elif not is_finished(job):
             return False
         self._queued.remove(task)
@@ -289,7 +291,7 @@ class Jobs(QObject):
 
     @Slot()
     def _emit_progress(self) -> None:
-        listed = [task for task in self._tasks.values() if not task.job.quiet]
+        listed = [task for task in self._tasks.values() if not task.job.unlisted]
         if not listed:
             self._progress_timer.stop()
         for task in listed:
@@ -302,7 +304,7 @@ def _cancel_all(jobs: list[Job]) -> None:
         try:
             job.cancel()
         except Exception as error:  # One failing cancel handler must not keep the other jobs running
-            job.write("", _("The job could not be cancelled: {error}").format(error=error))
+            job.write_output("", _("The job could not be cancelled: {error}").format(error=error))
 
 
 if not TYPE_CHECKING:

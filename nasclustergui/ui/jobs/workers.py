@@ -21,31 +21,31 @@ class WorkerPool:
     """
 
     def __init__(self, limit: int = 64) -> None:
-        self._limit = limit
+        self._max_threads = limit
         self._tasks: queue.SimpleQueue[WorkerTask | None] = queue.SimpleQueue()
         self._lock = threading.Lock()
-        self._free = 0
+        self._idle_threads = 0
         self._threads: list[threading.Thread] = []
 
     def start(self, task: WorkerTask) -> None:
         """Schedule `task`, which must not raise."""
         with self._lock:
-            if self._free > 0:
-                self._free -= 1
-            elif len(self._threads) < self._limit:
-                thread = threading.Thread(target=self._serve, name=f"job-{len(self._threads)}", daemon=True)
+            if self._idle_threads > 0:
+                self._idle_threads -= 1
+            elif len(self._threads) < self._max_threads:
+                thread = threading.Thread(target=self._run_tasks, name=f"job-{len(self._threads)}", daemon=True)
                 self._threads.append(thread)
                 thread.start()
             else:
-                self._free -= 1  # Goes negative: the next thread to finish takes this task
+                self._idle_threads -= 1  # Goes negative: the next thread to finish takes this task
         self._tasks.put(task)
 
-    def _serve(self) -> None:
+    def _run_tasks(self) -> None:
         while (task := self._tasks.get()) is not None:
             task()
             del task  # Release its references while waiting for the next one
             with self._lock:
-                self._free += 1
+                self._idle_threads += 1
 
     def close(self, seconds: float) -> bool:
         """Tell the threads to exit and wait at most `seconds`. Return whether all of them did."""

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from PySide6.QtWidgets import QSizePolicy, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
 from nasclustergui.ui.widgets.card import Separator
@@ -27,16 +29,16 @@ class ActionBar(QWidget):
         self,
         buttons: Sequence[Button] = (),
         menu: Callable[[], MenuGroups] | None = None,
-        leading: Sequence[QWidget] = (),
+        left_widgets: Sequence[QWidget] = (),
     ) -> None:
-        """`menu` returns the groups of the "Actions" menu. The `leading` widgets come before the status text."""
+        """`menu` returns the groups of the "Actions" menu. The `left_widgets` come before the status text."""
         super().__init__()
         self.actions_button = ActionsButton(menu) if menu is not None else None
         self.buttons = OverflowButtonRow(buttons)
         self._status = ElidedLabel("", "caption", "text_secondary")
         self._separator = Separator()
         # The stretch keeps the buttons on the right, however short the status is
-        self._row = row(*leading, self._status, FLEXIBLE_SPACE, self.buttons, gap=8, margins=(12, 8, 12, 8))
+        self._row = row(*left_widgets, self._status, FLEXIBLE_SPACE, self.buttons, gap=8, margins=(12, 8, 12, 8))
         if self.actions_button is not None:
             self._row.addWidget(self.actions_button)
         self.setLayout(col(self._row, self._separator, gap=0))
@@ -52,3 +54,7 @@ class ActionBar(QWidget):
         """Drop the margins and the line below, because the bar becomes part of another row."""
         self._row.setContentsMargins(4, 0, 0, 0)
         self._separator.hide()
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -17,7 +17,7 @@ from nasclustergui.ui.widgets.badge import Badge, Icon
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 SUMMARY_TAB = "summary"
@@ -40,7 +40,7 @@ class ObjectTitle(QWidget):
         self.name.set_text(name)
         self.badge.setVisible(bool(state and status))
         if state:
-            self.badge.set_state(state, status, tint=state not in (DisplayState.OK, DisplayState.STOPPED))
+            self.badge.set_state(state, status, tinted_background=state not in (DisplayState.OK, DisplayState.STOPPED))
         self.subtitle.set_text(subtitle)
 
 
@@ -48,9 +48,9 @@ class DetailsPane(Panel):
     """The card with the details of the selected row. Its body scrolls if there is too little space."""
 
     def __init__(self, body: QWidget | QLayout, buttons: Sequence[QWidget] = ()) -> None:
-        """`buttons` stand beside the title. Row actions belong in the `ActionBar` instead."""
+        """`buttons` are placed beside the title. Row actions belong in the `ActionBar` instead."""
         self.title = ObjectTitle()
-        self._body = box(col(stretched(body), margins=(15, 0, 15, 4)))
+        self._body = as_widget(col(stretched(body), margins=(15, 0, 15, 4)))
         heading = row(stretched(self.title), *buttons, margins=(15, 0, 15, 0))
         super().__init__(col(heading, stretched(FormScrollArea(self._body)), gap=8, margins=(1, 12, 1, 8)))
         self.set_title = self.title.set_title
@@ -62,7 +62,7 @@ class DetailsPane(Panel):
 
 
 class DetailPage(QWidget):
-    """The page of one object: the way back, its name and status, its actions, and tabs that start with a summary.
+    """The page of one object: a back button, its name and status, its actions, and tabs that start with a summary.
 
     Show it with `PageLayout.open_detail`.
 

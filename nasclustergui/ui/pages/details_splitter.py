@@ -9,11 +9,11 @@ from PySide6.QtWidgets import QSplitter, QWidget
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.layout import box, col
+from nasclustergui.ui.widgets.layout import as_widget, col
 
 SIDE_BY_SIDE_WIDTH = 1560  # Reached in a window of 1920 px, but not of 1680 px
-_SHARE_BESIDE = 0.31  # Of the width
-_MAX_SHARE_OF_LONG_TABLE = 0.42  # Of the height; details get more only if the table does not need it
+_DETAILS_WIDTH_FRACTION = 0.31
+_MAX_DETAILS_HEIGHT_FRACTION = 0.42  # The details get more only if the table does not need it
 _MIN_TABLE_ROWS = 3
 _GAP = 12
 
@@ -30,8 +30,10 @@ class DetailsSplitter(QSplitter):
         self._main = main
         self._details: QWidget | None = None
         self._tree: Tree | None = None
-        self._holders: dict[QWidget, QWidget] = {}  # Hiding a holder leaves the visibility of its details to the page
-        self._is_dragged = False
+        self._containers: dict[
+            QWidget, QWidget
+        ] = {}  # Hiding a container leaves the visibility of its details to the page
+        self._was_resized_by_user = False
         self._stays_below = False
         self._fit_timer = single_shot_timer(self, 0, self._fit)
         self.setChildrenCollapsible(False)
@@ -40,22 +42,22 @@ class DetailsSplitter(QSplitter):
         self.splitterMoved.connect(self._on_dragged)
 
     def add_details(self, details: QWidget, tree: Tree | None) -> None:
-        """Take over a details widget, which stays out of sight until `show_details` names it."""
+        """Add a details widget, which stays hidden until it is passed to `show_details`."""
         is_hidden = details.isHidden() and details.testAttribute(Qt.WidgetAttribute.WA_WState_ExplicitShowHide)
-        holder = box(col(details))
+        holder = as_widget(col(details))
         holder.hide()
         self.addWidget(holder)
         details.setVisible(not is_hidden)
         details.installEventFilter(self)
-        self._holders[details] = holder
+        self._containers[details] = holder
         if tree is not None:
-            for signal in (tree.rows.rowsInserted, tree.rows.rowsRemoved, tree.expanded, tree.collapsed):
+            for signal in (tree.tree_model.rowsInserted, tree.tree_model.rowsRemoved, tree.expanded, tree.collapsed):
                 signal.connect(self._schedule_fit)
 
     def remove_details(self, details: QWidget) -> None:
         if details is self._details:
             self.show_details(None, None)
-        self._holders.pop(details).deleteLater()
+        self._containers.pop(details).deleteLater()
 
     def show_details(self, details: QWidget | None, tree: Tree | None, *, stays_below: bool = False) -> None:
         """Show the details that belong to this table, or none. With `stays_below`, they are never beside it."""
@@ -76,7 +78,7 @@ class DetailsSplitter(QSplitter):
     def _update_orientation(self) -> None:
         is_wide = not self._stays_below and self.width() >= theme.px(SIDE_BY_SIDE_WIDTH)
         if is_wide != self.is_side_by_side():
-            self._is_dragged = False
+            self._was_resized_by_user = False
             self.setOrientation(Qt.Orientation.Horizontal if is_wide else Qt.Orientation.Vertical)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
@@ -86,33 +88,33 @@ class DetailsSplitter(QSplitter):
         self._schedule_fit()  # Again once the table has its new size
 
     def _update_visibility(self) -> None:
-        for details, holder in self._holders.items():
+        for details, holder in self._containers.items():
             holder.setVisible(details is self._details and not details.isHidden())
         self._fit()
         self._schedule_fit()
 
     def _on_dragged(self) -> None:
-        self._is_dragged = True
+        self._was_resized_by_user = True
 
     def _schedule_fit(self) -> None:
         self._fit_timer.start()
 
     def _fit(self) -> None:
         details = self._details
-        if details is None or details.isHidden() or self._is_dragged:
+        if details is None or details.isHidden() or self._was_resized_by_user:
             return
         if self.is_side_by_side():
             total = self.width() - _GAP
-            details_size = round(total * _SHARE_BESIDE)
-        elif self._tree is not None and self._tree.rows.filter_text:
+            details_size = round(total * _DETAILS_WIDTH_FRACTION)
+        elif self._tree is not None and self._tree.tree_model.filter_text:
             return  # The divider would jump with every typed character
         else:
             total = self.height() - _GAP
-            least = min(details.sizeHint().height(), round(total * _MAX_SHARE_OF_LONG_TABLE))
+            least = min(details.sizeHint().height(), round(total * _MAX_DETAILS_HEIGHT_FRACTION))
             details_size = max(least, total - self._needed_main_height(total))
         sizes = [0] * self.count()
         sizes[0] = total - details_size
-        sizes[self.indexOf(self._holders[details])] = details_size
+        sizes[self.indexOf(self._containers[details])] = details_size
         self.setSizes(sizes)
 
     def _needed_main_height(self, limit: int) -> int:

@@ -1,4 +1,7 @@
-"""A subsystem's page that is shown as a tab of another subsystem's page, its host; see `registry.Entry.tab_of`."""
+"""A subsystem's page that is shown as a tab of another subsystem's page, its host.
+
+The host is named by `registry.RegistryEntry.parent_page_id`.
+"""
 
 from __future__ import annotations
 

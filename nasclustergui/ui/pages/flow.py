@@ -19,15 +19,15 @@ class Flow(QObject):
 
     Signals:
         plan_ready: Carries a Plan to show.
-        notice: Carries the state and text of a toast.
-        next_step: Carries the text, button label and action ID of a suggested follow-up.
+        toast_requested: Carries the state and text of a toast.
+        follow_up_suggested: Carries the text, button label and action ID of a suggested follow-up.
         leftovers_changed: Carries a subsystem's ID and the nodes that have left it but still hold its files or
             configuration.
     """
 
     plan_ready = Signal(object)
-    notice = Signal(str, str)
-    next_step = Signal(str, str, str)
+    toast_requested = Signal(str, str)
+    follow_up_suggested = Signal(str, str, str)
     leftovers_changed = Signal(str, object)
 
     dialog: Any = None  # The dialog that is currently open
@@ -42,10 +42,10 @@ class Flow(QObject):
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         """React to a finished plan, after which cached data may be out of date."""
 
-    def may_close(self, then: Callable[[], object]) -> bool:
+    def request_close(self, on_confirmed: Callable[[], object]) -> bool:
         """Return whether the cluster can be closed without losing anything.
 
-        If not, ask the user, and call `then` if they confirm.
+        If not, ask the user, and call `on_confirmed` if they confirm.
         """
         return True
 
@@ -54,7 +54,7 @@ class Flow(QObject):
         if self.dialog is not None:
             self.dialog.reject()
 
-    def _open(self, dialog: Any) -> None:
+    def _open_plan_dialog(self, dialog: Any) -> None:
         """Open a dialog and forward the plan it produces."""
         self.dialog = dialog
         dialog.plan_ready.connect(self.plan_ready)

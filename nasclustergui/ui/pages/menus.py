@@ -39,7 +39,7 @@ class Submenu(NamedTuple):
     entries: Sequence[MenuEntry | Button]
 
 
-MenuItem = MenuEntry | Submenu | Button  # A button lends the item its text, icon, state and effect
+MenuItem = MenuEntry | Submenu | Button  # An item copies a button's text, icon, state and action
 MenuGroups = Iterable[Iterable[MenuItem]]
 
 
@@ -47,7 +47,7 @@ class ActionsButton(Button):
     """A button with a menu, which is filled from `groups` each time it opens."""
 
     def __init__(self, groups: Callable[[], MenuGroups], text: str = "", small: bool = True) -> None:
-        super().__init__(text or _("Actions"), small=small, menu=True)
+        super().__init__(text or _("Actions"), small=small, has_menu=True)
         self._groups = groups
         self._menu = QMenu(self)
         self._menu.aboutToShow.connect(self.filled_menu)
@@ -68,7 +68,7 @@ def build_menu(groups: MenuGroups, parent: QWidget | None = None) -> QMenu:
 
 def build_row_menu(tree: Tree, groups: MenuGroups) -> QMenu:
     """Build a row's context menu from these groups and "Copy row"."""
-    copy = MenuEntry("copy", _("Copy row"), lambda: QGuiApplication.clipboard().setText(tree.copy_text()))
+    copy = MenuEntry("copy", _("Copy row"), lambda: QGuiApplication.clipboard().setText(tree.selection_as_text()))
     return build_menu([*groups, [copy]], tree)
 
 

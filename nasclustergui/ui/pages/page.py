@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from nasclustergui.core.events import Event, Problem, Severity
     from nasclustergui.core.series import SeriesStore
     from nasclustergui.ui.pages.layout import PageLayout
+    from nasclustergui.ui.pages.section import Section
+    from nasclustergui.ui.widgets.content_stack import ContentStack
 
 
 class Page(QWidget):
@@ -33,15 +35,15 @@ class Page(QWidget):
         subtitle_changed: Carries the new subtitle.
         badge_changed: Carries the count and state of the sidebar badge; a count of 0 removes it.
         plan_proposed: Carries a Plan, which the window shows and runs if the user confirms.
-        command: Carries an action ID for another page or the window, such as "gluster.heal:data" or "page:nodes".
-        notice: Carries the state and text of a toast.
+        command_requested: Carries an action ID for another page or the window, such as "gluster.heal:data".
+        toast_requested: Carries the state and text of a toast.
     """
 
     subtitle_changed = Signal(str)
     badge_changed = Signal(int, str)
     plan_proposed = Signal(object)
-    command = Signal(str)
-    notice = Signal(str, str)
+    command_requested = Signal(str)
+    toast_requested = Signal(str, str)
 
     page_id = ""
     page_layout: PageLayout
@@ -120,13 +122,15 @@ class Page(QWidget):
 class ServicePage(Page):
     """The page of a subsystem, with the additional updates that the window sends to it."""
 
-    def connect_sections(self, *sections: Any) -> None:
-        """Forward the plans, commands and notices of these sections, and the retry requests of action tables."""
+    def connect_sections(self, *sections: Section) -> None:
+        """Forward the plans, commands and toasts of these sections, and the retry requests of action tables."""
         for section in sections:
-            for name in ("plan_proposed", "command", "notice"):
-                getattr(section, name).connect(getattr(self, name))
-            if hasattr(section, "stack"):
-                section.stack.retry.connect(lambda: self.command.emit(f"{self.page_id}.read"))
+            section.plan_proposed.connect(self.plan_proposed)
+            section.command_requested.connect(self.command_requested)
+            section.toast_requested.connect(self.toast_requested)
+            stack: ContentStack | None = getattr(section, "stack", None)
+            if stack is not None:
+                stack.retry_requested.connect(lambda: self.command_requested.emit(f"{self.page_id}.read"))
 
     def set_state(self, state: Any, error: NasError | None = None) -> None:
         """Receive the latest state (None before the first reading) and any error that prevents a newer one."""
@@ -141,7 +145,7 @@ class ServicePage(Page):
     def set_cluster(self, nodes: Any, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Receive the `NodesState`, the metrics sampled since the window opened, and the events."""
 
-    def set_lock(self, view: LockStatus) -> None:
+    def set_lock_status(self, view: LockStatus) -> None:
         """Receive the state of the cluster lock, which lets only one administrator make a change at a time."""
 
     def reload_data(self) -> None:

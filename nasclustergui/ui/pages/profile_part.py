@@ -13,7 +13,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.ui.widgets.parts import Field
 
 
-class ProfilePart(QWidget):
+class ProfileFormSection(QWidget):
     """One card of the profile form.
 
     Attributes:
@@ -21,11 +21,12 @@ class ProfilePart(QWidget):
 
     Signals:
         edited: The user changed a value.
-        fill_requested: Values are to be derived from the nodes, by `look_up` in a worker thread and then `fill`.
+        autofill_requested: Asks the dialog to call `read_autofill_values` in a worker thread, and then
+            `apply_autofill_values`.
     """
 
     edited = Signal()
-    fill_requested = Signal()
+    autofill_requested = Signal()
     fields: Mapping[str, Field]
 
     def set_profile(self, profile: Profile) -> None:
@@ -36,11 +37,11 @@ class ProfilePart(QWidget):
         """Return the profile with the form's values applied."""
         raise NotImplementedError
 
-    def look_up(self, profile: Profile) -> Any:
+    def read_autofill_values(self, profile: Profile) -> Any:
         """Derive values from the profile's nodes. May block."""
 
-    def fill(self, found: Any) -> None:
-        """Fill in the result of `look_up`."""
+    def apply_autofill_values(self, found: Any) -> None:
+        """Fill in the result of `read_autofill_values`."""
 
 
 if not TYPE_CHECKING:

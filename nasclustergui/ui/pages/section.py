@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypedDict, TypeVar, Unpack
 
 from PySide6.QtCore import QObject, Qt, Signal, SignalInstance
 from PySide6.QtGui import QHideEvent, QShowEvent
 from PySide6.QtWidgets import QDialog, QMenu, QSplitter, QStackedWidget, QTabBar, QWidget
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.clock import collect_response_times, wall_time
+from nasclustergui.core.clock import collect_response_timestamps, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -50,13 +50,13 @@ class Section(TabContent):
 
     Signals:
         plan_proposed: Carries a Plan.
-        notice: Carries the state and text of a toast.
-        command: Carries an action ID for the window.
+        toast_requested: Carries the state and text of a toast.
+        command_requested: Carries an action ID for the window.
     """
 
     plan_proposed = Signal(object)
-    notice = Signal(str, str)
-    command = Signal(str)
+    toast_requested = Signal(str, str)
+    command_requested = Signal(str)
 
     def __init__(self, reader: BackgroundReader[Any], parent: QWidget | None = None) -> None:
         super().__init__(parent)
@@ -95,24 +95,24 @@ class Section(TabContent):
 
     # ---- Helpers for subclasses
 
-    def add_query(
+    def add_polled_query(
         self,
         work: Callable[[Any, Job], T],
-        show: Callable[[], object],
+        on_updated: Callable[[], object],
         stack: ContentStack | None = None,
         interval_ms: int = ON_DEMAND_INTERVAL_MS,
         timeout_ms: int = READ_TIMEOUT_MS,
     ) -> PolledQuery[T]:
         """Run `work` in a worker thread while the section is visible, and after every change to the cluster.
 
-        `show` is called after each attempt. The optional `stack` displays errors and offers a retry. An attempt is
-        abandoned after `timeout_ms`.
+        `on_updated` is called after each attempt. The optional `stack` displays errors and offers a retry. An attempt
+        is abandoned after `timeout_ms`.
         """
         query: PolledQuery[T] = PolledQuery(
             section=self,
             reader=self.reader,
             work=work,
-            show=show,
+            on_updated=on_updated,
             stack=stack,
             interval_ms=interval_ms,
             timeout_ms=timeout_ms,
@@ -120,7 +120,7 @@ class Section(TabContent):
         self._queries.append(query)
         return query
 
-    def read_button(self) -> Button:
+    def create_refresh_button(self) -> Button:
         """Build the Refresh button, which runs all queries of the section again."""
 
         def read() -> None:
@@ -129,10 +129,10 @@ class Section(TabContent):
 
         return button("", "quiet", "refresh-cw", small=True, tip=_("Refresh"), on_click=read)
 
-    def propose(self, make: Callable[[], Plan | None]) -> None:
-        """Propose the plan that `make` returns, or show the error that it raises."""
+    def propose(self, plan_factory: Callable[[], Plan | None]) -> None:
+        """Propose the plan that `plan_factory` returns, or show the error that it raises."""
         try:
-            plan = make()
+            plan = plan_factory()
         except NasError as error:
             self.report_error(error)
         else:
@@ -140,12 +140,12 @@ class Section(TabContent):
                 self.plan_proposed.emit(plan)
 
     @staticmethod
-    def planning_error(make: Callable[[], object]) -> str:
-        """Return why `make` cannot build a plan now, or "" if it can. Planning is pure, so it is simply tried."""
+    def planning_error(plan_factory: Callable[[], object]) -> str:
+        """Return why `plan_factory` fails now, or "" if it succeeds. Planning is pure, so it is simply tried."""
         try:
-            make()
+            plan_factory()
         except NasError as error:
-            return error.with_hint
+            return error.message_with_hint
         return ""
 
     def report_error(self, error: NasError) -> None:
@@ -184,7 +184,7 @@ class PolledQuery(QObject, Generic[T]):
 
     Attributes:
         value: The latest result; None before the first one.
-        at: The Unix time of that result.
+        read_at: The Unix time of that result.
         error: Why there is no newer result.
     """
 
@@ -193,29 +193,29 @@ class PolledQuery(QObject, Generic[T]):
         section: Section,
         reader: BackgroundReader[Any],
         work: Callable[[Any, Job], T],
-        show: Callable[[], object],
+        on_updated: Callable[[], object],
         stack: ContentStack | None,
         interval_ms: int,
         timeout_ms: int,
     ) -> None:
         super().__init__(section)
         self.value: T | None = None
-        self.at: float | None = None
+        self.read_at: float | None = None
         self.error: NasError | None = None
-        self._show = show
+        self._on_updated = on_updated
         self._stack = stack
         self._response_times: Sequence[float] = ()  # Times of the responses that came from a recording
 
         def work_and_note_times(handle: Any, job: Job) -> T:
-            with collect_response_times() as self._response_times:
+            with collect_response_timestamps() as self._response_times:
                 return work(handle, job)
 
-        self._poller = reader.poller(self, work_and_note_times, interval_ms, type(section).__name__, timeout_ms)
+        self._poller = reader.create_poller(self, work_and_note_times, interval_ms, type(section).__name__, timeout_ms)
         if stack is not None:
-            stack.retry.connect(self.refresh)
-        reader.changed.connect(self.refresh)
+            stack.retry_requested.connect(self.refresh)
+        reader.invalidated.connect(self.refresh)
         if self._poller is not None:
-            self._poller.state.connect(self._on_value)
+            self._poller.result_ready.connect(self._on_value)
             self._poller.failed.connect(self._on_failed)
 
     def start(self) -> None:
@@ -234,30 +234,38 @@ class PolledQuery(QObject, Generic[T]):
     def _on_value(self, value: T) -> None:
         now = wall_time()
         self.value = value
-        self.at = min(self._response_times, default=now)
+        self.read_at = min(self._response_times, default=now)
         self.error = None
-        self._show()
+        self._on_updated()
         if self._stack is None:
             return
-        if now - self.at > DATED_AFTER:
-            self._stack.show_age_banner(self.at)
+        if now - self.read_at > DATED_AFTER:
+            self._stack.show_age_banner(self.read_at)
         else:
             self._stack.hide_age_banner()
 
     def _on_failed(self, error: NasError) -> None:
         self.error = error
-        self._show()
+        self._on_updated()
         if self._stack is not None:
-            self._stack.show_failed(error, self.at)
+            self._stack.show_failed(error, self.read_at)
 
 
 def tool_button(text: str, icon: str, callback: Callable[[], object], kind: str = "normal") -> Button:
     return button(text, kind, icon, small=True, on_click=callback)
 
 
-def build_table(name: str, columns: Sequence[Column[Any]], **kwargs: Any) -> Tree:
-    """Build a `Tree` with these columns, passing on any other keyword arguments."""
-    return Tree(**tree_arguments(columns), name=name, **kwargs)
+class TableOptions(TypedDict, total=False):
+    """The keyword arguments that `build_table` passes on to `Tree`."""
+
+    flat: bool
+    sort_by_severity: bool
+    multi_select: bool
+
+
+def build_table(name: str, columns: Sequence[Column[Any]], **options: Unpack[TableOptions]) -> Tree:
+    """Build a `Tree` with these columns. `name` is its accessible name."""
+    return Tree(**tree_arguments(columns), accessible_name=name, **options)
 
 
 def build_tabs(name: str, views: Mapping[str, QWidget]) -> tuple[QTabBar, QStackedWidget]:

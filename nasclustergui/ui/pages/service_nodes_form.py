@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeService, Profile, with_service_nodes
-from nasclustergui.ui.pages.profile_part import ProfilePart
+from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.widgets.list_fields import LinesEdit
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col
 
 
-class ServiceNodesForm(ProfilePart):
+class ServiceNodesForm(ProfileFormSection):
     """Edits the `nodes` key in a service's section of the profile."""
 
     def __init__(self, service: NodeService, *, title: str, hint: str) -> None:

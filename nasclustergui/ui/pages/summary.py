@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import ceil
+from typing import TYPE_CHECKING
 
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QGridLayout, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, LayoutItem, box, col, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, LayoutItem, as_widget, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _MIN_CARD_WIDTH = 320
@@ -32,12 +34,12 @@ class SummaryCard(Panel):
     def show_facts(self, facts: Sequence[Fact], stale: bool = False) -> None:
         self._grid.show_facts(facts, stale)
 
-    def shown(self) -> dict[str, str]:
+    def values_by_name(self) -> dict[str, str]:
         """Return the displayed values by name."""
-        return self._grid.shown()
+        return self._grid.values_by_name()
 
 
-class Summary(FormScrollArea):
+class SummaryCardGrid(FormScrollArea):
     """Cards in a grid. The widgets `above` and `below` span its width, and those below take the remaining height."""
 
     def __init__(self, cards: Sequence[QWidget], above: Sequence[QWidget] = (), below: Sequence[QWidget] = ()) -> None:
@@ -46,7 +48,7 @@ class Summary(FormScrollArea):
         self._grid = QGridLayout()
         self._grid.setSpacing(_GAP)
         rest: list[LayoutItem] = [stretched(widget) for widget in below] or [FLEXIBLE_SPACE]
-        super().__init__(box(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
+        super().__init__(as_widget(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
         self._arrange(column_count=1)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
@@ -68,3 +70,7 @@ class Summary(FormScrollArea):
         for index, card in enumerate(self._cards):
             self._grid.addWidget(card, *divmod(index, column_count))
             self._grid.setColumnStretch(index, 1 if index < column_count else 0)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -32,7 +32,7 @@ class TabRow(QWidget):
         super().__init__()
         self._bar = bar
         self._tools_width = tools_width
-        self._absent: set[int] = set()
+        self._unavailable_tabs: set[int] = set()
         self.overflowed: list[int] = []
         self.more_button = ActionsButton(self._menu_groups, _("More"))
         self.more_button.set_kind("quiet")
@@ -47,10 +47,10 @@ class TabRow(QWidget):
     def has_two_rows(self) -> bool:
         return self._layout.direction() is QBoxLayout.Direction.TopToBottom
 
-    def set_present(self, index: int, present: bool) -> None:
-        """Offer a tab, or remove it from both the row and the menu."""
-        if present == (index in self._absent):
-            self._absent.symmetric_difference_update({index})
+    def set_tab_available(self, index: int, present: bool) -> None:
+        """Make a tab available, or remove it from both the row and the menu."""
+        if present == (index in self._unavailable_tabs):
+            self._unavailable_tabs.symmetric_difference_update({index})
             self._set_in_row(index, present)
             self._arrange()
 
@@ -81,8 +81,8 @@ class TabRow(QWidget):
         self.more_button.setVisible(bool(self.overflowed))
 
     def _tab_widths(self) -> dict[int, int]:
-        """Return the width of each tab on offer, including those in the menu."""
-        present = (index for index in range(self._bar.count()) if index not in self._absent)
+        """Return the width of each available tab, including those in the menu."""
+        present = (index for index in range(self._bar.count()) if index not in self._unavailable_tabs)
         return {index: self._bar.tabSizeHint(index).width() for index in present}
 
     def _tabs_that_overflow(self, widths: dict[int, int], room: int) -> list[int]:

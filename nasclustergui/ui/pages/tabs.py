@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QShowEvent
 from PySide6.QtWidgets import QTabBar, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.details_splitter import DetailsSplitter
@@ -19,7 +20,7 @@ from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel, Separator
 from nasclustergui.ui.widgets.fields import SearchField
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import PageStack
 
 _FILTER_STRETCH = 100  # The filter reaches its full width before any space is left empty
@@ -29,7 +30,7 @@ class TabContent(QWidget):
     """The content of a tab that has a filter, row actions or details.
 
     Attributes:
-        filter_hint: The placeholder of the filter, marked with `N_`; empty if there is nothing to filter.
+        filter_placeholder: The placeholder of the filter, marked with `N_`; empty if there is nothing to filter.
         filter_controls: Further controls that narrow the view, such as a time range. `TabView` puts them before the
             filter.
         action_bar: The row actions, which are part of this widget's layout. If the page has no other tab, they move
@@ -40,7 +41,7 @@ class TabContent(QWidget):
         table_menu: The menu of a table that is not a `Tree`.
     """
 
-    filter_hint = ""
+    filter_placeholder = ""
     filter_controls: Sequence[QWidget] = ()
     action_bar: ActionBar | None = None
     details_pane: QWidget | None = None
@@ -59,7 +60,7 @@ class TableTab(TabContent):
     def __init__(
         self,
         tree: Tree,
-        filter_hint: str = "",
+        filter_placeholder: str = "",
         action_bar: ActionBar | None = None,
         details: QWidget | None = None,
         body: QWidget | None = None,
@@ -67,7 +68,7 @@ class TableTab(TabContent):
     ) -> None:
         super().__init__()
         self.tree = tree
-        self.filter_hint = filter_hint
+        self.filter_placeholder = filter_placeholder
         self.filter_controls = filter_controls
         self.action_bar = action_bar
         self.details_pane = details
@@ -90,9 +91,9 @@ class TabView(QWidget):
     Attributes:
         bar: The row of tabs.
         tab_row: Arranges the tabs and the filter in the available width.
-        filter: The filter field. Each tab keeps its own text.
+        filter_field: The filter field. Each tab keeps its own text.
         table_button: Opens the menu of the current tab's table.
-        created: The contents that exist so far, by tab ID.
+        created_widgets: The contents that exist so far, by tab ID.
         splitter: Holds the card and the details.
 
     Signals:
@@ -107,28 +108,30 @@ class TabView(QWidget):
         """`name` is the accessible name of the row of tabs."""
         super().__init__()
         self._tabs: dict[str, Tab] = {}
-        self._controls: dict[str, QWidget] = {}  # The filter controls of each tab
+        self._filter_controls: dict[str, QWidget] = {}  # The filter controls of each tab
         self._filter_texts: dict[str, str] = {}
-        self.created: dict[str, QWidget] = {}
+        self.created_widgets: dict[str, QWidget] = {}
         self.bar = tab_bar(name, ())
-        self.filter = SearchField(_("Filter"), width=240, min_width=120)
+        self.filter_field = SearchField(_("Filter"), width=240, min_width=120)
         self.table_button = Button("", "quiet", "table", small=True, tip=_("Columns and export"))
         self.table_button.clicked.connect(self._open_table_menu)
         self._stack = PageStack()
-        self._tools = row(FLEXIBLE_SPACE, stretched(self.filter, factor=_FILTER_STRETCH), self.table_button, gap=8)
-        self.tab_row = TabRow(self.bar, self._tools, self._tools_width, height=self.filter.height())
-        self._top = box(col(self.tab_row, Separator(), gap=0))
+        self._tools = row(
+            FLEXIBLE_SPACE, stretched(self.filter_field, factor=_FILTER_STRETCH), self.table_button, gap=8
+        )
+        self.tab_row = TabRow(self.bar, self._tools, self._tools_width, height=self.filter_field.height())
+        self._top = as_widget(col(self.tab_row, Separator(), gap=0))
         self.splitter = DetailsSplitter(Panel(col(self._top, stretched(self._stack), gap=0, margins=(1, 1, 1, 8))))
         self.setLayout(col(self.splitter))
-        self._is_single = len(tabs) == 1
-        if self._is_single:
+        self._has_single_tab = len(tabs) == 1
+        if self._has_single_tab:
             self.bar.hide()
         for tab in tabs:
             self.add_tab(tab)
         self.bar.currentChanged.connect(self._on_tab_changed)
-        self.filter.textChanged.connect(self._on_filter_changed)
-        self.filter.down_pressed.connect(self.focus_content)
-        if self.current_id in self.created:
+        self.filter_field.textChanged.connect(self._on_filter_changed)
+        self.filter_field.down_pressed.connect(self.focus_content)
+        if self.current_id in self.created_widgets:
             self._show_current()
 
     @property
@@ -144,12 +147,12 @@ class TabView(QWidget):
 
     def content(self, tab_id: str) -> QWidget:
         """Return a tab's widget, creating it if necessary."""
-        if tab_id not in self.created:
+        if tab_id not in self.created_widgets:
             create = self._tabs[tab_id].content
             assert not isinstance(create, QWidget)
             self._add_content(tab_id, create())
-            self.content_created.emit(self.created[tab_id])
-        return self.created[tab_id]
+            self.content_created.emit(self.created_widgets[tab_id])
+        return self.created_widgets[tab_id]
 
     def add_tab(self, tab: Tab) -> None:
         """Add a tab at the end. A view that was created with a single tab has no row of tabs to add it to."""
@@ -165,7 +168,7 @@ class TabView(QWidget):
             self.bar.setCurrentIndex(self.ids.index(tab_id))
 
     def set_tab_visible(self, tab_id: str, visible: bool) -> None:
-        self.tab_row.set_present(self.ids.index(tab_id), visible)
+        self.tab_row.set_tab_available(self.ids.index(tab_id), visible)
 
     def set_tab_title(self, tab_id: str, title: str) -> None:
         index = self.ids.index(tab_id)
@@ -175,14 +178,14 @@ class TabView(QWidget):
     def discard_contents(self) -> None:
         """Delete the widgets that the tabs' functions created, because the tabs are to show another object."""
         for tab_id, tab in self._tabs.items():
-            if isinstance(tab.content, QWidget) or tab_id not in self.created:
+            if isinstance(tab.content, QWidget) or tab_id not in self.created_widgets:
                 continue
-            content = self.created.pop(tab_id)
+            content = self.created_widgets.pop(tab_id)
             self._filter_texts.pop(tab_id, None)
             if isinstance(content, TabContent) and content.details_pane is not None:
                 self.splitter.remove_details(content.details_pane)
-            if tab_id in self._controls:
-                controls = self._controls.pop(tab_id)
+            if tab_id in self._filter_controls:
+                controls = self._filter_controls.pop(tab_id)
                 controls.hide()
                 controls.deleteLater()
             content.hide()
@@ -192,8 +195,8 @@ class TabView(QWidget):
             self._show_current()
 
     def focus_filter(self) -> None:
-        if not self.filter.isHidden():
-            self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
+        if not self.filter_field.isHidden():
+            self.filter_field.setFocus(Qt.FocusReason.ShortcutFocusReason)
 
     def focus_content(self) -> None:
         content = self.current_content()
@@ -205,27 +208,27 @@ class TabView(QWidget):
         self._show_current()
 
     def _add_content(self, tab_id: str, content: QWidget) -> None:
-        self.created[tab_id] = content
+        self.created_widgets[tab_id] = content
         self._stack.addWidget(content)
         if not isinstance(content, TabContent):
             return
         if content.details_pane is not None:
             self.splitter.add_details(content.details_pane, _table_of(content))
         if content.filter_controls:
-            self._controls[tab_id] = box(row(*content.filter_controls))
-            self._controls[tab_id].hide()
-            self._tools.insertWidget(self._tools.indexOf(self.filter), self._controls[tab_id])
-        if content.action_bar is not None and self._is_single:
+            self._filter_controls[tab_id] = as_widget(row(*content.filter_controls))
+            self._filter_controls[tab_id].hide()
+            self._tools.insertWidget(self._tools.indexOf(self.filter_field), self._filter_controls[tab_id])
+        if content.action_bar is not None and self._has_single_tab:
             content.action_bar.remove_frame()
             self._tools.insertWidget(0, content.action_bar, 1)
             self._tools.setStretch(1, 0)  # The action bar takes the place of the empty space
 
     def _tools_width(self) -> int:
         """Return the width in which the current tab's filter and other tools are legible."""
-        others = (*self._controls.values(), self.table_button)
+        others = (*self._filter_controls.values(), self.table_button)
         widths = [tool.sizeHint().width() for tool in others if not tool.isHidden()]
-        if not self.filter.isHidden():
-            widths.append(max(self.filter.minimumWidth(), self.filter.hint_width()))
+        if not self.filter_field.isHidden():
+            widths.append(max(self.filter_field.minimumWidth(), self.filter_field.hint_width()))
         return sum(width + self._tools.spacing() for width in widths)
 
     def _on_tab_changed(self) -> None:
@@ -235,18 +238,18 @@ class TabView(QWidget):
     def _show_current(self) -> None:
         content = self.current_content()
         self._stack.setCurrentWidget(content)
-        hint = _(content.filter_hint) if isinstance(content, TabContent) and content.filter_hint else ""
-        self.filter.setVisible(bool(hint))
+        hint = _(content.filter_placeholder) if isinstance(content, TabContent) and content.filter_placeholder else ""
+        self.filter_field.setVisible(bool(hint))
         if hint:
-            self.filter.set_hint(hint)
+            self.filter_field.set_hint(hint)
         text = self._filter_texts.get(self.current_id, "")
-        if text != self.filter.text():
-            self.filter.setText(text)
-        for tab_id, controls in self._controls.items():
+        if text != self.filter_field.text():
+            self.filter_field.setText(text)
+        for tab_id, controls in self._filter_controls.items():
             controls.setVisible(tab_id == self.current_id)
         self.table_button.setVisible(_table_menu_of(content) is not None)
-        has_tools = bool(hint or self._controls or getattr(content, "action_bar", None))
-        self._top.setVisible(has_tools or not self._is_single)
+        has_tools = bool(hint or self._filter_controls or getattr(content, "action_bar", None))
+        self._top.setVisible(has_tools or not self._has_single_tab)
         details = content.details_pane if isinstance(content, TabContent) else None
         stays_below = isinstance(content, TabContent) and content.details_stay_below
         self.splitter.show_details(details, _table_of(content), stays_below=stays_below)
@@ -285,3 +288,7 @@ def tab_bar(name: str, titles: Iterable[str]) -> QTabBar:
     for title in titles:
         bar.addTab(title)
     return bar
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -17,7 +17,7 @@ from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import col, stretched
 
 
-class View(NamedTuple):
+class SwitchableView(NamedTuple):
     """One view, with the buttons that the action bar shows for it."""
 
     title: str
@@ -32,14 +32,16 @@ class ViewSwitcher(QWidget):
         selector: The drop-down list. Its index is that of the view.
     """
 
-    def __init__(self, name: str, views: Sequence[View], menu: Callable[[], MenuGroups] | None = None) -> None:
+    def __init__(
+        self, name: str, views: Sequence[SwitchableView], menu: Callable[[], MenuGroups] | None = None
+    ) -> None:
         """`name` is the accessible name of the drop-down list. `menu` returns the groups of the "Actions" menu."""
         super().__init__()
         self._views = tuple(views)
         self.selector = combo(((view.title, None) for view in views), name)
         caption = Label(_("Show"), "caption", "text_secondary")
         caption.setBuddy(self.selector)
-        self.action_bar = ActionBar(menu=menu, leading=[caption, self.selector])
+        self.action_bar = ActionBar(menu=menu, left_widgets=[caption, self.selector])
         self._stack = QStackedWidget()
         for view in views:
             self._stack.addWidget(view.widget)

@@ -11,26 +11,26 @@ from PySide6.QtWidgets import QLayout, QWidget
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
 from nasclustergui.ui.widgets.parts import Icon, Label, Panel, col, row, state_icon, stretched
 
 MAX_LISTED_RESULTS = 4
-_CONSEQUENCE_STATES = SEVERITY_STATES | {Severity.UNKNOWN: "unknown"}
+_CONSEQUENCE_STATES = DISPLAY_STATE_BY_SEVERITY | {Severity.UNKNOWN: "unknown"}
 
 
 def consequences_card(plan: Plan, extra: QWidget) -> Panel:
     """Build the list of consequences, followed by the `extra` widget."""
     has_diff = any(step.file_change is not None for step in plan.steps)
     consequences = plan.consequences or (_consequence_of_risk(plan.risk),)
-    bullets = [_bullet(item, with_text=not (has_diff and item.quotes_diff)) for item in consequences]
+    bullets = [_bullet(item, with_text=not (has_diff and item.is_diff_excerpt)) for item in consequences]
     return Panel(col(Label(_("Consequences"), "heading"), *bullets, extra, gap=8, margins=(14, 10, 14, 12)))
 
 
 def _consequence_of_risk(risk: Risk) -> Consequence:
-    """Return what can be said about a plan that lists no consequences."""
+    """Return a generic consequence, based on the risk, for a plan that lists none."""
     return {
         Risk.SAFE: Consequence(Severity.OK, _("Nothing is interrupted and nothing is lost")),
-        Risk.CAUTION: Consequence(Severity.WARN, _("A service can be interrupted")),
+        Risk.CAUTION: Consequence(Severity.WARN, _("A service may be interrupted")),
         Risk.DESTRUCTIVE: Consequence(Severity.CRITICAL, _("Data or redundancy can be lost permanently")),
     }[risk]
 
@@ -42,14 +42,14 @@ def _bullet(consequence: Consequence, with_text: bool) -> QLayout:
     return icon_row(state_icon(_CONSEQUENCE_STATES[consequence.severity]), *texts)
 
 
-def notes(plan: Plan) -> Iterator[QLayout]:
+def plan_note_rows(plan: Plan) -> Iterator[QLayout]:
     """Yield how the plan is undone and verified, and which prompts it answers."""
-    if plan.undo:
-        yield _note("undo-2", _("Undo"), [plan.undo])
+    if plan.undo_text:
+        yield _note("undo-2", _("Undo"), [plan.undo_text])
     if verified := _verification_lines(plan):
         yield _note("shield-check", _("Verified afterwards"), verified)
-    if plan.prompts:
-        quoted = [_("“{prompt}”").format(prompt=prompt) for prompt in plan.prompts]
+    if plan.auto_confirmed_prompts:
+        quoted = [_("“{prompt}”").format(prompt=prompt) for prompt in plan.auto_confirmed_prompts]
         yield _note("eye", _("Skipped gluster prompts"), quoted)
 
 

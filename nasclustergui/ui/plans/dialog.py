@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan, Risk, is_confirmed, required_confirmat
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
 from nasclustergui.core.script import to_script
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.plans import cards
 from nasclustergui.ui.plans.diff_view import file_change_cards
@@ -34,7 +34,7 @@ from nasclustergui.ui.widgets.parts import (
     Panel,
     Separator,
     Tag,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -45,7 +45,7 @@ from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 MAX_SHORT_PLAN_ROWS = 4
 MAX_GROWTH_STEPS = 4  # A new height can change how text wraps, and with it the height that is needed
-# In pixels, before text scaling. The dialog grows from the least height until its content fits.
+# In pixels, before text scaling. The dialog grows from the minimum height until its content fits.
 MIN_HEIGHT = 240
 MAX_HEIGHT = 860
 SINGLE_STEP_WIDTH = 660
@@ -73,11 +73,11 @@ class PlanDialog(DialogFrame):
         self,
         plan: Plan,
         profile: Profile,
-        write: Callable[[Path, str], None],
+        write_file: Callable[[Path, str], None],
         parent: QWidget | None = None,
-        changes: Sequence[str] = (),
+        changes_since_confirmed: Sequence[str] = (),
     ) -> None:
-        """`changes` lists the differences that kept a previously confirmed plan from running."""
+        """`changes_since_confirmed` lists the differences that kept a previously confirmed plan from running."""
         risk_badge = Badge(RISK_STATE[plan.risk], risk_label(plan.risk))
         full_plan = with_follow_ups(plan)
         steps = StepList(full_plan.steps)
@@ -94,7 +94,7 @@ class PlanDialog(DialogFrame):
         self.plan = plan
         self._full_plan = full_plan
         self._profile = profile
-        self._write_file = write
+        self._write_file = write_file
         self._required_confirmation = required_confirmation(plan, profile)
         self.confirm_field: QLineEdit | None = None
         self.changes_banner: Banner | None = None
@@ -102,7 +102,7 @@ class PlanDialog(DialogFrame):
         self.run_button = button(plan.title, _BUTTON_KINDS[plan.risk], plan.icon, on_click=self._run)
         self._status_label: Label = Label("", "caption", "text_secondary", wrap=True)
         self.steps = steps
-        self._is_short = is_short
+        self._is_short_plan = is_short
         self.all_commands_button = button(
             _("Show all commands"), "quiet", "terminal", small=True, on_click=self._toggle_all_commands
         )
@@ -113,12 +113,12 @@ class PlanDialog(DialogFrame):
         self.lock_banner = Banner(DisplayState.WAITING, title="", text="", buttons=[self.break_lock_button])
         self._lock_reason: Label = Label("", "caption", "text_muted", wrap=True)
         no_lock_label = Label(_("Cluster lock unavailable"), wrap=True)
-        self._no_lock_notice = box(cards.icon_row(state_icon("unknown"), no_lock_label, self._lock_reason))
+        self._no_lock_notice = as_widget(cards.icon_row(state_icon("unknown"), no_lock_label, self._lock_reason))
         self.lock_banner.hide()
         self._no_lock_notice.hide()
-        if changes:
+        if changes_since_confirmed:
             title = _("Nothing was run: the cluster has changed since you confirmed the plan")
-            self.changes_banner = Banner(DisplayState.WARNING, title, " ".join(changes))
+            self.changes_banner = Banner(DisplayState.WARNING, title, " ".join(changes_since_confirmed))
         above = [self.changes_banner] if self.changes_banner is not None else []
         middle = self._build_body()
         below = [self._confirm_card()] if self._required_confirmation else []
@@ -126,7 +126,9 @@ class PlanDialog(DialogFrame):
         footer = row(
             Icon("list-checks", "text_muted"), stretched(self._status_label), *buttons, gap=8, margins=(24, 12, 24, 12)
         )
-        self.compose(col(*above, self.lock_banner, stretched(middle), *below, gap=14, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(
+            col(*above, self.lock_banner, stretched(middle), *below, gap=14, margins=(24, 16, 24, 16)), footer
+        )
         self._update()
         self.steps.folding_changed.connect(self._on_folding_changed)
         self.steps.installEventFilter(self)
@@ -134,15 +136,15 @@ class PlanDialog(DialogFrame):
         shortcut.activated.connect(self._on_ctrl_return)
         self._set_initial_focus()
 
-    def set_lock(self, status: LockStatus) -> None:
+    def set_lock_status(self, status: LockStatus) -> None:
         """Show the current state of the cluster lock, unless the plan does not take it."""
         if not self.plan.takes_cluster_lock:
             return
         self.waits_for_lock = status.state is LockState.HELD_BY_OTHER and status.holder is not None
         if self.waits_for_lock and status.holder is not None:
             text = _(
-                "Only one change can run at a time. This one can wait; "
-                "each step checks the cluster again before it runs."
+                "Only one change can run at a time. "
+                "Your change can be queued; each step checks the cluster again before it runs."
             )
             self.lock_banner.set_message(DisplayState.WAITING, status.holder.description, text)
         is_missing = status.state is LockState.UNAVAILABLE
@@ -169,28 +171,28 @@ class PlanDialog(DialogFrame):
         header = row(stretched(title), self.all_commands_button, copy, save, gap=2, margins=(14, 6, 6, 6))
         card = Panel(col(header, Separator(), stretched(self.steps), gap=0, margins=(1, 1, 1, 6)))
         if is_single_step:
-            self.steps.step_model.set_all_open(True)
+            self.steps.step_model.set_all_expanded(True)
             self.all_commands_button.hide()
         return card
 
     def _build_body(self) -> QLayout:
         """Put the consequences above the steps of a short plan, and to the left of those of a long one."""
         consequences = cards.consequences_card(self.plan, self._no_lock_notice)
-        notes = col(*cards.notes(self._full_plan), gap=10, margins=(15, 0, 14, 0))
+        notes = col(*cards.plan_note_rows(self._full_plan), gap=10, margins=(15, 0, 14, 0))
         diffs = list(file_change_cards(self._full_plan.steps))
-        if self._is_short:
+        if self._is_short_plan:
             self._scroll_area = FormScrollArea(
-                box(col(consequences, self._steps_card(), *diffs, notes, FLEXIBLE_SPACE, gap=12))
+                as_widget(col(consequences, self._steps_card(), *diffs, notes, FLEXIBLE_SPACE, gap=12))
             )
             self.steps.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
             return col(self._scroll_area)
-        self._scroll_area = FormScrollArea(box(col(consequences, *diffs, notes, FLEXIBLE_SPACE, gap=12)))
+        self._scroll_area = FormScrollArea(as_widget(col(consequences, *diffs, notes, FLEXIBLE_SPACE, gap=12)))
         return row(
             stretched(self._scroll_area, factor=3 if diffs else 2), stretched(self._steps_card(), factor=3), gap=14
         )
 
     def _toggle_all_commands(self) -> None:
-        self.steps.step_model.set_all_open(not self.steps.step_model.shows_all_commands)
+        self.steps.step_model.set_all_expanded(not self.steps.step_model.shows_all_commands)
 
     def _on_folding_changed(self) -> None:
         shows_all = self.steps.step_model.shows_all_commands
@@ -224,7 +226,7 @@ class PlanDialog(DialogFrame):
 
     def _fit_step_list(self) -> None:
         """Give the list of a short plan its full height, since it scrolls together with the cards around it."""
-        if self._is_short:
+        if self._is_short_plan:
             self.steps.setFixedHeight(self.steps.content_height())
 
     def showEvent(self, event: QShowEvent) -> None:
@@ -255,7 +257,7 @@ class PlanDialog(DialogFrame):
         field.setAccessibleName(_("Type {name} to confirm").format(name=self._required_confirmation))
         state = "critical" if destructive else "warn"
         layout = row(state_icon(state, 18), stretched(col(line, note, gap=2)), field, gap=12, margins=(14, 8, 14, 8))
-        return Panel(layout, fill=f"{state}_bg", line="line", radius=8)
+        return Panel(layout, fill=f"{state}_bg", border="line", radius=8)
 
     def _set_initial_focus(self) -> None:
         """Focus the confirmation field if there is one; otherwise Run for a safe plan and Cancel for a risky one."""
@@ -277,7 +279,7 @@ class PlanDialog(DialogFrame):
 
     def _update(self) -> None:
         reason = self._blocking_reason()
-        self.run_button.set_enabled(not reason, reason)
+        self.run_button.set_enabled(not reason, disabled_reason=reason)
         self._status_label.set_text(reason or _duration_text(self.plan))
 
     def eventFilter(self, watched: object, event: QEvent) -> bool:
@@ -297,7 +299,7 @@ class PlanDialog(DialogFrame):
             self.done(QDialog.DialogCode.Accepted)
 
     def _copy_all(self) -> None:
-        commands = "\n".join(f"{step.location}$ {step.line}" for step in self._full_plan.steps)
+        commands = "\n".join(f"{step.location}$ {step.command_text}" for step in self._full_plan.steps)
         QGuiApplication.clipboard().setText(commands)
         self._status_label.set_text(_("All commands copied"))
 
@@ -316,7 +318,7 @@ def _summary_line(plan: Plan) -> str:
     steps = ngettext("{n} step", "{n} steps", len(plan.steps)).format(n=len(plan.steps))
     count = len(plan.nodes)
     nodes = ngettext("on {n} node", "on {n} nodes", count).format(n=count) if count else _("from this workstation")
-    by = " · " + _("by {user}").format(user=plan.by) if plan.by else ""
+    by = " · " + _("by {user}").format(user=plan.author) if plan.author else ""
     return f"{steps} {nodes}{by}"
 
 
@@ -330,9 +332,9 @@ def decisive_step(plan: Plan) -> int | None:
 
 
 def _duration_text(plan: Plan) -> str:
-    if plan.seconds is None:
+    if plan.estimated_seconds is None:
         return _("Runs as a job")
-    return _("Runs as a job, about {time}").format(time=duration(max(1, round(plan.seconds))))
+    return _("Runs as a job, about {time}").format(time=format_duration(max(1, round(plan.estimated_seconds))))
 
 
 def _lower_first(text: str) -> str:

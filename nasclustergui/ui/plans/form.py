@@ -13,7 +13,7 @@ from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Label,
     Panel,
-    box,
+    as_widget,
     clear_layout,
     col,
     row,
@@ -38,7 +38,7 @@ class PlanForm(FormDialog):
 
     def build_form(self, *items: QWidget | QLayout) -> None:
         """Lay out the form's items above the consequences, and validate it for the first time."""
-        self._unscrolled_form = box(col(*items, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
+        self._unscrolled_form = as_widget(col(*items, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
         self._form_holder = col(self._unscrolled_form)
         self.build_layout(self._form_holder)
 
@@ -80,4 +80,4 @@ def message_row(severity: Severity, title: str, text: str, style: str = "strong"
     texts = [Label(title, style, wrap=True)]
     if text:
         texts.append(Label(text, "caption", "text_secondary", wrap=True))
-    return box(row(col(state_icon(severity.name.lower()), FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))
+    return as_widget(row(col(state_icon(severity.name.lower()), FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.package_file import PackageFile
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.widgets.list_fields import PathField
-from nasclustergui.ui.widgets.parts import box, col, side_by_side
+from nasclustergui.ui.widgets.parts import as_widget, col, side_by_side
 
 
 class PackageSourceFields(QWidget):
@@ -21,7 +21,7 @@ class PackageSourceFields(QWidget):
         self.add_repository = QCheckBox(_("Add Grafana's package repository"))
         self.add_repository.setChecked(add_repository)
         self.upload = QCheckBox(_("Upload from this workstation"))
-        self.upload.setToolTip(_("Otherwise the path refers to a file on the nodes."))
+        self.upload.setToolTip(_("If this is not selected, the path refers to a file on the nodes."))
         self.upload.setChecked(any(file.upload for file in files.values()))
         self.paths: dict[str, QLineEdit] = {}
         self.checksums = {package: QLineEdit(file.sha256) for package, file in files.items()}
@@ -35,7 +35,7 @@ class PackageSourceFields(QWidget):
             self.paths[package] = path.edit
             form.fields[f"{package}-file"] = path
             rows.append(side_by_side(path, form.add_field(f"{package}-sha256", "SHA-256", self.checksums[package])))
-        file_fields = box(col(self.upload, *rows, gap=12))
+        file_fields = as_widget(col(self.upload, *rows, gap=12))
         self.setLayout(col(self.add_repository, file_fields, gap=12))
         file_fields.setHidden(add_repository)
         self.add_repository.toggled.connect(file_fields.setHidden)

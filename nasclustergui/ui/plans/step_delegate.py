@@ -39,7 +39,7 @@ _LINE_SEPARATOR = "\u2028"  # The only line break that QTextLayout knows
 
 @dataclass
 class RowGeometry:
-    """Where the parts of a row are. The parts of the command are empty while it is folded."""
+    """Where the parts of a row are. The parts of the command are empty while it is collapsed."""
 
     height: float
     title: QRectF
@@ -51,7 +51,7 @@ class RowGeometry:
 
 
 class StepDelegate(QStyledItemDelegate):
-    """Draws a summary line, and below it the command if the step is unfolded."""
+    """Draws a summary line, and below it the command if the step is expanded."""
 
     def __init__(self, view: QListView, model: StepModel) -> None:
         super().__init__(view)
@@ -66,7 +66,7 @@ class StepDelegate(QStyledItemDelegate):
         title_height = _wrapped_height(self._model.title(row), self._title_style(row), width)
         height = max(theme.px(ROW_HEIGHT), title_height + theme.px(12))
         result = RowGeometry(height=height, title=QRectF(left, top, width, height))
-        if isinstance(row, StepPosition) and self._model.is_open(row):
+        if isinstance(row, StepPosition) and self._model.is_expanded(row):
             self._add_command(result, row, left=self._indent(row) + theme.px(ICON_SIZE) + 6, right=right)
         return result
 
@@ -133,7 +133,7 @@ class StepDelegate(QStyledItemDelegate):
     def _draw_summary(self, painter: QPainter, row: ListRow, title: QRectF, right: float) -> None:
         icon = theme.px(ICON_SIZE)
         middle = title.center().y()
-        chevron = "chevron-down" if self._model.is_open(row) else "chevron-right"
+        chevron = "chevron-down" if self._model.is_expanded(row) else "chevron-right"
         left = self._indent(row)
         theme.draw_icon(
             painter, name=chevron, color=theme.role_color("text_muted"), x=left, y=middle - icon / 2, size=icon
@@ -143,7 +143,7 @@ class StepDelegate(QStyledItemDelegate):
         theme.draw_text(
             painter, number_rect, number, "caption", "text_muted", align=Qt.AlignmentFlag.AlignCenter, elide=True
         )
-        is_bookkeeping = isinstance(row, StepGroup) or self._model.steps[row].bookkeeping
+        is_bookkeeping = isinstance(row, StepGroup) or self._model.steps[row].is_bookkeeping
         role = "text_muted" if is_bookkeeping else "text"
         theme.draw_text(painter, title, self._model.title(row), self._title_style(row), role, align=_WRAPPED)
         trailing = QRectF(title.right(), title.y(), right - title.right(), title.height())
@@ -155,7 +155,7 @@ class StepDelegate(QStyledItemDelegate):
         if geometry.text is None:
             return
         box = geometry.command
-        theme.draw_round_rect(painter, box, radius=6, fill=theme.role_color("inset"), line=theme.role_color("line"))
+        theme.draw_round_rect(painter, box, radius=6, fill=theme.role_color("inset"), border=theme.role_color("line"))
         top = box.y() + theme.px(6)
         self._draw_prompts(painter, geometry.text, QPointF(box.x() + 10, top))
         painter.setPen(theme.role_color("text"))

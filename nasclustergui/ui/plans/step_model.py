@@ -1,4 +1,4 @@
-"""The rows of a plan's step list: steps whose commands unfold, and groups of bookkeeping steps.
+"""The rows of a plan's step list: steps whose commands expand, and groups of bookkeeping steps.
 
 A bookkeeping step only keeps the application's own records up to date, so it is of little interest in a review.
 """
@@ -43,14 +43,14 @@ def undo_label(step: Step) -> str:
 
 def command_preview(step: Step) -> str:
     """Return the command with scripts collapsed and long input truncated."""
-    line = elide_scripts(step.line)
+    line = elide_scripts(step.command_text)
     return line if len(line) <= MAX_PREVIEW_LENGTH else line[:MAX_PREVIEW_LENGTH] + "…"
 
 
 def group_steps(steps: Sequence[Step]) -> Iterator[ListRow]:
     """Yield the top-level rows. Consecutive bookkeeping steps form a group, unless they are risky or the whole plan."""
     start = 0
-    for is_bookkeeping, run in groupby(steps, key=lambda step: step.bookkeeping and step.risk is Risk.SAFE):
+    for is_bookkeeping, run in groupby(steps, key=lambda step: step.is_bookkeeping and step.risk is Risk.SAFE):
         positions = range(start, start + len(list(run)))
         if is_bookkeeping and 1 < len(positions) < len(steps):
             yield positions
@@ -73,19 +73,19 @@ class StepModel(QAbstractListModel):
         self._top_level_rows = tuple(group_steps(steps))
         self._groups = [row for row in self._top_level_rows if isinstance(row, StepGroup)]
         self._grouped_steps = {position for group in self._groups for position in group}
-        self._open_groups: set[range] = set()
+        self._expanded_groups: set[range] = set()
         self._details = [Detail.FOLDED] * len(steps)
         self.rows: list[ListRow] = list(self._top_level_rows)
 
     @property
     def shows_all_commands(self) -> bool:
-        return len(self._open_groups) == len(self._groups) and Detail.FOLDED not in self._details
+        return len(self._expanded_groups) == len(self._groups) and Detail.FOLDED not in self._details
 
     def is_grouped(self, position: int) -> bool:
         return position in self._grouped_steps
 
-    def is_open(self, row: ListRow) -> bool:
-        return row in self._open_groups if isinstance(row, StepGroup) else self._details[row] is not Detail.FOLDED
+    def is_expanded(self, row: ListRow) -> bool:
+        return row in self._expanded_groups if isinstance(row, StepGroup) else self._details[row] is not Detail.FOLDED
 
     def title(self, row: ListRow) -> str:
         if isinstance(row, StepGroup):
@@ -93,27 +93,27 @@ class StepModel(QAbstractListModel):
         return self.steps[row].title
 
     def command_text(self, position: int) -> str:
-        """Return the command as currently shown, with control characters escaped, or "" while it is folded."""
+        """Return the command as currently shown, with control characters escaped, or "" while it is collapsed."""
         detail = self._details[position]
         if detail is Detail.FOLDED:
             return ""
         step = self.steps[position]
-        return printable_lines(step.line if detail is Detail.FULL else command_preview(step))
+        return printable_lines(step.command_text if detail is Detail.FULL else command_preview(step))
 
     def link_text(self, position: int) -> str:
         """Return the text of the link that switches between preview and full command, or "" if they are the same."""
         step = self.steps[position]
-        if command_preview(step) == step.line:
+        if command_preview(step) == step.command_text:
             return ""
         is_full = self._details[position] is Detail.FULL
-        if elide_scripts(step.line) != step.line:
+        if elide_scripts(step.command_text) != step.command_text:
             return _("Hide script") if is_full else _("Show script")
         return _("Show less") if is_full else _("Show all")
 
-    def set_open(self, index: Index, is_open: bool) -> None:
-        """Unfold or fold a step's command, or a group's steps."""
+    def set_expanded(self, index: Index, is_open: bool) -> None:
+        """Expand or collapse a step's command, or a group's steps."""
         row = self.rows[index.row()]
-        if is_open == self.is_open(row):
+        if is_open == self.is_expanded(row):
             return
         if isinstance(row, StepPosition):
             self._set_detail(row, Detail.PREVIEW if is_open else Detail.FOLDED)
@@ -121,12 +121,12 @@ class StepModel(QAbstractListModel):
         first = index.row() + 1
         if is_open:
             self.beginInsertRows(QModelIndex(), first, first + len(row) - 1)
-            self._open_groups.add(row)
+            self._expanded_groups.add(row)
             self.rows[first:first] = row
             self.endInsertRows()
         else:
             self.beginRemoveRows(QModelIndex(), first, first + len(row) - 1)
-            self._open_groups.remove(row)
+            self._expanded_groups.remove(row)
             del self.rows[first : first + len(row)]
             self.endRemoveRows()
 
@@ -140,9 +140,9 @@ class StepModel(QAbstractListModel):
         self._details[position] = detail
         self.layoutChanged.emit()
 
-    def set_all_open(self, is_open: bool) -> None:
+    def set_all_expanded(self, is_open: bool) -> None:
         self.beginResetModel()
-        self._open_groups = set(self._groups) if is_open else set()
+        self._expanded_groups = set(self._groups) if is_open else set()
         self._details = [max(detail, Detail.PREVIEW) if is_open else Detail.FOLDED for detail in self._details]
         self.rows = []
         for row in self._top_level_rows:

@@ -1,4 +1,4 @@
-"""The compact list of a plan's steps, whose commands unfold."""
+"""The compact list of a plan's steps, whose commands expand."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from nasclustergui.ui.plans.step_model import StepGroup, StepModel
 
 
 class StepList(QListView):
-    """A click or Space unfolds and folds a row, as do Right and Left. Right on an unfolded step shows its script.
+    """A click or Space expands and collapses a row, as do Right and Left. Right on an expanded step shows its script.
 
     Ctrl+C or the copy icon copies a command.
 
     Signals:
-        folding_changed: Something was unfolded or folded.
+        folding_changed: Something was expanded or collapsed.
     """
 
     folding_changed = Signal()
@@ -38,7 +38,9 @@ class StepList(QListView):
         self.setAutoScroll(False)  # It would jump to the top of a long command that is clicked
         self.setMouseTracking(True)
         self.setAccessibleName(_("Steps of the plan"))
-        self.setAccessibleDescription(_("Space shows the command of a step, and Right then shows its script."))
+        self.setAccessibleDescription(
+            _("Press Space to show a step's command, then the right arrow key to show its script.")
+        )
         model = self.step_model
         for signal in (model.layoutChanged, model.rowsInserted, model.rowsRemoved, model.modelReset):
             signal.connect(self.folding_changed)
@@ -48,7 +50,7 @@ class StepList(QListView):
         return sum(round(self.delegate.geometry(row).height) for row in self.step_model.rows)
 
     def index_of_step(self, position: int) -> QModelIndex:
-        """Return the index of a step, which must not be in a folded group."""
+        """Return the index of a step, which must not be in a collapsed group."""
         return self.step_model.index(self.step_model.rows.index(position))
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
@@ -59,10 +61,10 @@ class StepList(QListView):
             self._copy(index)
         elif event.key() == Qt.Key.Key_Space:
             self._toggle(index)
-        elif event.key() == Qt.Key.Key_Right and self._is_open(index):
+        elif event.key() == Qt.Key.Key_Right and self._is_expanded(index):
             self.step_model.toggle_full_command(index)
         elif event.key() in (Qt.Key.Key_Right, Qt.Key.Key_Left):
-            self.step_model.set_open(index, event.key() == Qt.Key.Key_Right)
+            self.step_model.set_expanded(index, event.key() == Qt.Key.Key_Right)
         else:
             super().keyPressEvent(event)
             if self.currentIndex() != index:
@@ -93,15 +95,17 @@ class StepList(QListView):
                 return self._copy, index
         return None, index
 
-    def _is_open(self, index: QModelIndex) -> bool:
-        return self.step_model.is_open(self.step_model.rows[index.row()])
+    def _is_expanded(self, index: QModelIndex) -> bool:
+        return self.step_model.is_expanded(self.step_model.rows[index.row()])
 
     def _toggle(self, index: QModelIndex) -> None:
-        self.step_model.set_open(index, not self._is_open(index))
+        self.step_model.set_expanded(index, not self._is_expanded(index))
 
     def _copy(self, index: QModelIndex) -> None:
         row = self.step_model.rows[index.row()]
         positions = row if isinstance(row, StepGroup) else (row,)
-        QGuiApplication.clipboard().setText("\n".join(self.step_model.steps[position].line for position in positions))
+        QGuiApplication.clipboard().setText(
+            "\n".join(self.step_model.steps[position].command_text for position in positions)
+        )
         corner = self.viewport().mapToGlobal(self.visualRect(index).topLeft())
         QToolTip.showText(corner, _("Command copied"), self)

@@ -11,7 +11,7 @@ from shiboken6 import isValid
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem
-from nasclustergui.ui.accessibility import announce
+from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.search.result_list import ROW_HEIGHT, ResultList
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import px
@@ -32,7 +32,7 @@ _ROWS_BY_KEY: dict[int, int] = {
 
 
 class SearchPalette(QWidget):
-    """Covers the window while it is open. It is no window of its own, so it receives the very next key press.
+    """Covers the window while it is open. It is not a top-level window, so it receives the very next key press.
 
     Connect `field.textChanged`, and answer with `show_results`.
 
@@ -60,7 +60,7 @@ class SearchPalette(QWidget):
         self.status = Label("", "caption", "text_secondary", wrap=True)
         status_area = col(self.status, margins=(10, 0, 10, 2))
         layout = col(self.field, stretched(self.results), Separator(), status_area, margins=(10, 10, 10, 8))
-        self._card = Panel(layout, line="control")
+        self._card = Panel(layout, border="control")
         self._card.setParent(self)
         self.field.installEventFilter(self)
         self.field.textChanged.connect(self._on_text_changed)
@@ -129,7 +129,7 @@ class SearchPalette(QWidget):
             return
         if item.unavailable_reason:
             self.set_status(item.unavailable_reason)
-            announce(self.status)
+            announce_to_screen_reader(self.status)
             return
         self.dismiss()
         self.chosen.emit(item)

@@ -47,7 +47,7 @@ class _ResultModel(QAbstractListModel):
         if role not in _TEXT_ROLES:
             return None
         item = self.items[index.row()]
-        parts = (item.title, item.subject, _category(item), item.unavailable_reason)
+        parts = (item.title, item.parent_name, _category(item), item.unavailable_reason)
         return ", ".join(_one_line(part) for part in parts if part)
 
 
@@ -74,27 +74,27 @@ class _ResultDelegate(QStyledItemDelegate):
         icon_top = rect.center().y() - icon_size / 2
         theme.draw_icon(painter, name=item.icon, color=role_color(role), x=rect.x(), y=icon_top, size=icon_size)
         category = _category(item)
-        theme.draw_text(painter, rect, category, style="caption", role="text_muted", align=_ALIGN_RIGHT)
+        theme.draw_text(painter, rect, category, style="caption", color_role="text_muted", align=_ALIGN_RIGHT)
         rect.adjust(icon_size + 10, 0, -theme.text_width(category, "caption") - 16, 0)
         if item.unavailable_reason:
             lower_half = rect.adjusted(0, rect.height() / 2, 0, -px(2))
             reason = _one_line(item.unavailable_reason)
-            theme.draw_text(painter, lower_half, reason, style="caption", role="text_muted", elide=True)
+            theme.draw_text(painter, lower_half, reason, style="caption", color_role="text_muted", elide=True)
             rect.adjust(0, px(2), 0, -rect.height() / 2)
         self._draw_names(painter, rect, item, role)
         painter.restore()
 
     def _draw_names(self, painter: QPainter, rect: QRectF, item: SearchItem, role: str) -> None:
         """Draw the title, shortened in the middle as it may be a path, and the subject after it."""
-        subject = _one_line(item.subject)
+        subject = _one_line(item.parent_name)
         subject_width = min(theme.text_width(subject) + 8, rect.width() / 2) if subject else 0
         metrics = theme.font_metrics("medium")
         title = metrics.elidedText(
             _one_line(item.title), Qt.TextElideMode.ElideMiddle, rect.width() - subject_width - 2
         )
-        theme.draw_text(painter, rect, title, style="medium", role=role)
+        theme.draw_text(painter, rect, title, style="medium", color_role=role)
         subject_rect = rect.adjusted(metrics.horizontalAdvance(title) + 8, 0, 0, 0)
-        theme.draw_text(painter, subject_rect, subject, role="text_secondary", elide=True)
+        theme.draw_text(painter, subject_rect, subject, color_role="text_secondary", elide=True)
 
 
 class ResultList(QListView):

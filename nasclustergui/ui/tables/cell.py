@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
-from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.theme.states import STATE_SORT_RANK
 
 _DIGITS = re.compile(r"(\d+)")
 
@@ -26,8 +26,8 @@ class CellKind(StrEnum):
     STATE = "state"  # A badge for `state` with the text, then `secondary_text`
     NUMBER = "num"  # Right-aligned, with tabular figures
     MONO = "mono"
-    METER = "meter"  # Text and a bar filled to `value`, coloured by `state`
-    PROGRESS = "progress"  # A bar filled to `value`, then the text
+    METER = "meter"  # Text and a bar filled to `bar_fraction`, coloured by `state`
+    PROGRESS = "progress"  # A bar filled to `bar_fraction`, then the text
     SPARKLINE = "sparkline"  # A chart of `points`, then a right-aligned number
 
 
@@ -44,10 +44,10 @@ class Cell(NamedTuple):
         icon: The Lucide icon of a name cell.
         secondary_text: Shown in grey after the text.
         state: A `DisplayState`; for a meter also "accent".
-        value: The fill level of a bar, from 0 to 1.
-        role: The colour role of the text; empty for the default.
+        bar_fraction: The fill level of a bar, from 0 to 1.
+        color_role: The colour role of the text; empty for the default.
         stale: Whether the value is out of date. It is shown in grey, with a hatched bar and never a green badge.
-        strong: Whether the name is bold.
+        bold: Whether the name is bold.
         tip: The tooltip; empty to use the text.
         points: The values of a sparkline, oldest first; NaN is a gap.
     """
@@ -57,10 +57,10 @@ class Cell(NamedTuple):
     icon: str = ""
     secondary_text: str = ""
     state: str = ""
-    value: float = 0.0
-    role: str = ""
+    bar_fraction: float = 0.0
+    color_role: str = ""
     stale: bool = False
-    strong: bool = False
+    bold: bool = False
     tip: str = ""
     points: tuple[float, ...] = ()
 
@@ -75,19 +75,19 @@ class Row(NamedTuple):
         key: Identifies the row. Unique in the table and stable across polls.
         cells: One per column.
         children: The child rows, in their natural order.
-        sort: A sort value per column, for when the text would sort wrongly (sizes, ages). May be shorter than `cells`.
+        sort_values: One per column, for texts that would sort wrongly (sizes, ages). May be shorter than `cells`.
         data: Any object that the page needs when the row is selected.
-        open: Whether the row is expanded when it first appears.
-        rank: Its rank in `states.SEVERITY`, for tables sorted by severity. None uses the worst state in its cells.
+        initially_expanded: Whether the row is expanded when it first appears.
+        severity_rank: Its sort rank, as in `states.STATE_SORT_RANK`. None uses the worst state in its cells.
     """
 
     key: str
     cells: tuple[Cell, ...]
     children: tuple[Row, ...] = ()
-    sort: tuple[float | str | None, ...] = ()
+    sort_values: tuple[float | str | None, ...] = ()
     data: object = None
-    open: bool = False
-    rank: int | None = None
+    initially_expanded: bool = False
+    severity_rank: int | None = None
 
 
 SortKey = tuple[int, float, tuple[tuple[int, int, str], ...]]
@@ -102,16 +102,16 @@ def natural_sort_key(text: str) -> tuple[tuple[int, int, str], ...]:
 
 def severity_rank(row: Row) -> int:
     """Return the rank of the worst state in the row's own cells. Rows without a state come last."""
-    if row.rank is not None:
-        return row.rank
-    ranks = [SEVERITY[cell.state] for cell in row.cells if cell.state and cell.kind == CellKind.STATE]
+    if row.severity_rank is not None:
+        return row.severity_rank
+    ranks = [STATE_SORT_RANK[cell.state] for cell in row.cells if cell.state and cell.kind == CellKind.STATE]
     return min(ranks) if ranks else 99
 
 
 def sort_key(row: Row, column: int) -> SortKey | None:
     """Return the row's sort key for a column, or None if it has no value there. Such rows always come last."""
-    if column < len(row.sort):
-        value = row.sort[column]
+    if column < len(row.sort_values):
+        value = row.sort_values[column]
         if value is None:
             return None
         return (1, 0.0, natural_sort_key(value)) if isinstance(value, str) else (0, float(value), ())
@@ -119,9 +119,9 @@ def sort_key(row: Row, column: int) -> SortKey | None:
     if not cell.text or cell.text == "—":
         return None
     if cell.kind == CellKind.STATE:
-        return (0, float(SEVERITY.get(cell.state, 99)), natural_sort_key(cell.text))
+        return (0, float(STATE_SORT_RANK.get(cell.state, 99)), natural_sort_key(cell.text))
     if cell.kind in BAR_KINDS:
-        return (0, cell.value, ())
+        return (0, cell.bar_fraction, ())
     return (1, 0.0, natural_sort_key(cell.text))
 
 

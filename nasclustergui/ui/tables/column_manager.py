@@ -10,9 +10,9 @@ from PySide6.QtCore import QObject
 from PySide6.QtWidgets import QAbstractItemView, QHeaderView
 
 from nasclustergui.core.column_choices import ColumnChoices
-from nasclustergui.core.i18n import source_text
+from nasclustergui.core.i18n import untranslated_text
 from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Cell, CellKind
-from nasclustergui.ui.tables.column_widths import ColumnDemand, share_width
+from nasclustergui.ui.tables.column_widths import ColumnWidthHints, distribute_width
 from nasclustergui.ui.tables.delegate import essential_width, needed_width
 from nasclustergui.ui.tables.storage import storage_for
 from nasclustergui.ui.theme import manager as theme
@@ -20,10 +20,10 @@ from nasclustergui.ui.theme.style import TITLE_PADDING, size_columns
 from nasclustergui.ui.timers import single_shot_timer
 
 # Widths of the stretching column, in pixels
-_SMALLEST_STRETCH = 80
-_UNMEASURED_STRETCH = 140
-_PROTECTED_STRETCH = 220  # Optional columns give way to this much of its text, even in a narrow view
-_SLACK = 6  # Pixels after the longest text, against rounding
+_MIN_STRETCH_WIDTH = 80
+_DEFAULT_STRETCH_WIDTH = 140
+_RESERVED_STRETCH_WIDTH = 220  # Optional columns give way to this much of its text, even in a narrow view
+_ROUNDING_MARGIN = 6  # Pixels after the longest text
 _SORT_ARROW_WIDTH = 14
 _SAVE_DELAY_MS = 300  # Dragging a border changes the width many times
 
@@ -64,9 +64,9 @@ class ColumnManager(QObject):
     Attributes:
         titles: The column titles.
         table_id: Identifies the table in every language; empty for a table without a name, which is not remembered.
-        choices: What the user has changed.
-        stretch_share: The fraction of the width that a long text in the stretching column may take from optional ones.
-        protects_secondary_text: Whether optional columns also give way to the stretching column's secondary text.
+        user_choices: What the user has changed.
+        stretch_width_fraction: How much of the width the stretching column may take from optional columns.
+        reserve_secondary_text_width: Whether optional columns also give way to the stretching column's secondary text.
     """
 
     def __init__(
@@ -74,29 +74,29 @@ class ColumnManager(QObject):
         view: QAbstractItemView,
         header: QHeaderView,
         headers: Sequence[tuple[str, int]],
-        sample: Callable[[], Iterable[SampledRow]],
+        sample_rows: Callable[[], Iterable[SampledRow]],
         right_aligned: Iterable[int] = (),
         hide_below_width: Mapping[int, int] | None = None,
     ) -> None:
         """Manage the columns in `headers`, given as (title, suggested width); a negative width stretches.
 
-        `sample` returns the rows to measure. `hide_below_width` maps each optional column to the view width that it is
-        meant for; the highest is hidden first.
+        `sample_rows` returns the rows to measure. `hide_below_width` maps each optional column to the view width that
+        it needs; the highest is hidden first.
         """
         super().__init__(view)
         self._view = view
         self._header = header
-        self._sample = sample
+        self._sample_rows = sample_rows
         self._right_aligned = frozenset(right_aligned)
         self._hide_below = dict(hide_below_width or {})
         self._suggested_widths = [width for _title, width in headers]
         self.titles = [title for title, _width in headers]
         name = view.accessibleName()
-        self.table_id = f"{source_text(name)}: {', '.join(map(source_text, self.titles))}" if name else ""
-        self.choices = ColumnChoices()
-        self.stretch_share = 0.3
-        self.protects_secondary_text = False
-        self._known_cells: set[tuple[int, Cell, int, bool]] = set()  # Those of the previous sample
+        self.table_id = f"{untranslated_text(name)}: {', '.join(map(untranslated_text, self.titles))}" if name else ""
+        self.user_choices = ColumnChoices()
+        self.stretch_width_fraction = 0.3
+        self.reserve_secondary_text_width = False
+        self._measured_cells: set[tuple[int, Cell, int, bool]] = set()  # Those of the previous sample
         self._title_widths = [0] * len(headers)
         self._measured = [_MeasuredWidths() for _title in self.titles]
         self._is_resizing = False
@@ -108,14 +108,14 @@ class ColumnManager(QObject):
     # ---- Called by the view
 
     def restyle(self, title_indent: int) -> None:
-        """Start over with the current font. `title_indent` is the space before the first title."""
+        """Measure again with the current font. `title_indent` is the space before the first title."""
         padding = TITLE_PADDING + (theme.px(_SORT_ARROW_WIDTH) if self._header.sectionsClickable() else 0)
         self._title_widths = [theme.text_width(title, "label") + padding for title in self.titles]
         self._title_widths[0] += title_indent
         self._measured = [_MeasuredWidths() for _title in self.titles]
-        self._known_cells = set()
+        self._measured_cells = set()
         self._is_resizing = True
-        widths = [width if width >= 0 else _UNMEASURED_STRETCH for width in self._suggested_widths]
+        widths = [width if width >= 0 else _DEFAULT_STRETCH_WIDTH for width in self._suggested_widths]
         size_columns(self._header, widths, title_indent, resizable=True)
         self._is_resizing = False
         if self._view.isVisible():
@@ -130,24 +130,26 @@ class ColumnManager(QObject):
         """Measure the sampled rows, and fit the columns again if something is cut off."""
         sampled = {
             (column, cell, row.indent, row.is_folded)
-            for row in self._sample()
+            for row in self._sample_rows()
             for column, cell in enumerate(row.cells[: len(self.titles)])
             if cell.text
         }
         if not sampled:
             return
-        needs_fit = not self._known_cells
-        for column, cell, indent, is_folded in sampled - self._known_cells:
+        needs_fit = not self._measured_cells
+        for column, cell, indent, is_folded in sampled - self._measured_cells:
             if self._measure_cell(column, cell, indent, is_folded):
                 needs_fit = needs_fit or self._measured[column].content > self._header.sectionSize(column) > 0
-        self._known_cells = sampled
+        self._measured_cells = sampled
         if needs_fit:
             self.fit()
 
     def fit(self) -> None:
         """Share the view's width among the columns, hiding those that do not fit."""
         available = self._view.viewport().width()
-        widths = share_width(available, {column: self._demand(column, available) for column in self.wanted_columns()})
+        widths = distribute_width(
+            available, {column: self._width_hints(column, available) for column in self.enabled_columns()}
+        )
         was_resizing = self._is_resizing
         self._is_resizing = True
         for column in range(len(self.titles)):
@@ -161,87 +163,89 @@ class ColumnManager(QObject):
         """Apply the stored choices, and catch up with the rows that arrived while the view was hidden."""
         storage = storage_for(self._view)
         if storage is not None and self.table_id and not self._save_timer.isActive():
-            self.choices = storage.choices(self.table_id)
+            self.user_choices = storage.column_choices(self.table_id)
         self.measure()
         self.fit()
 
     # ---- The user's choices
 
-    def wanted_columns(self) -> list[int]:
+    def enabled_columns(self) -> list[int]:
         """Return the columns that the user has not switched off. The first one always stays."""
-        return [column for column in range(len(self.titles)) if not column or self.choices.visible.get(column, True)]
+        return [
+            column for column in range(len(self.titles)) if not column or self.user_choices.visible.get(column, True)
+        ]
 
     def is_shown(self, column: int) -> bool:
         return not self._header.isSectionHidden(column)
 
     def set_visible(self, column: int, visible: bool) -> None:
-        self._choose(replace(self.choices, visible=self.choices.visible | {column: visible}))
+        self._set_user_choices(replace(self.user_choices, visible=self.user_choices.visible | {column: visible}))
 
     def fit_to_content(self, column: int) -> None:
         self.measure()
-        self._choose_widths({column: max(self._measured[column].content, self._title_widths[column])})
+        self._set_user_widths({column: max(self._measured[column].content, self._title_widths[column])})
 
     def reset(self) -> None:
-        self._choose(ColumnChoices())
+        self._set_user_choices(ColumnChoices())
 
     def _on_section_resized(self, column: int, old_width: int, width: int) -> None:
         """Keep a dragged width, and those of the columns before it, so that the border follows the pointer."""
         if not self._is_resizing and old_width and width:
             shown = filter(self.is_shown, range(column + 1))
-            self._choose_widths({each: self._header.sectionSize(each) for each in shown})
+            self._set_user_widths({each: self._header.sectionSize(each) for each in shown})
 
-    def _choose_widths(self, widths: Mapping[int, int]) -> None:
+    def _set_user_widths(self, widths: Mapping[int, int]) -> None:
         unscaled = {column: round(width / theme.text_scale_factor()) for column, width in widths.items()}
-        self._choose(replace(self.choices, widths=self.choices.widths | unscaled))
+        self._set_user_choices(replace(self.user_choices, widths=self.user_choices.widths | unscaled))
 
-    def _choose(self, choices: ColumnChoices) -> None:
-        self.choices = choices
+    def _set_user_choices(self, choices: ColumnChoices) -> None:
+        self.user_choices = choices
         self.fit()
         self._save_timer.start()
 
     def _save_choices(self) -> None:
         storage = storage_for(self._view)
         if storage is not None and self.table_id:
-            storage.remember(self.table_id, self.choices)
+            storage.save_column_choices(self.table_id, self.user_choices)
 
-    # ---- Demands
+    # ---- Width hints
 
     def _measure_cell(self, column: int, cell: Cell, indent: int, is_folded: bool) -> bool:
         """Record the cell's widths, and return whether its column needs more space than before."""
         measured = self._measured[column]
         before = replace(measured)
-        extra = _SLACK + (0 if column else indent)
+        extra = _ROUNDING_MARGIN + (0 if column else indent)
         content = round(needed_width(cell)) + extra
         if cell.kind in NUMERIC_KINDS and cell.kind != CellKind.NUMBER:  # Bars and charts adapt to their column
             content = max(content, theme.px(self._suggested_widths[column]))
         if content > measured.important and not is_folded:
-            skips_secondary = self._suggested_widths[column] < 0 and not self.protects_secondary_text
+            skips_secondary = self._suggested_widths[column] < 0 and not self.reserve_secondary_text_width
             important = round(needed_width(cell._replace(secondary_text=""))) + extra if skips_secondary else content
             measured.important = max(measured.important, important)
         measured.content = max(measured.content, content)
         measured.essential = max(measured.essential, round(essential_width(cell)))
         return measured != before
 
-    def _demand(self, column: int, available: int) -> ColumnDemand:
+    def _width_hints(self, column: int, available: int) -> ColumnWidthHints:
         stretches = self._suggested_widths[column] < 0
-        suggested = theme.px(_UNMEASURED_STRETCH if stretches else self._suggested_widths[column])
-        measured = self._measured[column] if self._known_cells else _MeasuredWidths(suggested, suggested)
+        suggested = theme.px(_DEFAULT_STRETCH_WIDTH if stretches else self._suggested_widths[column])
+        measured = self._measured[column] if self._measured_cells else _MeasuredWidths(suggested, suggested)
         floor = max(self._title_widths[column], measured.essential)
         if stretches:
-            protected = max(theme.px(_PROTECTED_STRETCH), round(available * self.stretch_share))
+            protected = max(theme.px(_RESERVED_STRETCH_WIDTH), round(available * self.stretch_width_fraction))
             minimum = max(floor, min(measured.important, protected))
-            smallest = min(minimum, max(floor, theme.px(_SMALLEST_STRETCH)))
-            suggested = available if column == len(self.titles) - 1 else theme.px(_PROTECTED_STRETCH)
+            smallest = min(minimum, max(floor, theme.px(_MIN_STRETCH_WIDTH)))
+            suggested = available if column == len(self.titles) - 1 else theme.px(_RESERVED_STRETCH_WIDTH)
         else:
             minimum = smallest = max(floor, min(measured.important, suggested))
-        chosen = self.choices.widths.get(column)
-        return ColumnDemand(
-            smallest=smallest,
-            minimum=minimum,
+        chosen = self.user_choices.widths.get(column)
+        return ColumnWidthHints(
+            hard_minimum=smallest,
+            soft_minimum=minimum,
             content=measured.content,
             preferred=suggested,
             drop_priority=self._hide_below.get(column, 0),
-            required=stretches or column == 0 or self.choices.visible.get(column, False),
+            required=stretches or column == 0 or self.user_choices.visible.get(column, False),
             right_aligned=column in self._right_aligned,
-            chosen=None if chosen is None else theme.px(chosen),
+            user_width=None if chosen is None else theme.px(chosen),
         )

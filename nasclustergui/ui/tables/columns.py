@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar, cast
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, NBSP, count, duration, percent, short_time, size
+from nasclustergui.core.units import DASH, NBSP, format_count, format_duration, format_percent, format_size, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, cell_text
-from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.theme.states import STATE_SORT_RANK
 
 T = TypeVar("T")
 
@@ -31,14 +31,14 @@ class ColumnKind(StrEnum):
     DURATION = "duration"  # Seconds
     TIME = "clock"  # A Unix time
     STATE = "state"  # (DisplayState, text), optionally followed by a secondary text
-    LEVEL = "level"  # (fraction from 0 to 1, DisplayState or "accent"), shown as a bar
+    METER = "level"  # (fraction from 0 to 1, DisplayState or "accent"), shown as a bar
 
 
 _FORMATTERS: dict[ColumnKind, Callable[[Any], str]] = {
-    ColumnKind.SIZE: size,
-    ColumnKind.COUNT: count,
-    ColumnKind.PERCENT: percent,
-    ColumnKind.DURATION: duration,
+    ColumnKind.SIZE: format_size,
+    ColumnKind.COUNT: format_count,
+    ColumnKind.PERCENT: format_percent,
+    ColumnKind.DURATION: format_duration,
     ColumnKind.TIME: short_time,
 }
 _RIGHT_ALIGNED_KINDS = frozenset(
@@ -64,7 +64,7 @@ class Column(NamedTuple, Generic[T]):
         hide_below_width: The column is hidden when the table is narrower than this.
         icon: The icon of a name column, fixed or per item.
         tip: Returns the tooltip; "" for none.
-        strong: Returns whether the text is bold.
+        bold: Returns whether the text is bold.
         sort_by: Returns the sort value, if it differs from the displayed one.
     """
 
@@ -75,7 +75,7 @@ class Column(NamedTuple, Generic[T]):
     hide_below_width: int = 0
     icon: str | Callable[[T], str] = ""
     tip: Callable[[T], str] | None = None
-    strong: Callable[[T], bool] | None = None
+    bold: Callable[[T], bool] | None = None
     sort_by: Callable[[T], float | str | None] | None = None
 
     def cell(self, item: T, stale: bool = False) -> Cell:
@@ -83,21 +83,23 @@ class Column(NamedTuple, Generic[T]):
         cell = self._cell(item, stale)
         if self.tip is not None:
             cell = cell._replace(tip=self.tip(item))
-        return cell._replace(strong=True) if self.strong is not None and self.strong(item) else cell
+        return cell._replace(bold=True) if self.bold is not None and self.bold(item) else cell
 
     def _cell(self, item: T, stale: bool) -> Cell:
         value = self.value(item)
         if value is None:
             return Cell(
-                DASH, CellKind.NUMBER if self.kind in _RIGHT_ALIGNED_KINDS else CellKind.TEXT, role="text_muted"
+                DASH, CellKind.NUMBER if self.kind in _RIGHT_ALIGNED_KINDS else CellKind.TEXT, color_role="text_muted"
             )
         if isinstance(value, Cell):
             return value._replace(stale=stale or value.stale)
         if self.kind == ColumnKind.STATE:
             return Cell(value[1], CellKind.STATE, state=value[0], secondary_text="".join(value[2:]), stale=stale)
-        if self.kind == ColumnKind.LEVEL:
+        if self.kind == ColumnKind.METER:
             level, state = value
-            return Cell(percent(100 * level), CellKind.METER, value=min(level, 1.0), state=state, stale=stale)
+            return Cell(
+                format_percent(100 * level), CellKind.METER, bar_fraction=min(level, 1.0), state=state, stale=stale
+            )
         text, secondary_text = (
             (_printable_with_units(value[0]), value[1]) if isinstance(value, tuple) else (self.text(item), "")
         )
@@ -115,8 +117,8 @@ class Column(NamedTuple, Generic[T]):
             return cell_text(value)
         if self.kind in _FORMATTERS:
             return _FORMATTERS[self.kind](value)
-        if self.kind == ColumnKind.LEVEL:
-            return percent(100 * value[0])
+        if self.kind == ColumnKind.METER:
+            return format_percent(100 * value[0])
         if isinstance(value, tuple):
             value = value[1] if self.kind == ColumnKind.STATE else " ".join(filter(None, value))
         return _printable_with_units(str(value))
@@ -127,14 +129,14 @@ class Column(NamedTuple, Generic[T]):
             return self.sort_by(item)
         value = self.value(item)
         if isinstance(value, Cell):
-            if value.kind == CellKind.STATE and value.state in SEVERITY:
-                return SEVERITY[value.state]
+            if value.kind == CellKind.STATE and value.state in STATE_SORT_RANK:
+                return STATE_SORT_RANK[value.state]
             return value.text.strip(DASH) or None
         if value is None or self.kind in _FORMATTERS:
             return cast(float | None, value)
         if self.kind == ColumnKind.STATE:
-            return SEVERITY.get(value[0], len(SEVERITY))
-        return cast(float, value[0]) if self.kind == ColumnKind.LEVEL else self.text(item)
+            return STATE_SORT_RANK.get(value[0], len(STATE_SORT_RANK))
+        return cast(float, value[0]) if self.kind == ColumnKind.METER else self.text(item)
 
 
 def _printable_with_units(text: str) -> str:
@@ -168,7 +170,7 @@ def build_rows(
             tuple(build_rows(columns, items=children(item), key=key, stale=stale, children=children)),
             tuple(column.sort_value(item) for column in columns),
             data=item,
-            open=True,
+            initially_expanded=True,
         )
         for item in items
     ]

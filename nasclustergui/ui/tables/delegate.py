@@ -36,13 +36,15 @@ _TIP_CHARACTERS = 90
 
 
 class CellDelegate(QStyledItemDelegate):
-    """A single delegate for all columns. `row` names the row height in `tokens.SIZES`."""
+    """A single delegate for all columns. `row_height_token` names the row height in `tokens.SIZES`."""
 
-    def __init__(self, model: TreeModel, flat: bool, row: str = "row", parent: QWidget | None = None) -> None:
+    def __init__(
+        self, model: TreeModel, flat: bool, row_height_token: str = "row", parent: QWidget | None = None
+    ) -> None:
         super().__init__(parent)
         self._model = model
         self._flat = flat
-        self._row_height_token = row
+        self._row_height_token = row_height_token
         self._painters: dict[CellKind, Callable[[QPainter, QRectF, Cell, QColor, bool], None]] = {
             CellKind.NAME: self._paint_name,
             CellKind.STATE: self._paint_state,
@@ -62,13 +64,13 @@ class CellDelegate(QStyledItemDelegate):
         if not cell.text and not cell.icon:
             return
         painter.save()
-        text_color = role_color("text_muted") if cell.stale else role_color(cell.role or "text")
+        text_color = role_color("text_muted") if cell.stale else role_color(cell.color_role or "text")
         draw = self._painters.get(cell.kind, self._paint_text)
         draw(painter, QRectF(option.rect), cell, text_color, index.column() == 0)
         painter.restore()
 
     def _paint_text(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, _first: bool) -> None:
-        color = text_color if cell.role or cell.stale else role_color("text_secondary")
+        color = text_color if cell.color_role or cell.stale else role_color("text_secondary")
         space = rect.adjusted(10, 0, -10, 0)
         used = _draw_line(
             painter, rect=space, text=cell.text, style="body", color=color, elide_middle=cell.kind == CellKind.ELIDED
@@ -95,7 +97,7 @@ class CellDelegate(QStyledItemDelegate):
             x += icon_size + 8
         space = QRectF(x, rect.y(), rect.right() - x - 8, rect.height())
         used = _draw_line(
-            painter, rect=space, text=cell.text, style="strong" if cell.strong else "body", color=text_color
+            painter, rect=space, text=cell.text, style="strong" if cell.bold else "body", color=text_color
         )
         if cell.secondary_text:
             _draw_line(
@@ -116,7 +118,7 @@ class CellDelegate(QStyledItemDelegate):
             center_y=rect.center().y(),
             state=DisplayState.STALE if cell.stale and cell.state == DisplayState.OK else cell.state,
             label=cell.text,
-            tint=cell.state not in _UNTINTED_STATES,
+            tinted_background=cell.state not in _UNTINTED_STATES,
         )
         if cell.secondary_text:
             _draw_line(
@@ -128,7 +130,7 @@ class CellDelegate(QStyledItemDelegate):
             )
 
     def _paint_number(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, _first: bool) -> None:
-        painter.setFont(font("body", tabular=True))
+        painter.setFont(font("body", tabular_digits=True))
         painter.setPen(text_color)
         painter.drawText(rect.adjusted(10, 0, -10, 0), _ALIGN_RIGHT, cell.text)
 
@@ -151,8 +153,8 @@ class CellDelegate(QStyledItemDelegate):
         x = rect.x() + 10
         width = rect.width() - 20
         center_y = rect.center().y()
-        number = font_metrics("body", tabular=True).horizontalAdvance("100" + NBSP + "%")
-        painter.setFont(font("body", tabular=True))
+        number = font_metrics("body", tabular_digits=True).horizontalAdvance("100" + NBSP + "%")
+        painter.setFont(font("body", tabular_digits=True))
         painter.setPen(text_color)
         painter.drawText(QRectF(x, rect.y(), number, rect.height()), _ALIGN_RIGHT, cell.text)
         bar = min(float(px(_METER_WIDTH)), width - number - 8)
@@ -160,7 +162,7 @@ class CellDelegate(QStyledItemDelegate):
         if cell.state in _WARNING_STATES and not cell.stale:  # Never rely on colour alone
             icon_size = px(14)
             bar -= icon_size + 6
-            name, sign = theme.STATES[cell.state]
+            name, sign = theme.STATE_ICON_AND_COLOR[cell.state]
             draw_icon(painter, name, color=role_color(sign), x=x + bar + 6, y=center_y - icon_size / 2, size=icon_size)
         if bar > 18:
             role = "unknown" if cell.stale else cell.state or "accent"
@@ -168,8 +170,8 @@ class CellDelegate(QStyledItemDelegate):
             draw_meter(
                 painter,
                 rect=QRectF(x, center_y - thickness / 2 + 0.5, bar, thickness),
-                value=cell.value,
-                role=role,
+                value=cell.bar_fraction,
+                color_role=role,
                 stale=cell.stale,
             )
 
@@ -181,8 +183,8 @@ class CellDelegate(QStyledItemDelegate):
         draw_meter(
             painter,
             rect=QRectF(rect.x() + 10, y, bar, thickness),
-            value=cell.value,
-            role=cell.state or "busy",
+            value=cell.bar_fraction,
+            color_role=cell.state or "busy",
             stale=cell.stale,
         )
         _draw_line(
@@ -262,16 +264,16 @@ def _measure(cell: Cell, _scale: float) -> float:
     if cell.kind == CellKind.STATE:
         return badge_width(cell.text) + secondary_width + 18
     if cell.kind == CellKind.NAME:
-        style = "strong" if cell.strong else "body"
+        style = "strong" if cell.bold else "body"
         return (
             font_metrics(style).horizontalAdvance(cell.text) + secondary_width + (px(16) + 8 if cell.icon else 0) + 18
         )
     if cell.kind == CellKind.PROGRESS:
-        return font_metrics("body", tabular=True).horizontalAdvance(cell.text) + px(_PROGRESS_WIDTH) + 30
+        return font_metrics("body", tabular_digits=True).horizontalAdvance(cell.text) + px(_PROGRESS_WIDTH) + 30
     if cell.kind == CellKind.METER:
         return 0.0
     if cell.kind == CellKind.NUMBER:
-        return font_metrics("body", tabular=True).horizontalAdvance(cell.text) + 21
+        return font_metrics("body", tabular_digits=True).horizontalAdvance(cell.text) + 21
     if cell.kind == CellKind.MONO:
         return font_metrics("mono").horizontalAdvance(cell.text) + 20
     return font_metrics("body").horizontalAdvance(cell.text) + secondary_width + 20

@@ -29,8 +29,8 @@ class DropTree(Tree):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._mime_type = ""
-        self._check: DropCheck = lambda _row, _item: ("", "")
-        self._hovered: tuple[str, str] = ("", "")  # Keys of the row and the dragged item
+        self._drop_check_callback: DropCheck = lambda _row, _item: ("", "")
+        self._hovered_keys: tuple[str, str] = ("", "")  # Keys of the row and the dragged item
         self.feedback = ("", "")
 
     def accept_drops_of(self, mime_type: str, check: DropCheck) -> None:
@@ -40,19 +40,19 @@ class DropTree(Tree):
         the row. Only the states "info" and "warn" allow the drop.
         """
         self._mime_type = mime_type
-        self._check = check
+        self._drop_check_callback = check
         self.setAcceptDrops(True)
         self.setDropIndicatorShown(False)
 
     def _update_feedback(self, event: QDropEvent) -> bool:
         """Update the feedback for the pointer position, and return whether a drop is allowed there."""
         hovered = (
-            self.rows.key(self.indexAt(event.position().toPoint())),
+            self.tree_model.key(self.indexAt(event.position().toPoint())),
             dragged_key(self._mime_type, event.mimeData()),
         )
-        if hovered != self._hovered:
-            self.feedback = self._check(*hovered) if all(hovered) else ("", "")
-            self._hovered = hovered
+        if hovered != self._hovered_keys:
+            self.feedback = self._drop_check_callback(*hovered) if all(hovered) else ("", "")
+            self._hovered_keys = hovered
             self.viewport().update()
         return self.feedback[0] in ("info", "warn")
 
@@ -69,7 +69,7 @@ class DropTree(Tree):
 
     def dropEvent(self, event: QDropEvent) -> None:
         accepted = self._update_feedback(event)
-        hovered = self._hovered
+        hovered = self._hovered_keys
         self._clear_feedback()
         event.setAccepted(accepted)
         if accepted:
@@ -77,7 +77,7 @@ class DropTree(Tree):
             QTimer.singleShot(0, self, lambda: self.dropped.emit(*hovered))
 
     def _clear_feedback(self) -> None:
-        self._hovered = ("", "")
+        self._hovered_keys = ("", "")
         self.feedback = ("", "")
         self.viewport().update()
 
@@ -85,6 +85,6 @@ class DropTree(Tree):
         super().paintEvent(event)
         if self.feedback[0]:
             painter = QPainter(self.viewport())
-            rect = self.visualRect(self.rows.find(self._hovered[0]))
+            rect = self.visualRect(self.tree_model.find(self._hovered_keys[0]))
             painter.setRenderHint(QPainter.RenderHint.Antialiasing)
             draw_drop_target(painter, QRectF(2, rect.y(), self.viewport().width() - 4, rect.height()), *self.feedback)

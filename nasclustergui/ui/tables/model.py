@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import count, islice
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QAbstractItemModel, QModelIndex, QObject, QPersistentModelIndex, Qt, Signal
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.tables.cell import (
     EMPTY_CELL,
     Cell,
@@ -32,7 +34,7 @@ _ALIGN_RIGHT = Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter
 _ALIGN_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignVCenter
 _ROOT_INDEX = QModelIndex()
 _MAX_SIGNALLED_ROWS = 8  # Above this many changed rows, finding the visible ones is cheaper than signalling all
-_MAX_NEW_ROWS_WHILE_HELD = 50  # More new rows than this are sorted even while the pointer is over the table
+_MAX_UNSORTED_NEW_ROWS = 50  # More new rows than this are sorted even while the pointer is over the table
 BY_SEVERITY = -1
 UNSORTED = -2
 
@@ -82,22 +84,23 @@ class TreeModel(QAbstractItemModel):
         self,
         titles: Sequence[str],
         right_aligned: Iterable[int] = (),
-        severity_first: bool = True,
+        sort_by_severity: bool = True,
         parent: QObject | None = None,
     ) -> None:
         super().__init__(parent)
         self._titles = tuple(titles)
         self._right_aligned = frozenset(right_aligned)
-        self._numbers = count(1)
+        self._id_counter = count(1)
         self._root = TreeItem(0, Row("", ()), parent=None)
         self._items: dict[int, TreeItem] = {0: self._root}
         self._items_by_key: dict[str, TreeItem] = {}
-        self._default_sort = BY_SEVERITY if severity_first else UNSORTED
+        self._default_sort = BY_SEVERITY if sort_by_severity else UNSORTED
         self._sort_column = self._default_sort
         self._descending = False
         self._filter_text = ""
-        self._order_held = self._sort_pending = False
-        self._newly_open: list[str] = []
+        self._is_sorting_suspended = False
+        self._sort_pending = False
+        self._keys_to_expand: list[str] = []
         self._visible_ids: Callable[[], Container[int]] | None = None
 
     # ---- Called by pages
@@ -122,13 +125,13 @@ class TreeModel(QAbstractItemModel):
             self._arrange_all(self._root)
 
     def sort_by(self, column: int, descending: bool = False) -> None:
-        """Sort every level by a column immediately, even while the order is held."""
+        """Sort every level by a column immediately, even while sorting is suspended."""
         self._sort_column = column
         self._descending = descending
-        hold = self._order_held
-        self._order_held = False
+        hold = self._is_sorting_suspended
+        self._is_sorting_suspended = False
         self._arrange_all(self._root)
-        self._order_held = hold
+        self._is_sorting_suspended = hold
 
     def restore_default_order(self) -> None:
         """Restore the default order: by severity on the top level, and the page's order below it."""
@@ -138,9 +141,9 @@ class TreeModel(QAbstractItemModel):
         """Return (column, descending). A negative column means the default order."""
         return self._sort_column, self._descending
 
-    def hold_order(self, hold: bool) -> None:
-        """Suspend sorting while the pointer is over the rows. Releasing applies any pending changes."""
-        self._order_held = hold
+    def set_sorting_suspended(self, hold: bool) -> None:
+        """Suspend sorting while the pointer is over the rows. Resuming applies any pending changes."""
+        self._is_sorting_suspended = hold
         if not hold and self._sort_pending:
             self._sort_pending = False
             self._arrange_all(self._root)
@@ -166,7 +169,7 @@ class TreeModel(QAbstractItemModel):
     def titles(self) -> tuple[str, ...]:
         return self._titles
 
-    def shown_count(self) -> int:
+    def visible_row_count(self) -> int:
         """Return the number of top-level rows that pass the filter."""
         return len(self._root.shown)
 
@@ -179,14 +182,14 @@ class TreeModel(QAbstractItemModel):
         yield from islice(self._items_by_key.values(), limit)
         yield from filter(None, map(self._items.get, item_ids))
 
-    def shown_rows(self) -> list[Row]:
+    def visible_rows(self) -> list[Row]:
         """Return the rows and their children as they are filtered and sorted."""
         return [_as_shown(item) for item in self._root.shown]
 
-    def take_newly_open(self) -> list[str]:
-        """Return the keys of the rows with `open` that were added since the last call."""
-        result = self._newly_open
-        self._newly_open = []
+    def take_keys_to_expand(self) -> list[str]:
+        """Return the keys of the `initially_expanded` rows that were added since the last call."""
+        result = self._keys_to_expand
+        self._keys_to_expand = []
         return result
 
     # ---- Called by views
@@ -305,11 +308,11 @@ class TreeModel(QAbstractItemModel):
         return moved
 
     def _new_item(self, row: Row, parent: TreeItem) -> TreeItem:
-        item = TreeItem(next(self._numbers), row, parent)
+        item = TreeItem(next(self._id_counter), row, parent)
         self._items[item.id] = item
         self._items_by_key[row.key] = item
-        if row.open:
-            self._newly_open.append(row.key)
+        if row.initially_expanded:
+            self._keys_to_expand.append(row.key)
         if row.children:
             item.children = [self._new_item(child, item) for child in row.children]
             item.shown = self._filtered_and_sorted(item)
@@ -392,7 +395,7 @@ class TreeModel(QAbstractItemModel):
             _renumber(target)
             return
         self._remove(parent, {item.id for item in target})
-        if self._order_held:
+        if self._is_sorting_suspended:
             target = self._keep_order(parent.shown, target)
         shown_ids = {item.id for item in parent.shown}
         kept = [item for item in target if item.id in shown_ids]
@@ -428,7 +431,7 @@ class TreeModel(QAbstractItemModel):
     def _keep_order(self, shown: list[TreeItem], target: list[TreeItem]) -> list[TreeItem]:
         """Keep existing rows in place under the pointer, and insert each new row after the one it would follow."""
         shown_ids = {item.id for item in shown}
-        if len(target) - len(shown) > _MAX_NEW_ROWS_WHILE_HELD:
+        if len(target) - len(shown) > _MAX_UNSORTED_NEW_ROWS:
             return target
         result = list(shown)
         for position, item in enumerate(target):
@@ -496,3 +499,7 @@ def _changed_columns(before: tuple[Cell, ...], after: tuple[Cell, ...]) -> tuple
         return 0, max(len(before), len(after), 1) - 1
     columns = [n for n, (a, b) in enumerate(zip(before, after, strict=True)) if a != b]
     return columns[0], columns[-1]
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

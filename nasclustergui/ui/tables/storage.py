@@ -14,10 +14,10 @@ from nasclustergui.core.column_choices import ColumnChoices
 class TableStorage(QObject):
     """Remembers the columns of tables and writes their exports. It serves the window that is its parent."""
 
-    def choices(self, table_id: str) -> ColumnChoices:
+    def column_choices(self, table_id: str) -> ColumnChoices:
         raise NotImplementedError
 
-    def remember(self, table_id: str, choices: ColumnChoices) -> None:
+    def save_column_choices(self, table_id: str, choices: ColumnChoices) -> None:
         raise NotImplementedError
 
     def export(self, path: Path, build_text: Callable[[], str]) -> None:

@@ -76,7 +76,7 @@ class TableMenu(QObject):
         if self._header.sectionsClickable():
             _add_column_menu(menu, _("Sort by"), shown, self._header.sectionClicked.emit)
         _add_column_menu(menu, _("Fit to content"), shown, columns.fit_to_content)
-        is_customized = bool(columns.choices)
+        is_customized = bool(columns.user_choices)
         menu.addAction(theme.icon("rotate-ccw"), _("Reset columns"), columns.reset).setEnabled(is_customized)
         if storage_for(self._view) is not None:
             menu.addSeparator()
@@ -91,7 +91,7 @@ class TableMenu(QObject):
 
     def export_to(self, path: Path) -> None:
         """Export the rows as they are filtered and sorted, also with the columns that there is no room for."""
-        titles = {column: self._columns.titles[column] for column in self._columns.wanted_columns()}
+        titles = {column: self._columns.titles[column] for column in self._columns.enabled_columns()}
         if (storage := storage_for(self._view)) is not None:
             storage.export(path, partial(format_csv, titles, self.export_rows()))
 

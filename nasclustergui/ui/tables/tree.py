@@ -46,13 +46,13 @@ class Tree(QTreeView):
         table_menu: The menu for columns, sorting and export.
 
     Signals:
-        row_changed: Another row became current.
+        current_row_changed: Another row became current.
         row_activated: Enter or a double click.
         delete_requested: The Del key.
         properties_requested: Alt+Enter.
     """
 
-    row_changed = Signal(str)
+    current_row_changed = Signal(str)
     row_activated = Signal(str)
     delete_requested = Signal(str)
     properties_requested = Signal(str)
@@ -63,8 +63,8 @@ class Tree(QTreeView):
         right_aligned: Iterable[int] = (),
         flat: bool = False,
         hide_below_width: Mapping[int, int] | None = None,
-        name: str = "",
-        severity_first: bool = True,
+        accessible_name: str = "",
+        sort_by_severity: bool = True,
         multi_select: bool = False,
         parent: QWidget | None = None,
     ) -> None:
@@ -78,8 +78,8 @@ class Tree(QTreeView):
             right_aligned: The right-aligned columns.
             flat: Whether the rows have no children.
             hide_below_width: Maps each optional column to the view width that it needs; the highest is hidden first.
-            name: The accessible name. The user's choice of columns is remembered under it.
-            severity_first: Whether the rows are sorted by severity by default.
+            accessible_name: The accessible name. The user's choice of columns is remembered under it.
+            sort_by_severity: Whether the rows are sorted by severity by default.
             multi_select: Whether several rows can be selected.
             parent: The parent widget.
         """
@@ -94,24 +94,24 @@ class Tree(QTreeView):
         self._no_match_text = ""
         self._hovered_id = 0
         self._build_menu: Callable[[Row], QMenu | None] | None = None
-        self._open_before_filter: set[str] | None = None
-        self._model = TreeModel([title for title, _width in headers], self._right_aligned, severity_first, self)
+        self._expanded_before_filter: set[str] | None = None
+        self._model = TreeModel([title for title, _width in headers], self._right_aligned, sort_by_severity, self)
         self._model.set_visible_ids_source(self._visible_rows)
         self._rects_before_reorder: dict[int, QRect] = {}  # The visible rows before a reordering
         self._model.reordering.connect(self._on_reordering)
         self.setModel(self._model)
         self.setItemDelegate(CellDelegate(self._model, flat=flat, parent=self))
-        self.setAccessibleName(name)
+        self.setAccessibleName(accessible_name)
         self._configure_header()
         self.columns = ColumnManager(
             view=self,
             header=self.header(),
             headers=headers,
-            sample=self._sample_rows,
+            sample_rows=self._sample_rows,
             right_aligned=self._right_aligned,
             hide_below_width=hide_below_width,
         )
-        self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.shown_rows)
+        self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.visible_rows)
         self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self.columns.measure)
         self.expanded.connect(lambda _index: self._measure_timer.start(0))
         self.verticalScrollBar().valueChanged.connect(self._schedule_measuring)
@@ -151,7 +151,7 @@ class Tree(QTreeView):
         """Show these rows, updating only what changed."""
         was_empty = not self._model.item_count()
         self._model.update(rows)
-        for key in self._model.take_newly_open():
+        for key in self._model.take_keys_to_expand():
             index = self._model.find(key)
             if index.isValid():
                 self.setExpanded(index, True)
@@ -161,7 +161,7 @@ class Tree(QTreeView):
             self._schedule_measuring()
 
     @property
-    def rows(self) -> TreeModel:
+    def tree_model(self) -> TreeModel:
         return self._model
 
     def current_row(self) -> Row | None:
@@ -205,19 +205,21 @@ class Tree(QTreeView):
 
     def set_filter(self, text: str) -> None:
         """Show only matching rows, expanded. Clearing the filter restores the previous expansion."""
-        if text.strip() and self._open_before_filter is None:
-            self._open_before_filter = self._open_keys()
+        if not text.strip() and self._expanded_before_filter is None:
+            return
+        if text.strip() and self._expanded_before_filter is None:
+            self._expanded_before_filter = self._expanded_keys()
         self._model.set_filter(text)
         self._no_match_text = no_match_text(text)
         self.viewport().update()
         self._schedule_measuring()
         if text.strip():
             self.expandAll()
-        elif self._open_before_filter is not None:
+        elif self._expanded_before_filter is not None:
             self.collapseAll()
-            for key in self._open_before_filter:
+            for key in self._expanded_before_filter:
                 self.expand_key(key)
-            self._open_before_filter = None
+            self._expanded_before_filter = None
             self.scrollTo(self.currentIndex())
 
     def set_placeholder(self, text: str) -> None:
@@ -228,9 +230,9 @@ class Tree(QTreeView):
 
     def placeholder(self) -> str:
         """Return the text that is shown in place of rows, or "" if there are rows."""
-        return "" if self._model.shown_count() else self._no_match_text or self._placeholder
+        return "" if self._model.visible_row_count() else self._no_match_text or self._placeholder
 
-    def _open_keys(self) -> set[str]:
+    def _expanded_keys(self) -> set[str]:
         result = set()
         pending = [QModelIndex()]
         while pending:
@@ -242,7 +244,7 @@ class Tree(QTreeView):
                     pending.append(index)
         return result
 
-    def set_menu(self, build: Callable[[Row], QMenu | None]) -> None:
+    def set_context_menu_factory(self, build: Callable[[Row], QMenu | None]) -> None:
         """Set the function that builds a row's context menu each time it is opened."""
         self._build_menu = build
 
@@ -250,7 +252,7 @@ class Tree(QTreeView):
         """Change a column's suggested width, in pixels before text scaling; see `state_column_width`."""
         self.columns.suggest_width(column, width)
 
-    def copy_text(self) -> str:
+    def selection_as_text(self) -> str:
         """Return the visible columns of the selected rows as tab-separated text."""
         columns = list(filter(self.columns.is_shown, range(self._model.columnCount())))
         lines = (
@@ -312,7 +314,7 @@ class Tree(QTreeView):
         """Handle Ctrl+C (copy), Enter (open), Alt+Enter (properties) and Del (delete)."""
         key = self.current_key()
         if event.matches(QKeySequence.StandardKey.Copy):
-            QGuiApplication.clipboard().setText(self.copy_text())
+            QGuiApplication.clipboard().setText(self.selection_as_text())
         elif event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter) and key:
             alt = event.modifiers() & Qt.KeyboardModifier.AltModifier
             (self.properties_requested if alt else self.row_activated).emit(key)
@@ -349,14 +351,14 @@ class Tree(QTreeView):
         super().currentChanged(current, previous)
         key = self._model.key(current)
         if key != self._model.key(previous):
-            self.row_changed.emit(key)
+            self.current_row_changed.emit(key)
 
     def enterEvent(self, event: QEnterEvent) -> None:
-        self._model.hold_order(True)
+        self._model.set_sorting_suspended(True)
         super().enterEvent(event)
 
     def leaveEvent(self, event: QEvent) -> None:
-        self._model.hold_order(False)
+        self._model.set_sorting_suspended(False)
         self._set_hover(0)
         super().leaveEvent(event)
 
@@ -438,7 +440,7 @@ def draw_placeholder(viewport: QWidget, text: str) -> None:
     """Draw a line of text at the top of a table without rows."""
     rect = QRect(12, 0, viewport.width() - 24, min(viewport.height(), 3 * theme.size("row")))
     elided = theme.font_metrics("body").elidedText(text, Qt.TextElideMode.ElideMiddle, rect.width())
-    theme.draw_text(QPainter(viewport), rect, elided, role="text_secondary", align=Qt.AlignmentFlag.AlignCenter)
+    theme.draw_text(QPainter(viewport), rect, elided, color_role="text_secondary", align=Qt.AlignmentFlag.AlignCenter)
 
 
 def state_column_width(texts: Iterable[str], secondary_text: str = "") -> int:

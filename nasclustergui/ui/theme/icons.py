@@ -9,9 +9,9 @@ from PySide6.QtCore import QByteArray, QRect, QRectF, QSize, Qt
 from PySide6.QtGui import QColor, QIcon, QIconEngine, QPainter, QPixmap
 from PySide6.QtSvg import QSvgRenderer
 
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 
-ICON_DIR = resource("icons")
+ICON_DIR = bundled_path("icons")
 
 
 @lru_cache(maxsize=256)

@@ -16,12 +16,12 @@ from PySide6.QtGui import QColor, QFont, QFontDatabase, QFontMetricsF, QIcon, QP
 from PySide6.QtWidgets import QApplication, QToolTip, QWidget
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.ui.theme import tokens
 from nasclustergui.ui.theme.icons import draw_icon as draw_icon
 from nasclustergui.ui.theme.icons import themed_icon
-from nasclustergui.ui.theme.states import SEVERITY as SEVERITY
-from nasclustergui.ui.theme.states import STATES as STATES
+from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR as STATE_ICON_AND_COLOR
+from nasclustergui.ui.theme.states import STATE_SORT_RANK as STATE_SORT_RANK
 from nasclustergui.ui.theme.tokens import RADIUS as RADIUS
 
 SYSTEM = "system"
@@ -71,7 +71,7 @@ def is_dark() -> bool:
     return _active.name.endswith("dark")
 
 
-def is_contrast() -> bool:
+def is_high_contrast() -> bool:
     """Return whether a high-contrast theme is active, which uses outlines instead of tints."""
     return _active.name.startswith("contrast")
 
@@ -91,7 +91,7 @@ def role_color(role: str) -> QColor:
 
 def state_color(state: str) -> QColor:
     """Return the colour of a state's icon and text."""
-    return role_color(STATES[state][1])
+    return role_color(STATE_ICON_AND_COLOR[state][1])
 
 
 def state_tint(state: str) -> QColor:
@@ -101,7 +101,7 @@ def state_tint(state: str) -> QColor:
 
 def tint_role(state: str) -> str:
     """Return the colour role of a state's background tint."""
-    role = STATES[state][1]
+    role = STATE_ICON_AND_COLOR[state][1]
     return "selected" if role == "accent_text" else role + "_bg"
 
 
@@ -114,16 +114,16 @@ def series_color(index: int) -> QColor:
 @lru_cache(maxsize=2)
 def load_font(family: str) -> None:
     """Register a bundled font with Qt. Requires a QApplication."""
-    for path in sorted(resource("fonts").glob(f"{family}_*.ttf")):
+    for path in sorted(bundled_path("fonts").glob(f"{family}_*.ttf")):
         if QFontDatabase.addApplicationFont(str(path)) < 0:
             raise FileNotFoundError(path)
 
 
 @lru_cache(maxsize=64)
-def font(style: str = "body", tabular: bool = False) -> QFont:
+def font(style: str = "body", tabular_digits: bool = False) -> QFont:
     """Return a font from `tokens.FONT_STYLES` in the user's text size. It is shared, so copy it before changing it.
 
-    Use `tabular` figures only for numbers in columns, because they also widen hyphens.
+    Use `tabular_digits` only for numbers in columns, because they also widen hyphens.
     """
     pixels, weight = tokens.FONT_STYLES[style]
     mono = style == "mono"
@@ -134,22 +134,26 @@ def font(style: str = "body", tabular: bool = False) -> QFont:
     result.setWeight(QFont.Weight(weight))
     if mono:
         result.setFeature(_LIGATURES, 0)  # Show commands exactly as they are typed
-    elif tabular:
+    elif tabular_digits:
         result.setFeature(_TABULAR, 1)
     result.setHintingPreference(QFont.HintingPreference.PreferNoHinting)
     return result
 
 
 @lru_cache(maxsize=64)
-def font_metrics(style: str = "body", tabular: bool = False) -> QFontMetricsF:
+def font_metrics(style: str = "body", tabular_digits: bool = False) -> QFontMetricsF:
     """Return the font metrics of a style, in logical pixels."""
-    return QFontMetricsF(font(style, tabular))
+    return QFontMetricsF(font(style, tabular_digits))
 
 
 @lru_cache(maxsize=4096)
-def text_width(text: str, style: str = "body", tabular: bool = False) -> int:
+def text_width(text: str, style: str = "body", tabular_digits: bool = False) -> int:
     """Return the width of one line of text, rounded up."""
-    return int(font_metrics(style, tabular).horizontalAdvance(text)) + 1
+    return int(font_metrics(style, tabular_digits).horizontalAdvance(text)) + 1
+
+
+# Collected here because `deprecated_names` may replace these functions with wrappers that have no `cache_clear`.
+_FONT_CACHES = (font, font_metrics, text_width)
 
 
 def px(value: float) -> int:
@@ -169,16 +173,21 @@ _NO_PEN = Qt.PenStyle.NoPen
 
 
 def draw_round_rect(
-    painter: QPainter, rect: QRectF, radius: float, fill: QColor | None, line: QColor | None = None, width: float = 1.0
+    painter: QPainter,
+    rect: QRectF,
+    radius: float,
+    fill: QColor | None,
+    border: QColor | None = None,
+    border_width: float = 1.0,
 ) -> None:
     """Draw a rounded rectangle. The outline lies inside `rect`, so that 1 px lines stay crisp."""
     painter.setRenderHint(_ANTIALIASING)
     painter.setBrush(fill if fill is not None else _NO_BRUSH)
-    if line is None:
+    if border is None:
         painter.setPen(_NO_PEN)
     else:
-        painter.setPen(QPen(line, width))
-        rect = rect.adjusted(width / 2, width / 2, -width / 2, -width / 2)
+        painter.setPen(QPen(border, border_width))
+        rect = rect.adjusted(border_width / 2, border_width / 2, -border_width / 2, -border_width / 2)
     painter.drawRoundedRect(rect, radius, radius)
 
 
@@ -202,13 +211,13 @@ def draw_text(
     rect: QRectF | QRect,
     text: str,
     style: str = "body",
-    role: str = "text",
+    color_role: str = "text",
     align: int = Qt.AlignmentFlag.AlignVCenter,
     elide: bool = False,
 ) -> None:
     """Draw text in a font style and colour role. With `elide`, it is shortened with "…" to fit on one line."""
     painter.setFont(font(style))
-    painter.setPen(role_color(role))
+    painter.setPen(role_color(color_role))
     if elide:
         text = painter.fontMetrics().elidedText(text, Qt.TextElideMode.ElideRight, int(rect.width()))
     painter.drawText(QRectF(rect), align, text)
@@ -235,9 +244,8 @@ def apply_theme(theme: str, text_scale: float = 1.0, reduce_motion: bool = False
     _active.scale = min(max(text_scale, TEXT_SCALES[0]), TEXT_SCALES[-1])
     _active.reduce_motion = reduce_motion
     _colors.clear()
-    font.cache_clear()
-    font_metrics.cache_clear()
-    text_width.cache_clear()
+    for cached_function in _FONT_CACHES:
+        cached_function.cache_clear()
     app = QApplication.instance()
     if isinstance(app, QApplication):
         app.setPalette(_palette())

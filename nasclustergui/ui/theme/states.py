@@ -25,7 +25,7 @@ class DisplayState(StrEnum):
 
 
 # State → (Lucide icon, colour role)
-STATES: dict[str, tuple[str, str]] = {
+STATE_ICON_AND_COLOR: dict[str, tuple[str, str]] = {
     DisplayState.OK: ("circle-check", "ok"),
     DisplayState.WARNING: ("triangle-alert", "warn"),
     DisplayState.WAITING: ("hourglass", "warn"),
@@ -39,7 +39,7 @@ STATES: dict[str, tuple[str, str]] = {
     DisplayState.INFO: ("info", "accent_text"),
 }
 # State → rank for sorting. A lower rank is more urgent.
-SEVERITY: dict[str, int] = {
+STATE_SORT_RANK: dict[str, int] = {
     DisplayState.CRITICAL: 0,
     DisplayState.WARNING: 1,
     DisplayState.WAITING: 2,

@@ -29,7 +29,7 @@ def draw_push_button(option: QStyleOptionButton, painter: QPainter, widget: QWid
     """Draw the fill and outline for the kind and state, then icon, text and arrow as one centred group."""
     kind = str((widget.property("kind") if widget is not None else None) or "normal")
     fill, line, text = _colors(kind, option.state)
-    draw_round_rect(painter, rect=QRectF(option.rect), radius=RADIUS["control"], fill=fill, line=line)
+    draw_round_rect(painter, rect=QRectF(option.rect), radius=RADIUS["control"], fill=fill, border=line)
     _draw_content(option, painter, widget, text)
 
 
@@ -41,7 +41,7 @@ def _colors(kind: str, state: QStyle.StateFlag) -> tuple[QColor | None, QColor |
         line = role_color("accent")
         text = role_color("accent_text")
     if not state & _State.State_Enabled:
-        outlined = role_color("disabled") if theme.is_contrast() else None
+        outlined = role_color("disabled") if theme.is_high_contrast() else None
         return (role_color("unknown_bg") if fill is not None else None), outlined, role_color("disabled")
     if state & _State.State_Sunken:
         fill = fill.darker(112) if fill is not None else role_color("selected")
@@ -95,5 +95,10 @@ def draw_tool_button_panel(option: QStyleOption, painter: QPainter, widget: QWid
 def draw_focus_frame(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
     """Draw the 2 px focus ring, 1 px away from the control."""
     draw_round_rect(
-        painter, rect=QRectF(option.rect), radius=RADIUS["control"] + 3, fill=None, line=role_color("accent"), width=2.0
+        painter,
+        rect=QRectF(option.rect),
+        radius=RADIUS["control"] + 3,
+        fill=None,
+        border=role_color("accent"),
+        border_width=2.0,
     )

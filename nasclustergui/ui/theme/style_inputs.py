@@ -53,8 +53,8 @@ def draw_field(option: QStyleOption, painter: QPainter, widget: QWidget | None) 
         rect=QRectF(option.rect),
         radius=RADIUS["control"],
         fill=role_color(fill),
-        line=role_color(line),
-        width=2.0 if focus or is_invalid else 1.0,
+        border=role_color(line),
+        border_width=2.0 if focus or is_invalid else 1.0,
     )
 
 
@@ -139,13 +139,13 @@ def _draw_indicator(option: QStyleOption, painter: QPainter, radius: float) -> Q
     filled = bool(option.state & (_State.State_On | _State.State_NoChange))
     radius = min(radius, side / 2)
     if not option.state & _State.State_Enabled:
-        draw_round_rect(painter, rect, radius, fill=role_color("unknown_bg"), line=role_color("line"))
+        draw_round_rect(painter, rect, radius, fill=role_color("unknown_bg"), border=role_color("line"))
     elif filled:
         draw_round_rect(painter, rect, radius, role_color("accent_fill"))
     else:
         is_hovered = bool(option.state & _State.State_MouseOver)
         draw_round_rect(
-            painter, rect, radius, fill=role_color("hover" if is_hovered else "surface"), line=role_color("control")
+            painter, rect, radius, fill=role_color("hover" if is_hovered else "surface"), border=role_color("control")
         )
     return rect
 

@@ -48,14 +48,14 @@ def draw_menu_item(option: QStyleOptionMenuItem, painter: QPainter, widget: QWid
         option, painter, QRect(rect.x(), rect.center().y() - icon_size // 2 + 1, icon_size, icon_size), role
     )
     text, _tab, shortcut = option.text.partition("\t")
-    theme.draw_text(painter, rect.adjusted(icon_size + 8, 0, 0, 0), text, role=role, align=_MNEMONIC)
+    theme.draw_text(painter, rect.adjusted(icon_size + 8, 0, 0, 0), text, color_role=role, align=_MNEMONIC)
     if shortcut:
         theme.draw_text(
             painter,
             rect,
             text=shortcut,
             style="caption",
-            role="text_muted" if enabled else "disabled",
+            color_role="text_muted" if enabled else "disabled",
             align=_ALIGN_RIGHT,
         )
     if option.menuItemType == QStyleOptionMenuItem.MenuItemType.SubMenu:
@@ -93,7 +93,7 @@ def _is_danger(option: QStyleOptionMenuItem, widget: QWidget | None) -> bool:
 def _draw_separator(option: QStyleOptionMenuItem, painter: QPainter) -> None:
     if option.text:
         theme.draw_text(
-            painter, rect=option.rect.adjusted(10, 4, -10, 0), text=option.text, style="label", role="text_muted"
+            painter, rect=option.rect.adjusted(10, 4, -10, 0), text=option.text, style="label", color_role="text_muted"
         )
         return
     painter.fillRect(
@@ -106,7 +106,9 @@ def draw_menu_bar_item(option: QStyleOptionMenuItem, painter: QPainter, widget: 
     if option.state & _State.State_Selected:
         draw_round_rect(painter, QRectF(option.rect).adjusted(1, 2, -1, -2), RADIUS["badge"], role_color("selected"))
     role = "text" if option.state & _State.State_Enabled else "disabled"
-    theme.draw_text(painter, option.rect, option.text, role=role, align=_MNEMONIC | Qt.AlignmentFlag.AlignHCenter.value)
+    theme.draw_text(
+        painter, option.rect, option.text, color_role=role, align=_MNEMONIC | Qt.AlignmentFlag.AlignHCenter.value
+    )
 
 
 def draw_menu_bar_background(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:

@@ -89,8 +89,8 @@ def draw_tab_shape(option: QStyleOption, painter: QPainter, widget: QWidget | No
             rect=QRectF(option.rect).adjusted(2, 2, -2, -4),
             radius=RADIUS["control"],
             fill=None,
-            line=role_color("accent"),
-            width=2.0,
+            border=role_color("accent"),
+            border_width=2.0,
         )
 
 
@@ -103,7 +103,7 @@ def draw_tab_label(option: QStyleOptionTab, painter: QPainter, widget: QWidget |
         rect=option.rect,
         text=option.text,
         style=style,
-        role=role if option.state & _State.State_Enabled else "disabled",
+        color_role=role if option.state & _State.State_Enabled else "disabled",
         align=align,
     )
 
@@ -115,7 +115,7 @@ def draw_scroll_bar(option: QStyleOptionSlider, painter: QPainter, widget: QWidg
     if handle is None:
         return
     color = QColor(role_color("control"))
-    if not option.state & (_State.State_MouseOver | _State.State_Sunken) and not theme.is_contrast():
+    if not option.state & (_State.State_MouseOver | _State.State_Sunken) and not theme.is_high_contrast():
         color.setAlpha(150)
     draw_round_rect(painter, QRectF(handle).adjusted(2, 2, -2, -2), 3, color)
 
@@ -129,7 +129,7 @@ def draw_slider(option: QStyleOptionSlider, painter: QPainter, widget: QWidget |
     )
     enabled = bool(option.state & _State.State_Enabled)
     groove = QRectF(rect.x(), rect.center().y() - 2, rect.width(), 4)
-    draw_round_rect(painter, groove, 2, role_color("control") if theme.is_contrast() else role_color("line"))
+    draw_round_rect(painter, groove, 2, role_color("control") if theme.is_high_contrast() else role_color("line"))
     groove.setWidth(position + side / 2)
     draw_round_rect(painter, groove, 2, role_color("accent" if enabled else "disabled"))
     knob = QRectF(rect.x() + position, rect.center().y() - side / 2, side, side)
@@ -138,8 +138,8 @@ def draw_slider(option: QStyleOptionSlider, painter: QPainter, widget: QWidget |
         rect=knob,
         radius=side / 2,
         fill=role_color("surface"),
-        line=role_color("accent" if enabled else "disabled"),
-        width=2.0,
+        border=role_color("accent" if enabled else "disabled"),
+        border_width=2.0,
     )
 
 
@@ -188,4 +188,4 @@ def draw_item_background(option: QStyleOption, painter: QPainter, widget: QWidge
 
 
 def draw_group_frame(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
-    draw_round_rect(painter, rect=QRectF(option.rect), radius=8, fill=None, line=role_color("line"))
+    draw_round_rect(painter, rect=QRectF(option.rect), radius=8, fill=None, border=role_color("line"))

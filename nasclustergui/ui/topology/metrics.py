@@ -64,7 +64,7 @@ def max_rows(height: int) -> int:
     return (height - theme.px(_RACK_HEIGHT + _CARD_HEIGHT)) // theme.px(_AVERAGE_ROW_HEIGHT)
 
 
-def measure(grid: TopologyGrid, width: int, height: int) -> GridMetrics:
+def compute_grid_metrics(grid: TopologyGrid, width: int, height: int) -> GridMetrics:
     """Return the sizes for a view of this width and height."""
     column_width = max((width - label_width(width)) // max(len(grid.columns), 1), theme.px(_MIN_COLUMN_WIDTH))
     header_style, node_height = _header_style(grid, column_width)

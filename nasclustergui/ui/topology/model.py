@@ -19,9 +19,9 @@ Index = QModelIndex | QPersistentModelIndex
 # The racks, the nodes and the row labels are cells rather than headers, so that the keyboard reaches them.
 RACK_ROW = 0
 NODE_ROW = 1
-FIRST_ROW = 2
+FIRST_DATA_ROW = 2
 LABEL_COLUMN = 0
-FIRST_COLUMN = 1
+FIRST_NODE_COLUMN = 1
 _MAX_DESCRIBED_MEMBERS = 6
 _TEXT_ROLES = (Qt.ItemDataRole.DisplayRole, Qt.ItemDataRole.AccessibleTextRole)
 _TOOLTIP_ROLE = Qt.ItemDataRole.ToolTipRole
@@ -56,20 +56,20 @@ class TopologyModel(QAbstractTableModel):
         return True
 
     def row_at(self, index: Index) -> GridRow | None:
-        return self.grid.rows[index.row() - FIRST_ROW] if index.row() >= FIRST_ROW else None
+        return self.grid.rows[index.row() - FIRST_DATA_ROW] if index.row() >= FIRST_DATA_ROW else None
 
     def column_at(self, index: Index) -> GridColumn | None:
-        return self.grid.columns[index.column() - FIRST_COLUMN] if index.column() >= FIRST_COLUMN else None
+        return self.grid.columns[index.column() - FIRST_NODE_COLUMN] if index.column() >= FIRST_NODE_COLUMN else None
 
     def occupied_columns(self, row: int) -> list[int]:
         """Return the columns that have something in a row of the table, in increasing order."""
         if row == RACK_ROW:
-            columns = [rack.columns[0] for rack in self.grid.racks]
+            columns = [rack.column_indexes[0] for rack in self.grid.racks]
         elif row == NODE_ROW:
             columns = list(range(len(self.grid.columns)))
         else:
-            columns = sorted(self.grid.cells(row - FIRST_ROW))
-        return [LABEL_COLUMN, *(FIRST_COLUMN + column for column in columns)]
+            columns = sorted(self.grid.members_by_column(row - FIRST_DATA_ROW))
+        return [LABEL_COLUMN, *(FIRST_NODE_COLUMN + column for column in columns)]
 
     def rowCount(self, parent: Index = QModelIndex()) -> int:
         return 0 if parent.isValid() else len(self.row_keys)
@@ -97,7 +97,7 @@ class TopologyModel(QAbstractTableModel):
             return _rack_text(column) if index.row() == RACK_ROW else _column_text(column)
         if column is None or row.kind is RowKind.LAYER:
             return _row_text(row)
-        members = self.grid.cells(index.row() - FIRST_ROW).get(index.column() - FIRST_COLUMN, ())
+        members = self.grid.members_by_column(index.row() - FIRST_DATA_ROW).get(index.column() - FIRST_NODE_COLUMN, ())
         if not members and role == _TOOLTIP_ROLE:
             return None
         return _("{row} on {node}: {members}").format(
@@ -132,7 +132,7 @@ def _column_text(column: GridColumn) -> str:
 
 def _row_text(row: GridRow) -> str:
     content = row.content
-    parts = [content.full_name, content.kind, content.status_text]
+    parts = [content.full_name, content.type_label, content.status_text]
     if row.kind is RowKind.OBJECT and content.state == "ok" and not content.needs_attention:
         parts.append(_("Healthy"))
     if row.toggle_key:

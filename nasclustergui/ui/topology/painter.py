@@ -1,7 +1,7 @@
 """Paint the parts of the topology: racks, node headers, row labels, lines and markers.
 
-A marker shows a member: the part of a row's object on one node, such as a brick of a volume. `QUIET_STATES` are the
-states that need no attention and are drawn without a tint.
+A marker shows a member: the part of a row's object on one node, such as a brick of a volume. Markers in
+`NO_ATTENTION_STATES` are drawn without a tint.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from PySide6.QtCore import QPointF, QRectF, Qt
 from PySide6.QtGui import QPainter, QPen
 
-from nasclustergui.core.topology import QUIET_STATES, TopologyMember, TopologyNode
+from nasclustergui.core.topology import NO_ATTENTION_STATES, TopologyMember, TopologyNode
 from nasclustergui.core.topology_grid import GridColumn, GridRow, Rack, RowKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.topology.metrics import GridMetrics, HeaderStyle
@@ -31,7 +31,7 @@ _LINE_STYLES = {
 
 
 def _color_role(state: str) -> str:
-    return theme.STATES[state][1]
+    return theme.STATE_ICON_AND_COLOR[state][1]
 
 
 def _chevron(is_expanded: bool) -> str:
@@ -61,9 +61,9 @@ class GridPainter:
         theme.draw_icon(self._painter, name, theme.role_color(role), x=x, y=y, size=side)
 
     def draw_rack_background(self, rack: Rack, height: int) -> None:
-        rect = self.column_rect(rack.columns, 0, height).adjusted(1, 0, -1, 0)
-        outline = theme.role_color("line") if theme.is_contrast() else None
-        theme.draw_round_rect(self._painter, rect, radius=8, fill=theme.role_color("inset"), line=outline)
+        rect = self.column_rect(rack.column_indexes, 0, height).adjusted(1, 0, -1, 0)
+        outline = theme.role_color("line") if theme.is_high_contrast() else None
+        theme.draw_round_rect(self._painter, rect, radius=8, fill=theme.role_color("inset"), border=outline)
 
     def draw_guide(self, column: int, height: int) -> None:
         """Draw the faint line that leads from a node down to its members."""
@@ -76,18 +76,20 @@ class GridPainter:
         self._painter.setOpacity(1.0)
 
     def draw_focus(self, rect: QRectF) -> None:
-        theme.draw_round_rect(self._painter, rect, radius=6, fill=None, line=theme.role_color("accent"), width=2.0)
+        theme.draw_round_rect(
+            self._painter, rect, radius=6, fill=None, border=theme.role_color("accent"), border_width=2.0
+        )
 
     def draw_rack_title(self, rack: Rack) -> None:
         """Draw the title, keeping it in view while its rack is partly scrolled out."""
-        rect = self.column_rect(rack.columns, 0, self._metrics.rack_height)
+        rect = self.column_rect(rack.column_indexes, 0, self._metrics.rack_height)
         rect.setLeft(max(rect.left(), self._metrics.label_width))
         self._draw_icon(
             _chevron(rack.is_expanded), "text_muted", QPointF(rect.left() + theme.px(14), rect.center().y())
         )
         rect.adjust(theme.px(CHEVRON_WIDTH), 0, -2, 0)
         if rect.width() >= min(theme.px(40), theme.text_width(rack.title, "label")):
-            theme.draw_text(self._painter, rect, rack.title, style="label", role="text_secondary", elide=True)
+            theme.draw_text(self._painter, rect, rack.title, style="label", color_role="text_secondary", elide=True)
 
     def draw_node(self, index: int, column: GridColumn) -> None:
         metrics = self._metrics
@@ -101,7 +103,7 @@ class GridPainter:
             tint = theme.state_tint(node.state)
             theme.draw_round_rect(self._painter, rect.adjusted(2, 1, -2, -3), radius=6, fill=tint)
         icon_center = QPointF(self._center_x(index), rect.bottom() - theme.px(15))
-        self._draw_icon(*theme.STATES[node.state], icon_center)
+        self._draw_icon(*theme.STATE_ICON_AND_COLOR[node.state], icon_center)
         name_rect = rect.adjusted(0, 2, 0, -theme.px(24))
         if metrics.header_style is HeaderStyle.NAME:
             theme.draw_text(self._painter, name_rect, node.name, style="label", align=_CENTER)
@@ -121,13 +123,13 @@ class GridPainter:
             rect,
             radius=8,
             fill=theme.role_color("surface") if is_plain else theme.state_tint(node.state),
-            line=theme.role_color("button") if is_plain else theme.state_color(node.state),
+            border=theme.role_color("button") if is_plain else theme.state_color(node.state),
         )
         line = QRectF(rect.left() + 2, rect.top() + theme.px(4), rect.width() - 4, theme.px(18))
         icon_space = theme.px(18)
         name = _elided(node.name, "strong", line.width() - icon_space)
         icon_x = line.center().x() - (theme.text_width(name, "strong") + icon_space) / 2 + theme.px(7)
-        self._draw_icon(*theme.STATES[node.state], QPointF(icon_x, line.center().y()))
+        self._draw_icon(*theme.STATE_ICON_AND_COLOR[node.state], QPointF(icon_x, line.center().y()))
         theme.draw_text(self._painter, line.adjusted(icon_space, 0, 0, 0), name, style="strong", align=_CENTER)
         for text, role in ((node.address, "text_muted"), (node.status_text, _color_role(node.state))):
             if text:
@@ -144,15 +146,19 @@ class GridPainter:
             return
         left = theme.px(40 if row.is_nested else 28)
         line = QRectF(left, rect.center().y() - theme.px(17), rect.width() - left - 6, theme.px(18))
-        icon, role = (content.icon, "text_secondary") if content.state in QUIET_STATES else theme.STATES[content.state]
+        icon, role = (
+            (content.icon, "text_secondary")
+            if content.state in NO_ATTENTION_STATES
+            else theme.STATE_ICON_AND_COLOR[content.state]
+        )
         if row.kind is RowKind.SUMMARY:
             icon = _chevron(row.is_expanded)
         self._draw_icon(icon, role, QPointF(left - theme.px(14), line.center().y()), size=16)
-        self._draw_text_pair(line, (content.name, "strong", "text"), (content.part, "caption", "text_muted"))
+        self._draw_text_pair(line, (content.name, "strong", "text"), (content.part_label, "caption", "text_muted"))
         line.translate(0, theme.px(16))
         status = (content.status_text, "label", _color_role(content.state))
-        both_width = theme.text_width(content.kind, "caption") + theme.text_width(content.status_text, "label")
-        kind = "" if content.status_text and both_width + theme.px(6) > line.width() else content.kind
+        both_width = theme.text_width(content.type_label, "caption") + theme.text_width(content.status_text, "label")
+        kind = "" if content.status_text and both_width + theme.px(6) > line.width() else content.type_label
         self._draw_text_pair(line, (kind, "caption", "text_muted"), status)
 
     def _draw_text_pair(self, rect: QRectF, first: tuple[str, str, str], second: tuple[str, str, str]) -> None:
@@ -173,7 +179,7 @@ class GridPainter:
             return
         y = round(rect.center().y()) - theme.px(8)
         state = row.content.state
-        color = theme.role_color("control") if state in QUIET_STATES else theme.state_color(state)
+        color = theme.role_color("control") if state in NO_ATTENTION_STATES else theme.state_color(state)
         if row.kind is RowKind.SUMMARY:  # its members belong to different rows, so they are not linked
             color = theme.role_color("line")
             state = "ok"
@@ -191,15 +197,15 @@ class GridPainter:
     def _draw_marker(self, center: QPointF, members: Sequence[TopologyMember], label_width: int) -> None:
         """Draw the most urgent member's state, with its label or the number of members below."""
         member = members[0]
-        is_quiet = member.state in QUIET_STATES
-        icon, role = theme.STATES[member.state]
+        is_quiet = member.state in NO_ATTENTION_STATES
+        icon, role = theme.STATE_ICON_AND_COLOR[member.state]
         size = theme.px(_MARKER_SIZE)
         theme.draw_round_rect(
             self._painter,
             QRectF(center.x() - size / 2, center.y() - size / 2, size, size),
             radius=size / 2,
             fill=theme.role_color("surface") if is_quiet else theme.state_tint(member.state),
-            line=theme.role_color("button" if is_quiet else role),
+            border=theme.role_color("button" if is_quiet else role),
         )
         self._draw_icon(member.icon if is_quiet and member.icon and len(members) == 1 else icon, role, center)
         labels = [member.label]

@@ -7,13 +7,13 @@ from PySide6.QtGui import QContextMenuEvent, QKeyEvent, QMouseEvent, QPainter, Q
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QHeaderView, QTableView
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.topology import QUIET_STATES, Topology
+from nasclustergui.core.topology import NO_ATTENTION_STATES, Topology
 from nasclustergui.core.topology_grid import RowKind, TopologyGrid, layer_key
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.topology.metrics import GridMetrics, max_columns, max_rows, measure
+from nasclustergui.ui.topology.metrics import GridMetrics, compute_grid_metrics, max_columns, max_rows
 from nasclustergui.ui.topology.model import (
-    FIRST_COLUMN,
-    FIRST_ROW,
+    FIRST_DATA_ROW,
+    FIRST_NODE_COLUMN,
     LABEL_COLUMN,
     NODE_ROW,
     RACK_ROW,
@@ -40,20 +40,20 @@ class TopologyView(QTableView):
     Signals:
         node_opened: Carries the key of a node that was clicked.
         row_opened: Carries the action ID of a row that was clicked.
-        picked: Carries the keys of the clicked node or of the clicked rack's nodes, while `set_picking` is on.
+        nodes_picked: Carries the keys of the clicked node or of the clicked rack's nodes, while `set_picking` is on.
         menu_requested: Carries a node's key and the global position for its context menu.
     """
 
     node_opened = Signal(str)
     row_opened = Signal(str)
-    picked = Signal(tuple)
+    nodes_picked = Signal(tuple)
     menu_requested = Signal(str, QPoint)
 
     def __init__(self) -> None:
         super().__init__()
         self.topology = Topology()
         self._model = TopologyModel(self)
-        self._metrics = measure(self._model.grid, 0, 0)
+        self._metrics = compute_grid_metrics(self._model.grid, 0, 0)
         self._expanded: dict[str, bool] = {}  # The user's choices, by the key of a rack, layer or object
         self._is_picking = False
         self._pointer: QPoint | None = None
@@ -129,7 +129,7 @@ class TopologyView(QTableView):
         scroll = QPoint(self.horizontalOffset(), self.verticalOffset())
         grid = TopologyGrid(self.topology, max_columns(width), max_rows(height), self._expanded)
         was_reset = self._model.set_grid(grid)
-        metrics = measure(self.grid, width, height)
+        metrics = compute_grid_metrics(self.grid, width, height)
         if was_reset or metrics != self._metrics:
             self._apply_metrics(metrics)
             if anchor is not None and (index := self.find_cell(*anchor)).isValid():
@@ -153,7 +153,7 @@ class TopologyView(QTableView):
             column = model.column_keys.index(column_key)
         else:
             racks = (rack for rack in self.grid.racks if rack.key == rack_key)
-            column = next((FIRST_COLUMN + rack.columns[0] for rack in racks), LABEL_COLUMN)
+            column = next((FIRST_NODE_COLUMN + rack.column_indexes[0] for rack in racks), LABEL_COLUMN)
         self.setCurrentIndex(model.index(row, column))
 
     def _apply_metrics(self, metrics: GridMetrics) -> None:
@@ -192,10 +192,10 @@ class TopologyView(QTableView):
     ) -> None:
         """Scroll just far enough that the cell is not hidden by the edges, the nodes or the row labels."""
         rect = self.visualRect(index)
-        if index.column() >= FIRST_COLUMN:
+        if index.column() >= FIRST_NODE_COLUMN:
             distance = _scroll_distance(rect.x(), rect.width(), self._metrics.label_width, self.viewport().width())
             self.horizontalScrollBar().setValue(self.horizontalOffset() + distance)
-        if index.row() >= FIRST_ROW:
+        if index.row() >= FIRST_DATA_ROW:
             distance = _scroll_distance(rect.y(), rect.height(), self._metrics.header_height, self.viewport().height())
             self.verticalScrollBar().setValue(self.verticalOffset() + distance)
 
@@ -219,19 +219,19 @@ class TopologyView(QTableView):
         self._paint_rows(painter, grid_painter, columns)
         current = self.currentIndex()
         if self.hasFocus() and self._is_using_keyboard and current.isValid():
-            left = metrics.label_width if current.column() >= FIRST_COLUMN else 0
-            top = metrics.header_height if current.row() >= FIRST_ROW else 0
+            left = metrics.label_width if current.column() >= FIRST_NODE_COLUMN else 0
+            top = metrics.header_height if current.row() >= FIRST_DATA_ROW else 0
             painter.setClipRect(area.adjusted(left, top, 0, 0))
             grid_painter.draw_focus(self._target_rect(current, grid_painter))
 
     def _paint_columns(self, grid_painter: GridPainter, columns: range) -> None:
         height = self.viewport().height() - 4 if self.grid.rows else self._metrics.header_height
-        racks = [rack for rack in self.grid.racks if rack.columns.stop > columns.start]
-        racks = [rack for rack in racks if rack.columns.start < columns.stop]
+        racks = [rack for rack in self.grid.racks if rack.column_indexes.stop > columns.start]
+        racks = [rack for rack in racks if rack.column_indexes.start < columns.stop]
         for rack in racks:
             grid_painter.draw_rack_background(rack, height)
         hovered = self._hovered()
-        if hovered.row() in (RACK_ROW, NODE_ROW) and hovered.column() >= FIRST_COLUMN:
+        if hovered.row() in (RACK_ROW, NODE_ROW) and hovered.column() >= FIRST_NODE_COLUMN:
             highlight = self._target_rect(hovered, grid_painter)
             highlight.setBottom(height)
             grid_painter.draw_highlight(highlight)
@@ -250,12 +250,14 @@ class TopologyView(QTableView):
         painter.setClipRect(body)
         if not self.grid.rows:
             text = _("Volumes, load balancers and other services appear here.")
-            theme.draw_text(painter, body, text, role="text_muted", align=Qt.AlignmentFlag.AlignCenter, elide=True)
-        if first < FIRST_ROW:
+            theme.draw_text(
+                painter, body, text, color_role="text_muted", align=Qt.AlignmentFlag.AlignCenter, elide=True
+            )
+        if first < FIRST_DATA_ROW:
             return
         painter.fillRect(body.x(), body.y(), body.width(), 1, theme.role_color("line"))
         for index in range(first, self._model.rowCount() if last < 0 else last + 1):
-            row = self.grid.rows[index - FIRST_ROW]
+            row = self.grid.rows[index - FIRST_DATA_ROW]
             rect = QRectF(0, self.rowViewportPosition(index), body.width(), self.rowHeight(index))
             painter.setClipRect(body)
             if index == hovered_row:
@@ -264,13 +266,13 @@ class TopologyView(QTableView):
                 painter.fillRect(QRectF(0, rect.y(), rect.width(), 1), theme.role_color("line"))
             grid_painter.draw_label(QRectF(0, rect.y(), metrics.label_width, rect.height()), row)
             painter.setClipRect(body.adjusted(metrics.label_width, 0, 0, 0))
-            grid_painter.draw_members(rect, row, self.grid.cells(index - FIRST_ROW), columns)
+            grid_painter.draw_members(rect, row, self.grid.members_by_column(index - FIRST_DATA_ROW), columns)
 
     def _target_rect(self, index: Index, grid_painter: GridPainter) -> QRectF:
         """Return the rectangle of a cell, or of the whole rack for a cell in the row of racks."""
         column = self._model.column_at(index)
         if index.row() == RACK_ROW and column is not None:
-            return grid_painter.column_rect(column.rack.columns, 0, self._metrics.rack_height)
+            return grid_painter.column_rect(column.rack.column_indexes, 0, self._metrics.rack_height)
         return QRectF(self.visualRect(index))
 
     # ---- Input
@@ -283,7 +285,7 @@ class TopologyView(QTableView):
         self._pointer = position
         hovered = self._hovered()
         if hovered != before:
-            is_clickable = hovered.row() >= FIRST_ROW or hovered.column() >= FIRST_COLUMN
+            is_clickable = hovered.row() >= FIRST_DATA_ROW or hovered.column() >= FIRST_NODE_COLUMN
             self.viewport().setCursor(Qt.CursorShape.PointingHandCursor if is_clickable else Qt.CursorShape.ArrowCursor)
             self.viewport().update()
 
@@ -314,7 +316,7 @@ class TopologyView(QTableView):
             return
         column = self._model.column_at(index)
         if index.row() == RACK_ROW and column is not None:
-            rack_left = self.columnViewportPosition(FIRST_COLUMN + column.rack.columns[0])
+            rack_left = self.columnViewportPosition(FIRST_NODE_COLUMN + column.rack.column_indexes[0])
             if position.x() < max(rack_left, self._metrics.label_width) + theme.px(CHEVRON_WIDTH):
                 self.set_expanded(column.rack.key, not column.rack.is_expanded)
                 return
@@ -327,19 +329,19 @@ class TopologyView(QTableView):
         if row is None and column is not None:
             rack = column.rack
             if index.row() == RACK_ROW and self._is_picking and rack.name:
-                self.picked.emit(tuple(node.key for node in rack.nodes))
+                self.nodes_picked.emit(tuple(node.key for node in rack.nodes))
             elif index.row() == RACK_ROW or column.is_summary:
                 self.set_expanded(rack.key, not rack.is_expanded)
             elif column.node.in_profile and self._is_picking:
-                self.picked.emit((column.node.key,))
+                self.nodes_picked.emit((column.node.key,))
             elif column.node.in_profile:
                 self.node_opened.emit(column.node.key)
         elif row is not None and row.toggle_key:
             self.set_expanded(row.toggle_key, not row.is_expanded)
         elif row is not None and self._is_picking and column is not None:
             self._activate(self._model.index(NODE_ROW, index.column()))
-        elif row is not None and row.content.action:
-            self.row_opened.emit(row.content.action)
+        elif row is not None and row.content.open_action_id:
+            self.row_opened.emit(row.content.open_action_id)
 
     def contextMenuEvent(self, event: QContextMenuEvent) -> None:
         by_keyboard = event.reason() is QContextMenuEvent.Reason.Keyboard
@@ -375,7 +377,7 @@ class TopologyView(QTableView):
         """Skip empty cells when moving sideways."""
         current = self.currentIndex()
         if not current.isValid():
-            return self._model.index(NODE_ROW, FIRST_COLUMN)
+            return self._model.index(NODE_ROW, FIRST_NODE_COLUMN)
         if action not in (_Move.MoveLeft, _Move.MoveRight):
             return super().moveCursor(action, modifiers)
         occupied = self._model.occupied_columns(current.row())
@@ -388,7 +390,7 @@ class TopologyView(QTableView):
     def _update_accessibility(self) -> None:
         """Summarize the size and the problems for screen readers."""
         nodes = [node for node in self.topology.nodes if node.in_profile]
-        rack_count = len([group for group in self.topology.groups() if group])
+        rack_count = len([group for group in self.topology.failure_domains() if group])
         count = ngettext("{n} node", "{n} nodes", len(nodes)).format(n=len(nodes))
         if rack_count:
             racks = ngettext("{n} rack", "{n} racks", rack_count).format(n=rack_count)
@@ -396,7 +398,9 @@ class TopologyView(QTableView):
         else:
             name = _("Topology: {nodes}").format(nodes=count)
         problems = [f"{node.name}: {node.status_text}" for node in nodes if node.state != "ok"]
-        problems += [f"{row.name}: {row.status_text}" for row in self.topology.rows if row.state not in QUIET_STATES]
+        problems += [
+            f"{row.name}: {row.status_text}" for row in self.topology.rows if row.state not in NO_ATTENTION_STATES
+        ]
         description = summarize_names(problems, _MAX_ANNOUNCED_PROBLEMS) or _("All nodes are healthy")
         if (name, description) != (self.accessibleName(), self.accessibleDescription()):
             self.setAccessibleName(name)

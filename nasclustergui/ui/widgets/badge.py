@@ -17,57 +17,64 @@ def badge_width(label: str) -> int:
     return theme.text_width(label, "label") + theme.px(14) + 17
 
 
-def draw_badge(painter: QPainter, x: float, center_y: float, state: str, label: str, tint: bool = True) -> float:
+def draw_badge(
+    painter: QPainter, x: float, center_y: float, state: str, label: str, tinted_background: bool = True
+) -> float:
     """Draw a status badge, vertically centred on `center_y`, and return its width.
 
-    `tint` adds a coloured background.
+    `tinted_background` adds a coloured background.
     """
-    icon_name, role = theme.STATES[state]
+    icon_name, role = theme.STATE_ICON_AND_COLOR[state]
     color = role_color(role)
     icon_size = theme.px(14)
     height = theme.size("badge")
     width = badge_width(label)
     rect = QRectF(x, center_y - height / 2, width, height)
-    if tint:
+    if tinted_background:
         theme.draw_round_rect(
             painter,
             rect,
             radius=RADIUS["badge"],
             fill=theme.state_tint(state),
-            line=color if theme.is_contrast() else None,
+            border=color if theme.is_high_contrast() else None,
         )
     theme.draw_icon(painter, icon_name, color, x=x + 6, y=center_y - icon_size / 2, size=icon_size)
-    theme.draw_text(painter, rect=rect.adjusted(icon_size + 10, 0, 0, 0), text=label, style="label", role=role)
+    theme.draw_text(painter, rect=rect.adjusted(icon_size + 10, 0, 0, 0), text=label, style="label", color_role=role)
     return width
 
 
 class Badge(QWidget):
     """A status badge widget: `badge.set_state("warn", "Degraded")`."""
 
-    def __init__(self, state: str, label: str, tint: bool = True) -> None:
+    def __init__(self, state: str, label: str, tinted_background: bool = True) -> None:
         super().__init__()
         self.state = state
         self.label = label
-        self._tint = tint
+        self._tinted_background = tinted_background
         self.setAccessibleName(label)
         self.restyle()
 
     def restyle(self) -> None:
         self.setFixedSize(badge_width(self.label), theme.size("badge"))
 
-    def set_state(self, state: str, label: str, tint: bool | None = None) -> None:
-        tint = self._tint if tint is None else tint
-        if (state, label, tint) != (self.state, self.label, self._tint):
+    def set_state(self, state: str, label: str, tinted_background: bool | None = None) -> None:
+        tinted_background = self._tinted_background if tinted_background is None else tinted_background
+        if (state, label, tinted_background) != (self.state, self.label, self._tinted_background):
             self.state = state
             self.label = label
-            self._tint = tint
+            self._tinted_background = tinted_background
             self.setAccessibleName(label)
             self.restyle()
             self.update()
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         draw_badge(
-            painter=QPainter(self), x=0, center_y=self.height() / 2, state=self.state, label=self.label, tint=self._tint
+            painter=QPainter(self),
+            x=0,
+            center_y=self.height() / 2,
+            state=self.state,
+            label=self.label,
+            tinted_background=self._tinted_background,
         )
 
 
@@ -93,7 +100,7 @@ class Icon(QWidget):
             self.update()
 
     def set_state(self, state: str) -> None:
-        self.set_icon(*theme.STATES[state])
+        self.set_icon(*theme.STATE_ICON_AND_COLOR[state])
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         color = role_color(self._role if self.isEnabled() else "disabled")
@@ -101,7 +108,7 @@ class Icon(QWidget):
 
 
 def state_icon(state: str, size: int = 16) -> Icon:
-    return Icon(*theme.STATES[state], size)
+    return Icon(*theme.STATE_ICON_AND_COLOR[state], size)
 
 
 class Tag(QWidget):
@@ -134,20 +141,20 @@ class Tag(QWidget):
     def paintEvent(self, _event: QPaintEvent) -> None:
         painter = QPainter(self)
         fill = role_color(self._fill) if isinstance(self._fill, str) and self._fill else self._fill or None
-        line = role_color("line") if fill is None or theme.is_contrast() else None
+        line = role_color("line") if fill is None or theme.is_high_contrast() else None
         theme.draw_round_rect(
             painter,
             rect=QRectF(self.rect()),
             radius=RADIUS["badge"],
             fill=QColor(fill) if fill is not None else None,
-            line=line,
+            border=line,
         )
         theme.draw_text(
             painter,
             rect=self.rect(),
             text=self._text,
             style=self._style,
-            role=self._text_role,
+            color_role=self._text_role,
             align=Qt.AlignmentFlag.AlignCenter,
         )
 

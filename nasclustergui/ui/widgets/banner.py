@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui import deprecated_names
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import join_sentences
-from nasclustergui.ui.accessibility import announce
+from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import state_icon
 from nasclustergui.ui.widgets.buttons import Button
@@ -52,7 +52,7 @@ class Banner(Panel):
         self.set_colors(fill=_fill_role(state))
         self.setAccessibleName(f"{title} {text}".strip())
         if should_announce:
-            announce(self)
+            announce_to_screen_reader(self)
 
     def set_buttons(self, buttons: Sequence[QWidget]) -> None:
         """Replace the buttons. The old ones are detached, not deleted."""
@@ -94,7 +94,9 @@ class ProblemBanner(Banner):
     def update_message(self) -> None:
         """Display the current problem and its advice on what to do. Subclasses may add details."""
         if (problem := self.problem) is not None:
-            self.set_message(problem.severity.name.lower(), problem.title, join_sentences(problem.text, *problem.todo))
+            self.set_message(
+                problem.severity.name.lower(), problem.title, join_sentences(problem.text, *problem.advice)
+            )
 
     def _on_action(self) -> None:
         if self.problem is not None and self.problem.action is not None:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QEvent, QSize
 from PySide6.QtGui import QIcon, QResizeEvent
 from PySide6.QtWidgets import QMenu, QPushButton, QSizePolicy, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.style_buttons import BUTTON_COLORS
@@ -18,7 +20,7 @@ _GAP = 8  # Between buttons in a row
 class Button(QPushButton):
     """A button as wide as its text. `kind` is normal, primary, danger, caution, danger-quiet, quiet or link.
 
-    A button without text needs a `tip`, which also serves as its accessible name. `menu` adds a drop-down arrow.
+    A button without text needs a `tip`, which also serves as its accessible name. `has_menu` adds a drop-down arrow.
     """
 
     def __init__(
@@ -27,14 +29,14 @@ class Button(QPushButton):
         kind: str = "normal",
         icon: str = "",
         small: bool = False,
-        menu: bool = False,
+        has_menu: bool = False,
         tip: str = "",
         on_click: Callable[[], object] | None = None,
     ) -> None:
         super().__init__(text)
         self._tip = tip
         self.setProperty("small", small)
-        self.setProperty("menu", menu)
+        self.setProperty("menu", has_menu)
         self.setAutoDefault(False)
         self.setSizePolicy(QSizePolicy.Policy.Fixed, QSizePolicy.Policy.Fixed)
         self.set_kind(kind)
@@ -75,9 +77,9 @@ class Button(QPushButton):
             self.setText(text)
             self._update_accessibility()
 
-    def set_enabled(self, enabled: bool, why_not: str = "") -> None:
+    def set_enabled(self, enabled: bool, disabled_reason: str = "") -> None:
         self.setEnabled(enabled)
-        self.setToolTip(why_not if not enabled and why_not else self._tip)
+        self.setToolTip(disabled_reason if not enabled and disabled_reason else self._tip)
 
     def _update_accessibility(self) -> None:
         self.setToolTip(self._tip)
@@ -92,13 +94,13 @@ class OverflowButtonRow(QWidget):
     """A right-aligned row of buttons that moves those that do not fit into a "More" menu.
 
     Danger buttons overflow first, then the others from the right, and the primary button last. To hide a button, use
-    `set_present` instead of `hide`.
+    `set_button_available` instead of `hide`.
     """
 
     def __init__(self, buttons: Sequence[Button] = (), small: bool = True) -> None:
         super().__init__()
         self._buttons: list[Button] = []
-        self._absent: set[Button] = set()
+        self._unavailable_buttons: set[Button] = set()
         self.overflowed: list[Button] = []  # The buttons that are currently in the menu
         self._more_button = Button("", "quiet", "ellipsis", small=small, tip=_("More"))
         self._more_button.setParent(self)
@@ -117,16 +119,16 @@ class OverflowButtonRow(QWidget):
                 old.hide()
                 old.setParent(None)
         self._buttons = list(buttons)
-        self._absent = set()
+        self._unavailable_buttons = set()
         for new in buttons:
             new.setParent(self)
         self._more_button.raise_()
         self.restyle()
 
-    def set_present(self, button: Button, present: bool) -> None:
+    def set_button_available(self, button: Button, present: bool) -> None:
         """Show or hide a button that does not always apply."""
-        if present == (button in self._absent):
-            self._absent.symmetric_difference_update({button})
+        if present == (button in self._unavailable_buttons):
+            self._unavailable_buttons.symmetric_difference_update({button})
             self.restyle()
 
     def restyle(self) -> None:
@@ -140,8 +142,8 @@ class OverflowButtonRow(QWidget):
         return super().event(event)
 
     def present_buttons(self) -> list[Button]:
-        """Return the buttons that have not been hidden with `set_present`."""
-        return [item for item in self._buttons if item not in self._absent]
+        """Return the buttons that have not been hidden with `set_button_available`."""
+        return [item for item in self._buttons if item not in self._unavailable_buttons]
 
     def _width(self, buttons: Sequence[QWidget]) -> int:
         return sum(item.sizeHint().width() for item in buttons) + _GAP * max(0, len(buttons) - 1)
@@ -214,3 +216,7 @@ def _overflow_rank(item: Button, position: int) -> tuple[int, int]:
     if item.kind.startswith("danger"):
         return 0, -position
     return (2 if item.kind == "primary" else 1), -position
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -2,43 +2,46 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from PySide6.QtCore import QRectF
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QFrame, QLayout, QSizePolicy, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, role_color
 from nasclustergui.ui.theme.tokens import SIZES
 
 
 class Panel(QFrame):
-    """A rounded, outlined surface. `side` is the colour role of an optional 4 px bar on its left edge."""
+    """A rounded, outlined surface. `left_stripe` is the colour role of an optional 4 px bar on its left edge."""
 
     def __init__(
         self,
         layout: QLayout | None = None,
         fill: str = "surface",
-        line: str = "line",
+        border: str = "line",
         radius: int = RADIUS["card"],
-        side: str = "",
+        left_stripe: str = "",
     ) -> None:
         super().__init__()
         self._fill = fill
-        self._line = line
+        self._border = border
         self._radius = radius
-        self._side = side
+        self._left_stripe = left_stripe
         if layout is not None:
             self.setLayout(layout)
 
-    def set_colors(self, fill: str | None = None, line: str | None = None, side: str | None = None) -> None:
-        """Change the colour roles. None keeps a role; "" removes the outline or the side bar."""
+    def set_colors(self, fill: str | None = None, border: str | None = None, left_stripe: str | None = None) -> None:
+        """Change the colour roles. None keeps a role; "" removes the outline or the left stripe."""
         new = (
             self._fill if fill is None else fill,
-            self._line if line is None else line,
-            self._side if side is None else side,
+            self._border if border is None else border,
+            self._left_stripe if left_stripe is None else left_stripe,
         )
-        if new != (self._fill, self._line, self._side):
-            self._fill, self._line, self._side = new
+        if new != (self._fill, self._border, self._left_stripe):
+            self._fill, self._border, self._left_stripe = new
             self.update()
 
     def paintEvent(self, _event: QPaintEvent) -> None:
@@ -49,28 +52,28 @@ class Panel(QFrame):
             rect,
             self._radius,
             fill=role_color(self._fill),
-            line=role_color(self._line) if self._line else None,
+            border=role_color(self._border) if self._border else None,
         )
-        if self._side:
+        if self._left_stripe:
             painter.setClipRect(QRectF(0, 0, 4, rect.height()))
-            theme.draw_round_rect(painter, rect, self._radius, role_color(self._side))
+            theme.draw_round_rect(painter, rect, self._radius, role_color(self._left_stripe))
 
 
-class Background(QWidget):
-    """A widget with a plain background in one colour role. `line` is the role of an optional bottom border."""
+class BackgroundWidget(QWidget):
+    """A widget with a plain background in one colour role. `bottom_border` is the role of an optional bottom border."""
 
-    def __init__(self, role: str, layout: QLayout | None = None, line: str = "") -> None:
+    def __init__(self, color_role: str, layout: QLayout | None = None, bottom_border: str = "") -> None:
         super().__init__()
-        self._role = role
-        self._line = line
+        self._role = color_role
+        self._border = bottom_border
         if layout is not None:
             self.setLayout(layout)
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         painter = QPainter(self)
         painter.fillRect(self.rect(), role_color(self._role))
-        if self._line:
-            painter.fillRect(0, self.height() - 1, self.width(), 1, role_color(self._line))
+        if self._border:
+            painter.fillRect(0, self.height() - 1, self.width(), 1, role_color(self._border))
 
 
 class Separator(QWidget):
@@ -89,17 +92,17 @@ class Separator(QWidget):
 
 def draw_track(painter: QPainter, rect: QRectF) -> None:
     """Draw the empty track of a meter or progress bar."""
-    contrast = theme.is_contrast()
+    contrast = theme.is_high_contrast()
     theme.draw_round_rect(
         painter,
         rect,
         radius=rect.height() / 2,
         fill=None if contrast else role_color("line"),
-        line=role_color("control") if contrast else None,
+        border=role_color("control") if contrast else None,
     )
 
 
-def draw_meter(painter: QPainter, rect: QRectF, value: float, role: str = "accent", stale: bool = False) -> None:
+def draw_meter(painter: QPainter, rect: QRectF, value: float, color_role: str = "accent", stale: bool = False) -> None:
     """Draw a bar filled to `value` (0 to 1), hatched if the value is stale."""
     half = rect.height() / 2
     draw_track(painter, rect)
@@ -107,11 +110,11 @@ def draw_meter(painter: QPainter, rect: QRectF, value: float, role: str = "accen
         filled = QRectF(rect.x(), rect.y(), max(rect.height(), rect.width() * min(value, 1.0)), rect.height())
         if stale:
             theme.draw_round_rect(
-                painter, rect=filled, radius=half, fill=role_color("unknown_bg"), line=role_color("unknown")
+                painter, rect=filled, radius=half, fill=role_color("unknown_bg"), border=role_color("unknown")
             )
             theme.draw_hatch(painter, filled, role_color("unknown"), 4)
         else:
-            theme.draw_round_rect(painter, filled, half, role_color(role))
+            theme.draw_round_rect(painter, filled, half, role_color(color_role))
 
 
 class Meter(QWidget):
@@ -136,3 +139,7 @@ class Meter(QWidget):
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         draw_meter(QPainter(self), QRectF(0, 2, self.width(), theme.px(self._thickness)), *self._shown)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from PySide6.QtWidgets import QCheckBox, QGridLayout, QWidget
 
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import box
+from nasclustergui.ui.widgets.parts import as_widget
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 COLUMNS = 5
@@ -21,7 +21,7 @@ def check_box_grid(check_boxes: Collection[QCheckBox]) -> QWidget:
     for index, check_box in enumerate(check_boxes):
         grid.addWidget(check_box, index // COLUMNS, index % COLUMNS)
     if len(check_boxes) <= MAX_VISIBLE:
-        return box(grid)
-    area = FormScrollArea(box(grid))
+        return as_widget(grid)
+    area = FormScrollArea(as_widget(grid))
     area.setFixedHeight(theme.px(120))
     return area

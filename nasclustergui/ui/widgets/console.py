@@ -1,4 +1,4 @@
-"""Widgets for machine text: the output of a job, and a single command to copy."""
+"""Widgets for monospaced text: the output of a job, and a single command to copy."""
 
 from __future__ import annotations
 
@@ -49,12 +49,12 @@ class OutputView(QPlainTextEdit):
             self.setPlainText(text)
 
 
-class CopyLine(Panel):
+class CopyableLine(Panel):
     """A command, path or address in an inset box, with a button that copies it."""
 
     def __init__(self, text: str, prompt: str = "") -> None:
         super().__init__(fill="inset", radius=6)
-        self._text = ElidedLabel(text, "mono", "text", middle=True)
+        self._text = ElidedLabel(text, "mono", "text", elide_middle=True)
         self._button = Button("", "quiet", "copy", small=True, tip=_("Copy"))
         items: list[QWidget] = [ElidedLabel(prompt, "mono", "text_muted")] if prompt else []
         # The text gets all the space it needs before the spacer gets any

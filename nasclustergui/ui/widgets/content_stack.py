@@ -5,10 +5,12 @@ fails.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Literal
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QStackedWidget, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
 from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, show_error
@@ -23,37 +25,37 @@ class ContentStack(QWidget):
     """Switches between the content and its placeholders, which are created on first use.
 
     Signals:
-        retry: The user wants to load again.
+        retry_requested: The user wants to load again.
     """
 
-    retry = Signal()
+    retry_requested = Signal()
 
-    def __init__(self, content: QWidget, loading: str, stop: Callable[[], object] | None = None) -> None:
-        """`loading` is a text such as "Loading volumes…". With a `stop` callback, loading can be stopped."""
+    def __init__(self, content: QWidget, loading_text: str, stop: Callable[[], object] | None = None) -> None:
+        """`loading_text` is a text such as "Loading volumes…". With a `stop` callback, loading can be stopped."""
         super().__init__()
         self.content = content
         self._has_content = False
         self._error: BaseException | None = None
-        self._loading = LoadingPlaceholder(loading, stop)
-        self._failed: ErrorPlaceholder | None = None
-        self._empty: EmptyPlaceholder | None = None
+        self._loading_placeholder = LoadingPlaceholder(loading_text, stop)
+        self._error_placeholder: ErrorPlaceholder | None = None
+        self._empty_placeholder: EmptyPlaceholder | None = None
         self._error_banner: Banner | None = None
         self._age_banner: Banner | None = None
         self._pages = QStackedWidget()
-        for page in (content, self._loading):
+        for page in (content, self._loading_placeholder):
             self._pages.addWidget(page)
         self._column = col(stretched(self._pages), gap=0)
         self.setLayout(self._column)
-        self._pages.setCurrentWidget(self._loading)
+        self._pages.setCurrentWidget(self._loading_placeholder)
 
-    def showing(self) -> str:
-        """Return what is shown: "content", "loading", "empty" or "failed"."""
+    def current_view_name(self) -> Literal["content", "loading", "empty", "failed"]:
+        """Return whether the content or one of the placeholders is shown."""
         page = self._pages.currentWidget()
         if page is self.content:
             return "content"
-        if page is self._loading:
+        if page is self._loading_placeholder:
             return "loading"
-        return "failed" if page is self._failed else "empty"
+        return "failed" if page is self._error_placeholder else "empty"
 
     def show_content(self) -> None:
         """Show the content, which is up to date."""
@@ -65,10 +67,10 @@ class ContentStack(QWidget):
         """Show the loading placeholder, unless there is already content."""
         if self._has_content:
             return
-        self._loading.set_waiting_text(waiting_text)
-        if self._pages.currentWidget() is not self._loading:
-            self._loading.start()
-            self._pages.setCurrentWidget(self._loading)
+        self._loading_placeholder.set_waiting_text(waiting_text)
+        if self._pages.currentWidget() is not self._loading_placeholder:
+            self._loading_placeholder.start()
+            self._pages.setCurrentWidget(self._loading_placeholder)
 
     def reset_to_loading(self) -> None:
         """Show the loading placeholder even if there is content, because that is no longer valid."""
@@ -82,29 +84,29 @@ class ContentStack(QWidget):
         """Show the empty state. The buttons are taken from the first call; later calls only change the texts."""
         self._has_content = False
         self._error = None
-        if self._empty is None:
-            self._empty = EmptyPlaceholder(icon, title, text, buttons)
-            self._pages.addWidget(self._empty)
-        self._empty.set_message(icon, "text_muted", title, text)
-        self._show(self._empty)
+        if self._empty_placeholder is None:
+            self._empty_placeholder = EmptyPlaceholder(icon, title, text, buttons)
+            self._pages.addWidget(self._empty_placeholder)
+        self._empty_placeholder.set_message(icon, "text_muted", title, text)
+        self._show(self._empty_placeholder)
 
     def show_failed(self, error: BaseException, read_at: float | None = None) -> None:
         """Show an error. Existing content stays, below a banner that gives its age (`read_at`, a Unix time)."""
         self._error = error
         self.hide_age_banner()
         if not self._has_content:
-            if self._failed is None:
-                self._failed = ErrorPlaceholder()
-                self._failed.retry.connect(self.retry)
-                self._pages.addWidget(self._failed)
-            self._failed.set_error(error)
-            self._show(self._failed)
+            if self._error_placeholder is None:
+                self._error_placeholder = ErrorPlaceholder()
+                self._error_placeholder.retry_requested.connect(self.retry_requested)
+                self._pages.addWidget(self._error_placeholder)
+            self._error_placeholder.set_error(error)
+            self._show(self._error_placeholder)
             return
         title, hint, _details = describe_error(error)
         since = _("Values below are from {time}.").format(time=short_time(read_at)) if read_at is not None else ""
         if self._error_banner is None:
             details = button(_("Details"), "quiet", small=True, on_click=self._on_details)
-            retry_button = button(_("Try again"), small=True, on_click=self.retry.emit)
+            retry_button = button(_("Try again"), small=True, on_click=self.retry_requested.emit)
             self._error_banner = Banner(DisplayState.CRITICAL, title="", text="", buttons=[details, retry_button])
             self._column.insertWidget(0, self._error_banner)
         self._error_banner.set_message(DisplayState.CRITICAL, title, " ".join(part for part in (hint, since) if part))
@@ -129,9 +131,13 @@ class ContentStack(QWidget):
 
     def _show(self, page: QWidget) -> None:
         self._hide_error_banner()
-        self._loading.finish()
+        self._loading_placeholder.finish()
         if self._pages.currentWidget() is not page:
             self._pages.setCurrentWidget(page)
 
     def _on_details(self) -> ErrorDialog | None:
         return show_error(self.window(), self._error) if self._error is not None else None
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

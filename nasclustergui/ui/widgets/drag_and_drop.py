@@ -48,7 +48,12 @@ def drag_pixmap(name: str, amount: str, dpr: float) -> QPixmap:
     shadow.setAlpha(46)
     theme.draw_round_rect(painter, body.translated(0, 3).adjusted(-1, -1, 1, 1), 8, shadow)
     theme.draw_round_rect(
-        painter, rect=body, radius=6, fill=theme.role_color("raised"), line=theme.role_color("accent"), width=1.5
+        painter,
+        rect=body,
+        radius=6,
+        fill=theme.role_color("raised"),
+        border=theme.role_color("accent"),
+        border_width=1.5,
     )
     theme.draw_icon(
         painter,
@@ -60,7 +65,12 @@ def drag_pixmap(name: str, amount: str, dpr: float) -> QPixmap:
     )
     theme.draw_text(painter, body.adjusted(theme.px(28), 0, 0, 0), name, "strong")
     theme.draw_text(
-        painter, rect=body.adjusted(0, 0, -12, 0), text=amount, style="caption", role="text_muted", align=_ALIGN_RIGHT
+        painter,
+        rect=body.adjusted(0, 0, -12, 0),
+        text=amount,
+        style="caption",
+        color_role="text_muted",
+        align=_ALIGN_RIGHT,
     )
     painter.end()
     return pixmap
@@ -73,7 +83,9 @@ def draw_drop_target(painter: QPainter, rect: QRectF, state: str, text: str) -> 
         "warn": ("triangle-alert", "warn_bg", "warn", "warn"),
         "critical": ("octagon-x", "critical_bg", "critical", "critical"),
     }[state]
-    theme.draw_round_rect(painter, rect, radius=6, fill=theme.role_color(fill), line=theme.role_color(line), width=2)
+    theme.draw_round_rect(
+        painter, rect, radius=6, fill=theme.role_color(fill), border=theme.role_color(line), border_width=2
+    )
     icon_size = theme.px(16)
     line_height = theme.px(22)
     line_rect = QRectF(
@@ -88,5 +100,5 @@ def draw_drop_target(painter: QPainter, rect: QRectF, state: str, text: str) -> 
         size=icon_size,
     )
     theme.draw_text(
-        painter, rect=line_rect.adjusted(icon_size + 6, 0, 0, 0), text=text, style="medium", role=role, elide=True
+        painter, rect=line_rect.adjusted(icon_size + 6, 0, 0, 0), text=text, style="medium", color_role=role, elide=True
     )

@@ -23,7 +23,7 @@ _RIGHT_MARGIN = 10
 _TIME_WIDTH = 42
 _LINE_HEIGHT = 18
 EVENT_ROLE = Qt.ItemDataRole.UserRole
-SEVERITY_STATES = {
+DISPLAY_STATE_BY_SEVERITY = {
     Severity.OK: "ok",
     Severity.INFO: "info",
     Severity.BUSY: "busy",
@@ -95,19 +95,19 @@ class _EventDelegate(QStyledItemDelegate):
         painter.save()
         if option.state & _HOVERED_OR_FOCUSED:
             painter.fillRect(option.rect, theme.role_color("hover"))
-        painter.setFont(theme.font("caption", tabular=True))
+        painter.setFont(theme.font("caption", tabular_digits=True))
         painter.setPen(theme.role_color("text_muted"))
         for line, text in enumerate((time.strftime("%H:%M", time.localtime(event.at)), _date_text(event.at))):
             time_rect = QRectF(left + _LEFT_MARGIN, top + line * height, _text_left() - _LEFT_MARGIN, height)
             painter.drawText(time_rect, _ALIGN_VCENTER, text)
-        icon, role = theme.STATES[SEVERITY_STATES[event.severity]]
+        icon, role = theme.STATE_ICON_AND_COLOR[DISPLAY_STATE_BY_SEVERITY[event.severity]]
         icon_left = left + _LEFT_MARGIN + theme.px(_TIME_WIDTH)
         theme.draw_icon(painter, name=icon, color=theme.role_color(role), x=icon_left, y=top + 1, size=theme.px(16))
         line_rect = QRectF(left + _text_left(), top, self._text_width(), height)
         for text in _title_lines(event.title, self._text_width()):
             theme.draw_text(painter, line_rect, text, elide=True)
             line_rect.translate(0, height)
-        theme.draw_text(painter, line_rect, event.text, style="caption", role="text_muted", elide=True)
+        theme.draw_text(painter, line_rect, event.text, style="caption", color_role="text_muted", elide=True)
         painter.restore()
 
 

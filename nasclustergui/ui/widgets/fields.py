@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QFocusEvent, QKeyEvent
 from PySide6.QtWidgets import QComboBox, QHBoxLayout, QLineEdit, QPlainTextEdit, QWidget
 
-from nasclustergui.ui.accessibility import announce
+from nasclustergui import deprecated_names
+from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 
 
 def set_invalid(field: QWidget, invalid: bool) -> None:
@@ -45,22 +46,22 @@ class Field(QWidget):
         self._note = Label(hint, "caption", "text_muted", wrap=True)
         note = row(self._icon, stretched(self._note), gap=6)
         note.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
-        self._note_row = box(note)
-        self.column = col(self.label, editor, self._note_row, gap=4)
-        self.setLayout(self.column)
-        self.set_invalid("")
+        self._note_row = as_widget(note)
+        self.column_layout = col(self.label, editor, self._note_row, gap=4)
+        self.setLayout(self.column_layout)
+        self.set_error_text("")
 
-    def set_invalid(self, reason: str) -> None:
+    def set_error_text(self, reason: str) -> None:
         """Show why the value is invalid; "" clears the error and shows the hint again."""
         set_invalid(self.editor, bool(reason))
         self._icon.setVisible(bool(reason))
-        self._note.set_role("critical" if reason else "text_muted")
+        self._note.set_color_role("critical" if reason else "text_muted")
         changed = self._note.text() != (reason or self._hint)
         self._note.set_text(reason or self._hint)
         self._note_row.setVisible(bool(reason or self._hint))
         self.editor.setAccessibleDescription(reason or self._hint)
         if reason and changed:
-            announce(self.editor)
+            announce_to_screen_reader(self.editor)
 
     def value(self) -> Any:
         """Return the text, the lines of a multi-line editor, or the data of the selected item."""
@@ -81,7 +82,7 @@ class Field(QWidget):
             self.editor.setProperty("text", value)
 
     @property
-    def reason(self) -> str:
+    def error_text(self) -> str:
         """Why the value is invalid, or "" if it is valid."""
         return self._note.text() if self.editor.property("invalid") else ""
 
@@ -154,3 +155,7 @@ class SearchField(QLineEdit):
             self.down_pressed.emit()
         else:
             super().keyPressEvent(event)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtGui import QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QLabel, QSizePolicy, QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 
 ALIGN_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignVCenter
@@ -17,7 +20,7 @@ MAX_LINE_CHARACTERS = 90  # Longer lines are hard to read
 class Label(QLabel):
     """Text in a font style and colour role.
 
-    Wrapped lines never exceed `MAX_LINE_CHARACTERS`; `select` allows copying.
+    Wrapped lines never exceed `MAX_LINE_CHARACTERS`; `selectable` allows copying.
     """
 
     def __init__(
@@ -27,18 +30,18 @@ class Label(QLabel):
         role: str = "text",
         wrap: bool = False,
         align: Qt.AlignmentFlag = ALIGN_LEFT,
-        select: bool = False,
+        selectable: bool = False,
     ) -> None:
         super().__init__(text)
         self._style = style
         self._role = role
-        self._characters = MAX_LINE_CHARACTERS
+        self._max_line_characters = MAX_LINE_CHARACTERS
         self._heights: dict[int, int] = {}  # Cache: width → height
         self._balanced_widths: dict[int, int] = {}  # Cache: available width → balanced width
         self._text_size_hint: QSize | None = None  # Cache: the size hint without margins
         self.setTextFormat(Qt.TextFormat.PlainText)
         self.setAlignment(align)
-        if select:
+        if selectable:
             self.setTextInteractionFlags(SELECTABLE)
         if wrap:
             self.setWordWrap(True)
@@ -67,17 +70,17 @@ class Label(QLabel):
             self.setText(text)
             self._update_margins()
 
-    def set_role(self, role: str) -> None:
+    def set_color_role(self, role: str) -> None:
         if role != self._role:
             self._role = role
             theme.set_colors(self, WindowText=role)
 
     def set_line_length(self, characters: int) -> None:
-        self._characters = characters
+        self._max_line_characters = characters
         self.updateGeometry()
 
     def _max_text_width(self) -> int:
-        return int(theme.font_metrics(self._style).averageCharWidth() * self._characters)
+        return int(theme.font_metrics(self._style).averageCharWidth() * self._max_line_characters)
 
     def heightForWidth(self, width: int) -> int:
         """Return the height with the line length limit applied. Cached, because nested layouts ask many times."""
@@ -148,12 +151,12 @@ label = Label  # Deprecated
 class ElidedLabel(QWidget):
     """A single line that is elided at the end, or in the middle for paths. The tooltip has the full text."""
 
-    def __init__(self, text: str = "", style: str = "body", role: str = "text", middle: bool = False) -> None:
+    def __init__(self, text: str = "", style: str = "body", role: str = "text", elide_middle: bool = False) -> None:
         super().__init__()
         self._text = text
         self._style = style
         self._role = role
-        self._mode = Qt.TextElideMode.ElideMiddle if middle else Qt.TextElideMode.ElideRight
+        self._elide_mode = Qt.TextElideMode.ElideMiddle if elide_middle else Qt.TextElideMode.ElideRight
         self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Fixed)
         self._update_accessibility()
         self.restyle()
@@ -174,7 +177,7 @@ class ElidedLabel(QWidget):
             self._update_accessibility()
             self.restyle()
 
-    def set_role(self, role: str) -> None:
+    def set_color_role(self, role: str) -> None:
         if role != self._role:
             self._role = role
             self.update()
@@ -191,5 +194,9 @@ class ElidedLabel(QWidget):
         painter.setFont(theme.font(self._style))
         painter.setPen(theme.role_color(self._role if self.isEnabled() else "disabled"))
         painter.drawText(
-            self.rect(), _ALIGN_VCENTER, painter.fontMetrics().elidedText(self._text, self._mode, self.width())
+            self.rect(), _ALIGN_VCENTER, painter.fontMetrics().elidedText(self._text, self._elide_mode, self.width())
         )
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

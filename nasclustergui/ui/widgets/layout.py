@@ -38,7 +38,7 @@ def col(*items: LayoutItem, gap: int = 8, margins: Margins = (0, 0, 0, 0)) -> QV
     return layout
 
 
-def box(layout: QLayout) -> QWidget:
+def as_widget(layout: QLayout) -> QWidget:
     """Wrap a layout in a plain widget."""
     widget = QWidget()
     widget.setLayout(layout)

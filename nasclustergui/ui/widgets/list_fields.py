@@ -49,9 +49,9 @@ class LinesField(Field):
     """A list field with a button next to its label."""
 
     def __init__(self, name: str, rows: int, side_button: Button, hint: str = "") -> None:
-        self.lines = LinesEdit(rows)
-        super().__init__(name, self.lines, hint)
-        self.column.insertLayout(0, row(self.label, FLEXIBLE_SPACE, side_button))
+        self.lines_edit = LinesEdit(rows)
+        super().__init__(name, self.lines_edit, hint)
+        self.column_layout.insertLayout(0, row(self.label, FLEXIBLE_SPACE, side_button))
 
 
 class FilesField(LinesField):
@@ -65,7 +65,7 @@ class FilesField(LinesField):
     def _on_browse(self) -> None:
         names, _filter = QFileDialog.getOpenFileNames(self, self._title)
         if names:
-            self.lines.set_lines(dict.fromkeys((*self.lines.lines(), *names)))
+            self.lines_edit.set_lines(dict.fromkeys((*self.lines_edit.lines(), *names)))
 
 
 class SuggestionsField(LinesField):
@@ -75,9 +75,9 @@ class SuggestionsField(LinesField):
     """
 
     def __init__(self, name: str, rows: int, empty_reason: str, hint: str = "") -> None:
-        self.add_button = button(_("Add"), "quiet", "plus", small=True, menu=True)
+        self.add_button = button(_("Add"), "quiet", "plus", small=True, has_menu=True)
         self.add_button.setMenu(QMenu(self.add_button))
-        self.add_button.set_enabled(False, empty_reason)
+        self.add_button.set_enabled(False, disabled_reason=empty_reason)
         super().__init__(name, rows, self.add_button, hint)
 
     def add_suggestions(self, *values: str) -> None:
@@ -87,7 +87,7 @@ class SuggestionsField(LinesField):
 
     def append_values(self, *values: str) -> None:
         """Append values that are not in the list yet."""
-        self.lines.set_lines(dict.fromkeys((*self.lines.lines(), *values)))
+        self.lines_edit.set_lines(dict.fromkeys((*self.lines_edit.lines(), *values)))
 
 
 class PathField(Field):
@@ -99,7 +99,7 @@ class PathField(Field):
         super().__init__(name, self.edit, hint)
         self._title = title
         self.browse_button = button("", icon="folder-open", tip=title, on_click=self._on_browse)
-        self.column.insertLayout(1, row(stretched(self.edit), self.browse_button, gap=4))
+        self.column_layout.insertLayout(1, row(stretched(self.edit), self.browse_button, gap=4))
 
     def _on_browse(self) -> None:
         if self._new_file:

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QLineEdit
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.ui.widgets.parts import Field, box, row, stretched
+from nasclustergui.ui.widgets.parts import Field, as_widget, row, stretched
 
 
 def password_edit() -> QLineEdit:
@@ -31,11 +31,11 @@ class NewPasswordFields:
         both = row(stretched(self.field), stretched(self.repeat_field), gap=12)
         for field in (self.field, self.repeat_field):
             both.setAlignment(field, Qt.AlignmentFlag.AlignTop)  # only one of them may have a hint below it
-        self.widget = box(both)
+        self.widget = as_widget(both)
         for edit in (self.first_edit, self.repeat_edit):
             edit.textChanged.connect(lambda _text: on_change())
 
-    def secret(self, field: str = "password") -> Secret:
+    def validated_secret(self, field: str = "password") -> Secret:
         """Return the entered password. Raises InvalidInput if a field is empty or the two differ."""
         if not self.first_edit.text():
             raise InvalidInput(_("Enter the password."))

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QRectF, Qt, Signal
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.dialogs.errors import ErrorDetails, describe_error
 from nasclustergui.ui.theme import manager as theme
@@ -16,7 +18,7 @@ from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row
 
 SKELETON_DELAY_MS = 300
 WAITING_TEXT_DELAY_MS = 3000
@@ -65,20 +67,24 @@ class ErrorPlaceholder(MessagePlaceholder):
     """The error state, with a hint, a retry button and details.
 
     Signals:
-        retry: The user wants to try again.
+        retry_requested: The user wants to try again.
     """
 
-    retry = Signal()
+    retry_requested = Signal()
 
     def __init__(self, error: BaseException | None = None) -> None:
         retry_button = Button(_("Try again"), icon="refresh-cw")
         details = ErrorDetails()
         super().__init__(
-            icon="octagon-x", role="critical", title="", text="", buttons=[retry_button, details.toggle, details.copy]
+            icon="octagon-x",
+            role="critical",
+            title="",
+            text="",
+            buttons=[retry_button, details.toggle_button, details.copy_button],
         )
         self.details = details
         self.below.addWidget(self.details)
-        retry_button.clicked.connect(self.retry)
+        retry_button.clicked.connect(self.retry_requested)
         if error is not None:
             self.set_error(error)
 
@@ -121,7 +127,7 @@ class LoadingPlaceholder(QWidget):
         header = row(Icon("refresh-cw", "text_muted"), self._text, FLEXIBLE_SPACE)
         if stop is not None:
             header.addWidget(button(_("Stop"), "quiet", small=True, on_click=stop))
-        self._body = box(
+        self._body = as_widget(
             col(header, SkeletonRows(), self._waiting_label, FLEXIBLE_SPACE, gap=8, margins=(16, 12, 16, 12))
         )
         self.setLayout(col(self._body, gap=0))
@@ -149,3 +155,7 @@ class LoadingPlaceholder(QWidget):
         self._waiting_text = text
         self._waiting_label.set_text(text)
         self._waiting_label.setVisible(bool(text) and not self._waiting_timer.isActive() and not self._body.isHidden())
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

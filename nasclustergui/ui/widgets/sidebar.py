@@ -26,7 +26,7 @@ from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import button
 from nasclustergui.ui.widgets.environment import environment_color, environment_label, text_role_for
 from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 
 if TYPE_CHECKING:
     from nasclustergui.core.profile import Environment
@@ -133,7 +133,7 @@ class PageDelegate(QStyledItemDelegate):
         if self.narrow:
             if badge is not None:
                 small = px(12)
-                name, role = theme.STATES[badge.state]
+                name, role = theme.STATE_ICON_AND_COLOR[badge.state]
                 theme.draw_round_rect(
                     painter, QRectF(x + icon_size - 4, rect.y() + 3, small + 2, small + 2), small, role_color("sidebar")
                 )
@@ -148,7 +148,7 @@ class PageDelegate(QStyledItemDelegate):
             painter.fillRect(QRectF(rect.x() + 12, rect.center().y(), rect.width() - 24, 1), role_color("button"))
         else:
             theme.draw_text(
-                painter, rect.adjusted(20, px(7), -12, 0), title, style="label", role="text_muted", elide=True
+                painter, rect.adjusted(20, px(7), -12, 0), title, style="label", color_role="text_muted", elide=True
             )
 
     def _draw_background(self, painter: QPainter, rect: QRectF, current: bool, is_hovered: bool) -> None:
@@ -161,19 +161,28 @@ class PageDelegate(QStyledItemDelegate):
             by_keyboard = self._view.window().testAttribute(Qt.WidgetAttribute.WA_KeyboardFocusChange)
             if self._view.hasFocus() and by_keyboard:
                 theme.draw_round_rect(
-                    painter, rect=inner, radius=RADIUS["control"], fill=None, line=role_color("accent"), width=2.0
+                    painter,
+                    rect=inner,
+                    radius=RADIUS["control"],
+                    fill=None,
+                    border=role_color("accent"),
+                    border_width=2.0,
                 )
         elif is_hovered:
             theme.draw_round_rect(painter, inner, RADIUS["control"], role_color("hover"))
 
     def _draw_badge(self, painter: QPainter, rect: QRectF, badge: SidebarBadge) -> float:
-        name, role = theme.STATES[badge.state]
+        name, role = theme.STATE_ICON_AND_COLOR[badge.state]
         text = str(badge.count)
         icon_size = px(14)
         width = theme.text_width(text, "label")
         right = rect.right() - 12
         theme.draw_text(
-            painter, rect=QRectF(right - width, rect.y(), width + 2, rect.height()), text=text, style="label", role=role
+            painter,
+            rect=QRectF(right - width, rect.y(), width + 2, rect.height()),
+            text=text,
+            style="label",
+            color_role=role,
         )
         theme.draw_icon(
             painter,
@@ -189,7 +198,12 @@ class PageDelegate(QStyledItemDelegate):
         x = rect.x() + 28 + theme.size("icon_nav")
         style, role = ("strong", "accent_text") if current else ("medium", "text")
         theme.draw_text(
-            painter, rect=QRectF(x, rect.y(), right - x, rect.height()), text=title, style=style, role=role, elide=True
+            painter,
+            rect=QRectF(x, rect.y(), right - x, rect.height()),
+            text=title,
+            style=style,
+            color_role=role,
+            elide=True,
         )
 
 
@@ -249,7 +263,7 @@ class ClusterHeader(QAbstractButton):
             rect=tag,
             text=tag_text,
             style="label",
-            role=text_role_for(color),
+            color_role=text_role_for(color),
             align=Qt.AlignmentFlag.AlignCenter,
         )
         if not self._narrow:
@@ -269,7 +283,7 @@ class ClusterHeader(QAbstractButton):
             size=icon_size,
         )
         below = QRectF(16, tag.bottom() + 2, self.width() - 32, px(18))
-        theme.draw_text(painter, rect=below, text=self._summary, style="caption", role="text_muted", elide=True)
+        theme.draw_text(painter, rect=below, text=self._summary, style="caption", color_role="text_muted", elide=True)
 
 
 class SearchButton(QAbstractButton):
@@ -296,7 +310,7 @@ class SearchButton(QAbstractButton):
         painter = QPainter(self)
         rect = QRectF(self.rect())
         outline = role_color("control" if self.underMouse() else "button")
-        theme.draw_round_rect(painter, rect, RADIUS["control"], fill=role_color("surface"), line=outline)
+        theme.draw_round_rect(painter, rect, RADIUS["control"], fill=role_color("surface"), border=outline)
         icon_size = theme.size("icon")
         x = rect.center().x() - icon_size / 2 if self.narrow else 12.0
         y = rect.center().y() - icon_size / 2
@@ -307,7 +321,7 @@ class SearchButton(QAbstractButton):
         theme.draw_text(painter, rect.adjusted(shortcut_left, 0, 0, 0), self._shortcut_text, "caption", "text_muted")
         left = x + icon_size + 8
         prompt_rect = QRectF(left, 0, shortcut_left - left - 4, rect.height())
-        theme.draw_text(painter, prompt_rect, self.accessibleName(), role="text_muted", elide=True)
+        theme.draw_text(painter, prompt_rect, self.accessibleName(), color_role="text_muted", elide=True)
 
 
 class Sidebar(QWidget):
@@ -330,7 +344,7 @@ class Sidebar(QWidget):
         self.view.setItemDelegate(self._delegate)
         self.view.selectionModel().currentChanged.connect(self._on_current_changed)
         self.add_service_button = button(_("Add service…"), "quiet", "plus", small=True, tip=_("Add service…"))
-        self._add_service_row = box(row(self.add_service_button, FLEXIBLE_SPACE, margins=(12, 2, 8, 2)))
+        self._add_service_row = as_widget(row(self.add_service_button, FLEXIBLE_SPACE, margins=(12, 2, 8, 2)))
         self._add_service_row.hide()
         self.settings_button = button("", "quiet", "settings", small=True, tip=_("Settings (Ctrl+,)"))
         self._connection = ElidedLabel("", "caption", "text_muted")
@@ -343,7 +357,7 @@ class Sidebar(QWidget):
             gap=6,
             margins=_FOOTER_MARGINS[False],
         )
-        self._footer = box(self._footer_layout)
+        self._footer = as_widget(self._footer_layout)
         self._layout = col(
             self.header,
             row(self.search_button, margins=(8, 0, 8, 6)),
@@ -377,7 +391,7 @@ class Sidebar(QWidget):
         self._fit_rows()
 
     def _fit_rows(self) -> None:
-        """Make the rows lower on a small screen, so that the list scrolls only if that is not enough."""
+        """Reduce the row height on a small screen, so that the list scrolls only if that is not enough."""
         pages = len(self.shown_pages())
         headings = sum(not self.view.isRowHidden(row) for row in range(self._model.rowCount())) - pages
         fitting = (self.view.height() - headings * self._delegate.heading_height) // max(pages, 1)

@@ -9,12 +9,12 @@ from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QMouseEvent
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import duration, short_time
+from nasclustergui.core.units import format_duration, short_time
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import state_icon
-from nasclustergui.ui.widgets.card import Background
+from nasclustergui.ui.widgets.card import BackgroundWidget
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, clear_layout, fixed_space, row
 
@@ -33,7 +33,7 @@ class _ClickableLabel(ElidedLabel):
             self.clicked.emit()
 
 
-class StatusBar(Background):
+class StatusBar(BackgroundWidget):
     """Shows the age of the data, the cluster lock, running jobs and shortcut hints.
 
     Signals:
@@ -83,11 +83,13 @@ class StatusBar(Background):
         self.setFixedHeight(theme.size("status_bar"))
 
     def set_disconnected(self) -> None:
-        self.set_freshness(DisplayState.UNKNOWN, _("Not connected"), "")
+        self.set_freshness(DisplayState.UNKNOWN, _("Not connected"), detail="")
 
     def set_live(self, read_at: float, interval: float) -> None:
         """Show that the data is current: read at the Unix time `read_at` and refreshed every `interval` seconds."""
-        detail = _("updated {time}, every {interval}").format(time=short_time(read_at), interval=duration(interval))
+        detail = _("updated {time}, every {interval}").format(
+            time=short_time(read_at), interval=format_duration(interval)
+        )
         self.set_freshness(DisplayState.OK, _("Live"), detail)
 
     def set_stale(self, since: float | None, detail: str = "") -> None:

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QAbstractItemView, QLabel, QWidget
 from shiboken6 import isValid
 
 from nasclustergui.core.i18n import _
-from nasclustergui.ui.accessibility import announce
+from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 from nasclustergui.ui.widgets.badge import state_icon
@@ -37,7 +37,7 @@ class Toast(Panel):
     closed = Signal()
 
     def __init__(self, parent: QWidget, state: str, text: str, actions: Sequence[ToastAction] = ()) -> None:
-        super().__init__(fill="raised", line="control", radius=8)
+        super().__init__(fill="raised", border="control", radius=8)
         self.setParent(parent)
         self._label = Label(text, "body", wrap=True)
         close = Button("", "quiet", "x", small=True, tip=_("Close"))
@@ -101,7 +101,7 @@ class ToastManager(QObject):
         self._window = window
         self._bottom_margin = bottom_margin
         self._uncovered_widget: QWidget | None = None
-        self.shown: list[Toast] = []  # Oldest first
+        self.visible_toasts: list[Toast] = []  # Oldest first
         window.installEventFilter(self)
         self._overlap_timer = repeating_timer(self, OVERLAP_CHECK_MS, self._avoid_controls)
 
@@ -119,24 +119,26 @@ class ToastManager(QObject):
 
     def show(self, state: str, text: str, *actions: ToastAction) -> Toast:
         """Show a toast. If there are already three, the oldest one that is not persistent is closed."""
-        while len(self.shown) >= MAX_TOASTS:
-            leaving = next((candidate for candidate in self.shown if not candidate.is_persistent), self.shown[0])
+        while len(self.visible_toasts) >= MAX_TOASTS:
+            leaving = next(
+                (candidate for candidate in self.visible_toasts if not candidate.is_persistent), self.visible_toasts[0]
+            )
             leaving.close_toast()
         toast = Toast(self._window, state, text, actions)
         toast.closed.connect(lambda: self._on_closed(toast))
-        self.shown.append(toast)
+        self.visible_toasts.append(toast)
         toast.show()
         self._lay_out()
         self._overlap_timer.start()
-        announce(toast, text)
+        announce_to_screen_reader(toast, text)
         return toast
 
     def _on_closed(self, toast: Toast) -> None:
-        if toast in self.shown:
-            self.shown.remove(toast)
+        if toast in self.visible_toasts:
+            self.visible_toasts.remove(toast)
             toast.deleteLater()
             self._lay_out()
-        if not self.shown:
+        if not self.visible_toasts:
             self._overlap_timer.stop()
 
     def _bottom(self) -> int:
@@ -146,12 +148,12 @@ class ToastManager(QObject):
         return self._window.height() - theme.px(self._bottom_margin)
 
     def _lay_out(self) -> None:
-        if not self.shown:
+        if not self.visible_toasts:
             return
-        occupied = control_rects(self._window, self.shown)
-        content = content_rects(self._window, self.shown)
+        occupied = control_rects(self._window, self.visible_toasts)
+        content = content_rects(self._window, self.visible_toasts)
         area = QRect(QPoint(_MARGIN, _MARGIN), QPoint(self._window.width() - _MARGIN - 1, self._bottom() - 17))
-        for toast in reversed(self.shown):
+        for toast in reversed(self.visible_toasts):
             toast.fit(area.width())
             toast.move(find_free_position(toast.size(), area, occupied, content))
             toast.raise_()
@@ -159,15 +161,16 @@ class ToastManager(QObject):
 
     def _avoid_controls(self) -> None:
         """Move the toasts only if one of them now covers a control, so that they do not jump otherwise."""
-        places = [toast.geometry() + _CLEARANCE for toast in self.shown]
+        places = [toast.geometry() + _CLEARANCE for toast in self.visible_toasts]
         if any(
-            any(_visible_controls(self._window, QPoint(), place & self._window.rect(), self.shown)) for place in places
+            any(_visible_controls(self._window, QPoint(), place & self._window.rect(), self.visible_toasts))
+            for place in places
         ):
             self._lay_out()
 
     def eventFilter(self, watched: QObject, event: QEvent) -> bool:
         # A window that is being deleted still sends a Hide event.
-        if self.shown and event.type() in _GEOMETRY_EVENTS and isValid(self._window):
+        if self.visible_toasts and event.type() in _GEOMETRY_EVENTS and isValid(self._window):
             self._lay_out()
         return False
 

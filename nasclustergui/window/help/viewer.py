@@ -15,7 +15,7 @@ from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     ElidedLabel,
     SearchField,
     Separator,
@@ -102,9 +102,9 @@ class ManualViewer(QWidget):
         )
         splitter = QSplitter(childrenCollapsible=False)
         splitter.addWidget(
-            Background("canvas", col(search, stretched(col(self._navigation, margins=(8, 0, 0, 0))), gap=0))
+            BackgroundWidget("canvas", col(search, stretched(col(self._navigation, margins=(8, 0, 0, 0))), gap=0))
         )
-        splitter.addWidget(Background("surface", col(tools, Separator(), stretched(self.view), gap=0)))
+        splitter.addWidget(BackgroundWidget("surface", col(tools, Separator(), stretched(self.view), gap=0)))
         splitter.setHandleWidth(1)
         splitter.setStretchFactor(1, 1)
         splitter.setSizes([theme.px(NAVIGATION_WIDTH), theme.px(SIZE.width() - NAVIGATION_WIDTH)])

@@ -22,7 +22,7 @@ class ChecksStep(WizardStep):
         super().__init__(_("Checks"))
         self.findings = FindingsView()
         self.report = CheckReport()
-        self.compose("", self.findings, FLEXIBLE_SPACE)
+        self.build_layout("", self.findings, FLEXIBLE_SPACE)
 
     def show_report(self, report: CheckReport) -> None:
         self.report = report
@@ -30,14 +30,14 @@ class ChecksStep(WizardStep):
             state = DisplayState.CRITICAL
             title = _("{nodes} could not be checked").format(nodes=summarize_names(failed))
             text = _("Solve the problems below, then check again.")
-        elif report.obstacles:
+        elif report.blocking_findings:
             state = DisplayState.CRITICAL
             title = _("The setup cannot start yet")
             text = _("You can go on with roles and disks meanwhile. Everything is checked again before the plan.")
         elif any(finding.severity >= Severity.UNKNOWN for finding in report.findings):
             state = DisplayState.WARNING
             title = _("The machines can be set up, with warnings")
-            text = _("Read them before you store important data on this cluster.")
+            text = _("Read the warnings before you store important data on this cluster.")
         else:
             state = DisplayState.OK
             title = _("All machines passed all checks")

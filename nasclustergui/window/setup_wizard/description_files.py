@@ -15,7 +15,7 @@ from nasclustergui.cluster.setup.description_validation import description_error
 from nasclustergui.cluster.setup.drafts import DRAFTS_RESOURCE, draft_path
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 
 class DescriptionFiles(QObject):
@@ -24,19 +24,21 @@ class DescriptionFiles(QObject):
     loaded = Signal(object)
     saved = Signal(str)
 
-    def __init__(self, jobs: Jobs, dialog: QWidget) -> None:
+    def __init__(self, jobs: JobRunner, dialog: QWidget) -> None:
         super().__init__(dialog)
         self._jobs = jobs
         self._dialog = dialog
-        self.draft: Path | None = None
+        self.draft_path: Path | None = None
 
     def _submit(self, work: Callable[[], object], done: Callable[[object], object] = lambda _result: None) -> None:
-        self._jobs.submit_quiet(self, work, done, partial(show_error, self._dialog), touches=(DRAFTS_RESOURCE,))
+        self._jobs.submit_unlisted(
+            self, work, on_done=done, on_failed=partial(show_error, self._dialog), affected_resources=(DRAFTS_RESOURCE,)
+        )
 
     def choose_and_load(self) -> None:
         name, _filter = QFileDialog.getOpenFileName(self._dialog, _("Open"), "", _("Cluster descriptions (*.toml)"))
         if name:
-            self.draft = None
+            self.draft_path = None
             self._submit(partial(read_description, Path(name)), self.loaded.emit)
 
     def choose_and_save(self, description: ClusterDescription) -> None:
@@ -47,7 +49,7 @@ class DescriptionFiles(QObject):
             self._submit(partial(write_description, Path(name), description), lambda _result: self.saved.emit(name))
 
     def load_draft(self, path: Path) -> None:
-        self.draft = path
+        self.draft_path = path
         self._submit(partial(read_description, path), self.loaded.emit)
 
     def save_draft(self, description: ClusterDescription) -> None:
@@ -55,12 +57,12 @@ class DescriptionFiles(QObject):
         if description_errors(description):
             return
         path = draft_path(description.name)
-        if path != self.draft:
+        if path != self.draft_path:
             self.discard_draft()
-        self.draft = path
+        self.draft_path = path
         self._submit(partial(write_description, path, description))
 
     def discard_draft(self) -> None:
-        if self.draft is not None:
-            self._submit(partial(self.draft.unlink, missing_ok=True))
-        self.draft = None
+        if self.draft_path is not None:
+            self._submit(partial(self.draft_path.unlink, missing_ok=True))
+        self.draft_path = None

@@ -11,7 +11,7 @@ from nasclustergui.cluster.setup.description import ClusterDescription, MachineD
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
 from nasclustergui.ui.widgets.parts import (
@@ -49,9 +49,11 @@ class DisksStep(WizardStep):
         self._thin_note = Label("", "caption", "text_muted", wrap=True)
         introduction = _("The selected disks are formatted with XFS. A disk that holds anything cannot be selected.")
         heading = row(stretched(self.total), self.select_all_button)
-        self.compose(introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), FLEXIBLE_SPACE)
+        self.build_layout(
+            introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), FLEXIBLE_SPACE
+        )
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         clear_layout(self._cards)
         self.choices = []
         supports_thin = True
@@ -59,7 +61,7 @@ class DisksStep(WizardStep):
             survey = inspection.disks[machine.name]
             note = _("No disks were found.")
             if isinstance(survey, NasError):
-                note = survey.with_hint
+                note = survey.message_with_hint
                 survey = DiskSurvey(machine.name)
             supports_thin &= survey.supports_thin
             notes = [] if survey.devices else [Label(note, "caption", "text_secondary", wrap=True)]
@@ -77,14 +79,14 @@ class DisksStep(WizardStep):
         described = {}
         for name in machine.disks:
             try:
-                described[survey.find(name).path] = name
+                described[survey.require_device(name).path] = name
             except InvalidInput as error:
                 choice = DiskChoice(machine.name, name, QCheckBox(_("Missing disk")), size=0, problem=str(error))
                 rows.append(self._add_choice(choice, str(error), is_selected=True))
         for device in survey.devices:
             is_usable = device in survey.blank_devices or device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
             problem = _("{disk} on {node} cannot be used.").format(disk=device.path, node=machine.name)
-            check = QCheckBox(f"{device.path} · {size(device.size)}")
+            check = QCheckBox(f"{device.path} · {format_size(device.size)}")
             name = described.get(device.path, device.stable_name)
             choice = DiskChoice(machine.name, name, check, size=device.size, problem="" if is_usable else problem)
             rows.append(self._add_choice(choice, _details(device, is_usable), is_selected=device.path in described))
@@ -124,7 +126,7 @@ class DisksStep(WizardStep):
             "{n} disks selected, {size} before replication",
             len(selected),
         )
-        text = text.format(n=len(selected), size=size(sum(choice.size for choice in selected)))
+        text = text.format(n=len(selected), size=format_size(sum(choice.size for choice in selected)))
         self.total.set_text(text if selected else _("No disks selected. You can also prepare them later."))
         return [InvalidInput(choice.problem) for choice in selected if choice.problem]
 

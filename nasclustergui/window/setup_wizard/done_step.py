@@ -16,37 +16,40 @@ from nasclustergui.local.authority import StoredAuthority, save_pem
 from nasclustergui.local.files import read_file
 from nasclustergui.subsystems.gluster.mounting.model import ClientMount
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.cards import allow_line_breaks
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, CopyLine, Label, box, button, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, CopyableLine, Label, as_widget, button, col
 from nasclustergui.window.setup_wizard.step import WizardStep
 
 
 class DoneStep(WizardStep):
-    def __init__(self, jobs: Jobs) -> None:
+    def __init__(self, jobs: JobRunner) -> None:
         super().__init__(_("Done"))
         self._jobs = jobs
         self._profile = Profile(name="", nodes=())
-        self.banner = Banner(DisplayState.OK, "")
+        self.banner = Banner(DisplayState.OK, title="")
         self.backup_button = button(_("Save a backup…"), icon="download", small=True, on_click=self._choose_folder)
         text = _(
-            "Its key exists only on this workstation. Without it and its passphrase, "
-            "no certificate can be renewed and no node can be added."
+            "The CA's private key exists only on this workstation. "
+            "Without the key and its passphrase, no certificate can be renewed and no node can be added."
         )
         self.backup_banner = Banner(
             DisplayState.WARNING, _("Back up the certificate authority"), text, [self.backup_button]
         )
-        self.mount_line = CopyLine("", prompt="#")
+        self.mount_line = CopyableLine("", prompt="#")
         text = _("Run this on a client that has the glusterfs-client package:")
-        self._mount = box(
+        self._mount = as_widget(
             col(
                 Label(_("Use the volume"), "heading"), Label(text, "body", "text_secondary", wrap=True), self.mount_line
             )
         )
-        text = _("Save the description. To add a machine, load it here again or run “nasclustergui setup” with it.")
+        text = _(
+            "Save the cluster description. "
+            "To add a machine, load that file here again or pass it to “nasclustergui setup”."
+        )
         growth = col(Label(_("Grow the cluster"), "heading"), Label(text, "body", "text_secondary", wrap=True))
-        self.compose("", self.banner, self.backup_banner, self._mount, growth, FLEXIBLE_SPACE)
+        self.build_layout("", self.banner, self.backup_banner, self._mount, growth, FLEXIBLE_SPACE)
 
     def show_cluster(self, description: ClusterDescription, proposal: SetupProposal) -> None:
         self._profile = proposal.profile
@@ -61,7 +64,7 @@ class DoneStep(WizardStep):
     def _choose_folder(self) -> None:
         if folder := QFileDialog.getExistingDirectory(self, _("Back up the certificate authority")):
             work = partial(_back_up_authority, self._profile, Path(folder))
-            self._jobs.submit_quiet(self, work, self._on_backed_up, partial(show_error, self))
+            self._jobs.submit_unlisted(self, work, on_done=self._on_backed_up, on_failed=partial(show_error, self))
 
     def _on_backed_up(self, folder: Path) -> None:
         text = _("Keep {folder} on another device, and the passphrase in your password manager.")

@@ -29,8 +29,8 @@ class FindingsView(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.again_button = button(_("Check again"), icon="refresh-cw", small=True)
-        self.banner = Banner(DisplayState.BUSY, "", buttons=[self.again_button])
+        self.check_again_button = button(_("Check again"), icon="refresh-cw", small=True)
+        self.banner = Banner(DisplayState.BUSY, title="", buttons=[self.check_again_button])
         self._entries = col(gap=12, margins=(14, 12, 14, 12))
         self._panel = Panel(self._entries)
         self.setLayout(col(self.banner, self._panel, gap=14))
@@ -44,7 +44,7 @@ class FindingsView(QWidget):
 
     def show_result(self, state: DisplayState, title: str, text: str, findings: Sequence[SetupFinding] = ()) -> None:
         self.banner.set_message(state, title, text)
-        self.again_button.setEnabled(state is not DisplayState.BUSY)
+        self.check_again_button.setEnabled(state is not DisplayState.BUSY)
         clear_layout(self._entries)
         for group in group_findings(findings):
             self._entries.addLayout(_entry(group))
@@ -60,5 +60,5 @@ def _entry(group: Sequence[SetupFinding]) -> QLayout:
         passed = Label(" · ".join((check_title(first.check), nodes, *texts)), "body", "text_secondary", wrap=True)
         passed.set_line_length(200)
         return icon_row(icon, passed)
-    title = Label(f"{nodes}: {allow_line_breaks(first.text)}", "strong", wrap=True, select=True)
-    return icon_row(icon, title, Label(first.remedy, "body", "text_secondary", wrap=True, select=True))
+    title = Label(f"{nodes}: {allow_line_breaks(first.text)}", "strong", wrap=True, selectable=True)
+    return icon_row(icon, title, Label(first.remedy, "body", "text_secondary", wrap=True, selectable=True))

@@ -32,9 +32,9 @@ class MachinesStep(WizardStep):
             "environment": Field(_("Environment"), self.environment),
             "ssh.user": Field(_("Login"), self.user, _("root, or a user who may run sudo")),
         }
-        self.nodes = NodesForm()
+        self.nodes_form = NodesForm()
         for column in ("rack", "role"):
-            self.nodes.table.hideColumn(COLUMNS.index(column))
+            self.nodes_form.table.hideColumn(COLUMNS.index(column))
         self.ssh = SshLoginForm()
         self.ssh.hide()
         self.more_check = QCheckBox(_("Show all SSH settings"))
@@ -42,22 +42,22 @@ class MachinesStep(WizardStep):
             "List at least 3 freshly installed machines. Each name becomes the machine's host name. "
             "If they do not know your SSH key yet, you are asked for the password once and it is used for all of them."
         )
-        self.compose(
-            introduction, side_by_side(*self._fields.values()), stretched(self.nodes), self.more_check, self.ssh
+        self.build_layout(
+            introduction, side_by_side(*self._fields.values()), stretched(self.nodes_form), self.more_check, self.ssh
         )
         self.more_check.toggled.connect(self.ssh.setVisible)
         self.user.textEdited.connect(self.ssh.user.setText)
         self.ssh.user.textEdited.connect(self.user.setText)
-        for signal in (self.name.textChanged, self.ssh.user.textChanged, self.ssh.edited, self.nodes.edited):
+        for signal in (self.name.textChanged, self.ssh.user.textChanged, self.ssh.edited, self.nodes_form.edited):
             signal.connect(self.edited)
         self.setFocusProxy(self.name)
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         self.name.setText(description.name)
         self.user.setText(description.ssh.user)
         self.environment.setCurrentIndex(self.environment.findData(description.environment))
         self.ssh.set_profile(description.ssh_profile)
-        self.nodes.model.set_nodes(description.ssh_profile.nodes or [EMPTY_NODE] * MIN_MACHINES)
+        self.nodes_form.model.set_nodes(description.ssh_profile.nodes or [EMPTY_NODE] * MIN_MACHINES)
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
         return replace(
@@ -71,7 +71,7 @@ class MachinesStep(WizardStep):
     def _machines(self, description: ClusterDescription) -> Iterator[MachineDescription]:
         """Yield the listed machines. Disks, address and host key stay with a host, and never pass to another one."""
         earlier = {(machine.host, machine.port, machine.jump): machine for machine in description.machines}
-        nodes = [node for node in self.nodes.model.nodes() if node.host or node.name]
+        nodes = [node for node in self.nodes_form.model.nodes() if node.host or node.name]
         managers = sum(node.role == NodeRole.MANAGER for node in nodes)
         for node in nodes:
             if node.role in tuple(NodeRole):
@@ -86,5 +86,5 @@ class MachinesStep(WizardStep):
     def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
         errors = list(machine_errors(description))
         mark_invalid_fields({**self.ssh.fields, **self._fields}, errors)
-        self.nodes.show_problems(error for error in errors if error.field != "nodes")
+        self.nodes_form.show_problems(error for error in errors if error.field != "nodes")
         return errors

@@ -29,9 +29,11 @@ class PlanStep(WizardStep):
             "You are asked for its passphrase during the setup, and again when you add a node or renew certificates."
         )
         passphrase = Banner(DisplayState.INFO, _("Have a passphrase ready"), text)
-        self.compose("", self.findings, Panel(col(self.summary, margins=(14, 12, 14, 12))), passphrase, FLEXIBLE_SPACE)
+        self.build_layout(
+            "", self.findings, Panel(col(self.summary, margins=(14, 12, 14, 12))), passphrase, FLEXIBLE_SPACE
+        )
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         self.summary.show_facts([Fact(name, value) for name, value in _summary(description) if value])
 
     def show_proposal(self, proposal: SetupProposal) -> None:
@@ -39,7 +41,7 @@ class PlanStep(WizardStep):
         if proposal.plan is None:
             text = _("Solve the problems below, then check again.")
             self.findings.show_result(
-                DisplayState.CRITICAL, _("The setup cannot start yet"), text, proposal.report.obstacles
+                DisplayState.CRITICAL, _("The setup cannot start yet"), text, proposal.report.blocking_findings
             )
             return
         count = len(proposal.plan.steps)

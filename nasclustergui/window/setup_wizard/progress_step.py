@@ -9,7 +9,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import location_label
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
@@ -25,12 +25,12 @@ class ProgressStep(WizardStep):
     def __init__(self) -> None:
         super().__init__(_("Installation"))
         self.outcomes: list[StepOutcome] = []
-        self.banner = Banner(DisplayState.BUSY, "")
+        self.banner = Banner(DisplayState.BUSY, title="")
         headers = [(_("Node"), 150), (_("State"), 130), (_("Progress"), 170), (_("Step"), STRETCH)]
-        self.tree = Tree(headers, flat=True, name=_("Setup progress"), severity_first=False)
+        self.tree = Tree(headers, flat=True, accessible_name=_("Setup progress"), sort_by_severity=False)
         self.output = OutputView(_("Output"))
         self._last_line: tuple[float, str, str] | None = None
-        self.compose(
+        self.build_layout(
             "",
             self.banner,
             stretched(Panel(col(self.tree, margins=(1, 1, 1, 6))), factor=3),
@@ -41,7 +41,7 @@ class ProgressStep(WizardStep):
         done = sum(outcome.state is StepState.DONE for outcome in self.outcomes)
         steps = _("{n} of {count} steps").format(n=done, count=len(self.outcomes))
         title = _("Stopping…") if job.cancelled else job.title
-        self.banner.set_message(DisplayState.BUSY, title, f"{steps} · {duration(int(job.elapsed))}")
+        self.banner.set_message(DisplayState.BUSY, title, f"{steps} · {format_duration(int(job.elapsed))}")
         self._show_nodes(job, is_running=True)
 
     def show_interruption(self, job: Job, error: Exception | None) -> None:
@@ -71,9 +71,9 @@ def _node_row(node: str, outcomes: Sequence[StepOutcome], is_running: bool) -> R
     state, text = _status(remaining[0].state if remaining else StepState.DONE, is_running)
     done = len(outcomes) - len(remaining)
     cells = (
-        Cell(location_label(node), CellKind.NAME, icon="server" if node else "user", strong=True),
+        Cell(location_label(node), CellKind.NAME, icon="server" if node else "user", bold=True),
         Cell(text, CellKind.STATE, state=state),
-        Cell(f"{done} / {len(outcomes)}", CellKind.PROGRESS, value=done / len(outcomes), state="accent"),
+        Cell(f"{done} / {len(outcomes)}", CellKind.PROGRESS, bar_fraction=done / len(outcomes), state="accent"),
         Cell(remaining[0].title if remaining else ""),
     )
     return Row(f"node/{node}", cells)

@@ -24,7 +24,7 @@ from nasclustergui.ui.widgets.parts import (
     Field,
     Label,
     Panel,
-    box,
+    as_widget,
     clear_layout,
     col,
     combo,
@@ -65,14 +65,14 @@ class RolesStep(WizardStep):
         self._grid = QGridLayout()
         self._grid.setContentsMargins(14, 12, 14, 12)
         self._grid.setHorizontalSpacing(14)
-        self.tolerance = Banner(DisplayState.INFO, "")
+        self.tolerance = Banner(DisplayState.INFO, title="")
         self.network = QComboBox()
         hint = _("GlusterFS then uses only this network, so the clients that mount volumes need access to it too.")
         introduction = _(
             "Managers run etcd, store data and run containers. Workers store data and run containers. "
             "Edge nodes only run containers. 3 managers and 2 workers are recommended."
         )
-        self.compose(
+        self.build_layout(
             introduction,
             Panel(self._grid),
             self.tolerance,
@@ -80,7 +80,7 @@ class RolesStep(WizardStep):
             FLEXIBLE_SPACE,
         )
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         surveys = inspection.report.machines
         clear_layout(self._grid)
         for column, title in enumerate((_("Machine"), _("Role"), _("Rack"), _("Address"))):
@@ -89,7 +89,7 @@ class RolesStep(WizardStep):
         self.editors = {machine.name: RoleEditors(machine, surveys[machine.name]) for machine in description.machines}
         for row, (name, editors) in enumerate(self.editors.items(), 1):
             hardware = Label(describe_hardware(surveys[name]), "caption", "text_muted", wrap=True)
-            heading = box(col(Label(name, "strong"), hardware, gap=0))
+            heading = as_widget(col(Label(name, "strong"), hardware, gap=0))
             for column, widget in enumerate((heading, editors.role, editors.rack, editors.address)):
                 self._grid.addWidget(widget, row, column)
             editors.role.currentIndexChanged.connect(self.edited)
@@ -126,11 +126,11 @@ class RolesStep(WizardStep):
         state = DisplayState.OK
         if rack and count > tolerated:
             state = DisplayState.WARNING
-            text = _("It does not survive the failure of rack {rack}. Spread the managers over 3 racks if you can.")
+            text = _("etcd does not survive the failure of rack {rack}. Spread the managers over 3 racks if you can.")
         elif "" in racks:
             text = _("Enter racks, so that the copies of your data can be placed in different ones.")
         else:
-            text = _("It also survives the failure of any one rack.")
+            text = _("etcd also survives the failure of any one rack.")
         self.tolerance.set_message(state, title.format(n=tolerated), text.format(rack=rack))
 
 

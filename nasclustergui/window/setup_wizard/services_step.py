@@ -42,15 +42,20 @@ class ServicesStep(WizardStep):
         virtual_ip = Field(
             _("Address"), self.virtual_ip, _("An alert stays open until your web UI answers on port 8080 of a node.")
         )
-        time_servers = Field(_("Time servers"), self.time_servers, _("If empty, those of the distribution are used."))
+        time_servers = Field(
+            _("Time servers"), self.time_servers, _("If empty, the distribution's default time servers are used.")
+        )
         self._fields = {
             "services.volume": volume,
             "services.smb_addresses": smb,
             "services.virtual_ip": virtual_ip,
             "time_servers": time_servers,
         }
-        self.compose(
-            _("GlusterFS, etcd and time synchronization are always set up. All of these can also be added later."),
+        self.build_layout(
+            _(
+                "GlusterFS, etcd and time synchronization are always set up. "
+                "The services below can also be added later."
+            ),
             self._option(self.volume_check, _("Keeps 3 copies of every file, on different machines."), volume),
             self._option(self.smb_check, _("Serves Windows shares at addresses that move if a node fails."), smb),
             self._option(
@@ -78,7 +83,7 @@ class ServicesStep(WizardStep):
             note.addLayout(row(stretched(field), FLEXIBLE_SPACE))
         return option
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         services = description.services
         self.volume_check.setChecked(bool(services.volume))
         if self.suggests_volume and sum(bool(machine.disks) for machine in description.machines) >= REPLICA_COUNT:
@@ -94,7 +99,7 @@ class ServicesStep(WizardStep):
         self.logs_check.setChecked(services.logs)
         self.time_servers.setText(", ".join(description.time_servers))
         manager = inspection.report.machines[description.managers[0].name]
-        if address := manager.own_address(manager.address):
+        if address := manager.find_interface_address(manager.address):
             self.virtual_ip.setPlaceholderText(_("An unused address in {network}").format(network=address.network))
             self.smb_addresses.setPlaceholderText(_("Unused addresses in {network}").format(network=address.network))
             self._prefix_length = address.network.partition("/")[2]

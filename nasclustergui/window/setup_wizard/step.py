@@ -11,7 +11,7 @@ from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.ui.widgets.layout import LayoutItem
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Background, Field, Icon, Label, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Field, Icon, Label, col, row, stretched
 
 
 class WizardStep(QWidget):
@@ -23,11 +23,11 @@ class WizardStep(QWidget):
         super().__init__()
         self.title = title
 
-    def compose(self, introduction: str, *items: LayoutItem) -> None:
+    def build_layout(self, introduction: str, *items: LayoutItem) -> None:
         top = [Label(introduction, "body", "text_secondary", wrap=True)] if introduction else []
         self.setLayout(col(*top, *items, gap=14, margins=(24, 16, 24, 16)))
 
-    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         """Show the description."""
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
@@ -42,10 +42,12 @@ class WizardStep(QWidget):
 def mark_invalid_fields(fields: Mapping[str, Field], errors: Sequence[InvalidInput]) -> None:
     """Show each error at its field, unless that is still empty."""
     for name, field in fields.items():
-        field.set_invalid(next((error.with_hint for error in errors if error.field == name and field.value()), ""))
+        field.set_error_text(
+            next((error.message_with_hint for error in errors if error.field == name and field.value()), "")
+        )
 
 
-class StepIndicator(Background):
+class StepIndicator(BackgroundWidget):
     def __init__(self, titles: Sequence[str]) -> None:
         self._entries = [(Icon("circle"), Label(title, "medium")) for title in titles]
         rows = (row(icon, stretched(title), gap=10) for icon, title in self._entries)
@@ -57,4 +59,4 @@ class StepIndicator(Background):
                 icon.set_icon("circle-dot", "accent_text")
             else:
                 icon.set_icon("check" if index < current else "circle", "text_muted")
-            title.set_role("accent_text" if index == current else "text_secondary")
+            title.set_color_role("accent_text" if index == current else "text_secondary")

@@ -21,14 +21,14 @@ from nasclustergui.core.job import Job
 from nasclustergui.local.files import save_text
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.parts import Label, Separator, button, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea, PageStack
-from nasclustergui.window.connection_test import store_keys
+from nasclustergui.window.connection_test import store_host_keys
 from nasclustergui.window.credential_prompts import CredentialPrompter
-from nasclustergui.window.host_key_dialog import explain_changed_key, verify_host_keys
+from nasclustergui.window.host_key_dialog import show_changed_key_dialog, verify_host_keys
 from nasclustergui.window.setup_wizard.checks_step import ChecksStep
 from nasclustergui.window.setup_wizard.description_files import DescriptionFiles
 from nasclustergui.window.setup_wizard.disks_step import DisksStep
@@ -54,8 +54,8 @@ class SetupWizard(DialogFrame):
 
     open_requested = Signal(object)
 
-    def __init__(self, jobs: Jobs, secrets: SecretStore, parent: QWidget | None = None) -> None:
-        super().__init__(_("Create a new cluster"), "", profile=None, size=QSize(1040, 700), parent=parent)
+    def __init__(self, jobs: JobRunner, secrets: SecretStore, parent: QWidget | None = None) -> None:
+        super().__init__(_("Create a new cluster"), subtitle="", profile=None, size=QSize(1040, 700), parent=parent)
         self._jobs = jobs
         self._secrets = secrets
         self.description = ClusterDescription("", ())
@@ -98,22 +98,24 @@ class SetupWizard(DialogFrame):
         for step in self.steps:
             self._stack.addWidget(FormScrollArea(step))
             step.edited.connect(self._update_footer)
-        self.machines_step.nodes.hosts_button.clicked.connect(self._choose_ssh_hosts)
-        self.checks_step.findings.again_button.clicked.connect(self._check)
-        self.plan_step.findings.again_button.clicked.connect(self._check)
+        self.machines_step.nodes_form.hosts_button.clicked.connect(self._choose_ssh_hosts)
+        self.checks_step.findings.check_again_button.clicked.connect(self._check)
+        self.plan_step.findings.check_again_button.clicked.connect(self._check)
 
     def _create_frame(self) -> None:
         self._indicator = StepIndicator([step.title for step in self.steps])
         self.status = Label("", "caption", "text_secondary", wrap=True)
-        self.load_button = button(_("Load description…"), "quiet", "folder-open", on_click=self.files.choose_and_load)
-        self.save_button = button(_("Save description…"), "quiet", "save", on_click=self._save)
+        self.load_button = button(
+            _("Load cluster description…"), "quiet", "folder-open", on_click=self.files.choose_and_load
+        )
+        self.save_button = button(_("Save cluster description…"), "quiet", "save", on_click=self._save)
         self.close_button = button(_("Close"), on_click=self.reject)
         self.back_button = button(_("Back"), on_click=self._go_back)
         self.next_button = button(_("Next"), "primary", on_click=self._go_forward)
         self.next_button.setDefault(True)
         navigation = (self.close_button, self.back_button, self.next_button)
         footer = row(self.load_button, self.save_button, stretched(self.status), *navigation, margins=(16, 12, 24, 12))
-        self.compose(row(self._indicator, Separator(vertical=True), stretched(self._stack), gap=0), footer)
+        self.set_body_and_footer(row(self._indicator, Separator(vertical=True), stretched(self._stack), gap=0), footer)
 
     # ---- Navigation
 
@@ -121,7 +123,7 @@ class SetupWizard(DialogFrame):
         self._cancel_job()
         self.step = step
         with QSignalBlocker(step):
-            step.enter(self.description, self.inspection)
+            step.on_enter(self.description, self.inspection)
         index = self.steps.index(step)
         self._stack.setCurrentIndex(index)
         self._indicator.set_current(index)
@@ -172,17 +174,17 @@ class SetupWizard(DialogFrame):
             "" if self.job else problem or notes.get(self.step, _("Nothing is changed until you confirm the plan."))
         )
         self.next_button.set_text(titles.get(self.step, _("Next")))
-        self.next_button.set_enabled(not problem and self.job is None, problem)
+        self.next_button.set_enabled(not problem and self.job is None, disabled_reason=problem)
         self.back_button.setEnabled(self.step not in (self.machines_step, self.done_step) and not self._is_installing)
         self.close_button.set_text(_("Stop…") if self._is_installing else _("Close"))
         self.load_button.setVisible(self.step is self.machines_step)
         self.save_button.setVisible(self.step is not self.machines_step)
         incomplete = next(map(str, description_errors(description)), "")
-        self.save_button.set_enabled(not incomplete, incomplete)
+        self.save_button.set_enabled(not incomplete, disabled_reason=incomplete)
 
     def _choose_ssh_hosts(self) -> None:
         chooser = SshHostsDialog(self._jobs, self)
-        chooser.hosts_selected.connect(self.machines_step.nodes.add_hosts)
+        chooser.hosts_selected.connect(self.machines_step.nodes_form.add_hosts)
         chooser.open()
 
     def _save(self) -> None:
@@ -190,7 +192,7 @@ class SetupWizard(DialogFrame):
 
     def _on_loaded(self, description: ClusterDescription) -> None:
         self.description = description
-        self._is_resuming = self.files.draft is not None
+        self._is_resuming = self.files.draft_path is not None
         self.services_step.suggests_volume = not any(machine.disks for machine in description.machines)
         self.show_step(self.checks_step if self._is_resuming else self.machines_step)
 
@@ -224,14 +226,14 @@ class SetupWizard(DialogFrame):
     def _show_progress(self) -> None:
         assert self.job is not None
         if isinstance(self.step, ChecksStep | PlanStep):
-            self.step.findings.show_busy(self.job.step or _("Logging in…"))
+            self.step.findings.show_busy(self.job.activity_text or _("Logging in…"))
         else:
             self.progress_step.show_progress(self.job)
 
     def _check(self) -> None:
         # Without nodes, the prompt does not offer to share the password, which the setup does anyway.
         self._prompts.profile = replace(self.description.ssh_profile, nodes=())
-        job = Job("", quiet=True)
+        job = Job("", unlisted=True)
         if self.step is self.checks_step:
             self.checks_step.report = CheckReport()
             inspect = partial(self.workflow.inspect, self.description)
@@ -248,7 +250,7 @@ class SetupWizard(DialogFrame):
         self._review_host_keys(report)
         if (
             self._is_resuming
-            and not report.obstacles
+            and not report.blocking_findings
             and all(machine.is_member for machine in report.machines.values())
         ):
             self.show_step(self.plan_step)
@@ -258,12 +260,14 @@ class SetupWizard(DialogFrame):
         check_again = partial(self.show_step, self.checks_step)
         errors = [finding.error for finding in report.findings]
         if unknown := [error for error in errors if isinstance(error, HostKeyUnknown)]:
-            verify_host_keys(unknown, profile, self._jobs, self, store=partial(store_keys, profile), done=check_again)
+            verify_host_keys(
+                unknown, profile, self._jobs, self, save_keys=partial(store_host_keys, profile), on_done=check_again
+            )
         elif changed := [error for error in errors if isinstance(error, HostKeyChanged)]:
-            explain_changed_key(changed[0], profile, self, retry=check_again)
+            show_changed_key_dialog(changed[0], profile, self, on_retry=check_again)
 
     def _on_proposed(self, proposal: SetupProposal) -> None:
-        if proposal.plan is None and not proposal.report.obstacles:
+        if proposal.plan is None and not proposal.report.blocking_findings:
             self._finish(proposal)
         else:
             self.plan_step.show_proposal(proposal)
@@ -278,13 +282,13 @@ class SetupWizard(DialogFrame):
         dialog.open()
 
     def _install(self, proposal: SetupProposal, dialog: PlanDialog) -> None:
-        self._jobs.submit_quiet(self, partial(self._credentials.share_sudo_passwords, self._secrets))
+        self._jobs.submit_unlisted(self, partial(self._credentials.share_sudo_passwords, self._secrets))
         plan = dialog.plan
-        job = Job(plan.title, by=plan.by, icon=plan.icon)
+        job = Job(plan.title, started_by=plan.author, icon=plan.icon)
         self.progress_step.outcomes = []
         self.show_step(self.progress_step)
         run = partial(
-            self.workflow.run, plan, confirmed=dialog.typed_confirmation, outcomes=self.progress_step.outcomes
+            self.workflow.run, plan, typed_confirmation=dialog.typed_confirmation, outcomes=self.progress_step.outcomes
         )
         self._start_job(
             job, run, lambda _result: self._finish(proposal), partial(self.progress_step.show_interruption, job)

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from nasclustergui.core.job import Job
 from nasclustergui.recording.answers import dump_masked
-from nasclustergui.recording.audit_stream import AUDIT, audit_entries_between
+from nasclustergui.recording.audit_stream import AUDIT_STREAM, audit_entries_between
 from nasclustergui.recording.file import RecordingFile, StreamEntry
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.read.fetching import fetch_logs
@@ -109,12 +109,12 @@ def _record(name: str, profile: Path, raw: Path) -> int:
 
 def add_logs(session: Session, file: RecordingFile) -> None:
     """Add the nodes' logs and the audit log to the recording."""
-    first, last = file.span()
+    first, last = file.time_span()
     logs = fetch_logs([session.nodes[name] for name in session.nodes], first, last, Job("logs"), MAX_LOG_ENTRIES)
     identity = {"who": {"user": "admin", "host": "workstation", "login": "root"}, "cluster": CLUSTER}
     changes = audit_entries_between(session.audit.path, session.profile.name, 0.0, last)
     entries = [StreamEntry(at, dump_masked(entry | identity)) for at, entry in changes]
-    file.add(logs.answers, logs.streams | {AUDIT: entries})
+    file.add(logs.source_listings, logs.streams | {AUDIT_STREAM: entries})
 
 
 if __name__ == "__main__":

@@ -52,8 +52,8 @@ def docker(lab: Lab, *words: str, n: int = 1) -> str:
 def deploy(lab: Lab, session: Session) -> None:
     """Start all containers."""
     stack = read_compose(INTRANET.encode(), "intranet", {}, lambda _name: b"not-in-the-recording")
-    plan = plan_deploy(session.require_manager(DOCKER).read(Job("read", quiet=True)), stack, session.profile.name)
-    session.executor.run(plan, Job("run"), confirmed=plan.confirmation_name)
+    plan = plan_deploy(session.require_manager(DOCKER).read(Job("read", unlisted=True)), stack, session.profile.name)
+    session.executor.run(plan, Job("run"), typed_confirmation=plan.confirmation_name)
     limits = ("--limit-cpu=0.05", "--limit-memory=64M")
     docker(lab, "service", "create", "--detach", f"--name={THUMBNAILS}", "--replicas=2", *limits, "thumbnails:3.0")
     docker(lab, "service", "create", "--detach", "--name=indexer", "--env=FOLDERS=/mnt/archive", "indexer:1.8.0")

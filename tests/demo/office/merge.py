@@ -12,18 +12,18 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from nasclustergui.core.masking import HIDDEN
+from nasclustergui.core.masking import SECRET_MASK
 from nasclustergui.local.profile_toml import format_profile, parse_profile
-from nasclustergui.recording.anonymize import replacer
+from nasclustergui.recording.anonymize import word_replacer
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
-from nasclustergui.recording.recorder import FACTS, LINK
+from nasclustergui.recording.recorder import LINK_STATE_REQUEST, NODE_FACTS_REQUEST
 from nasclustergui.recording.text_transform import transform_values
 from tests.demo.office import hardware, names
 from tests.demo.office.postprocess import replacing
 
 _ISO_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 _CERTIFICATE_BODY = re.compile(r"(?<=-----BEGIN CERTIFICATE-----\n)[^-]+")
-_rename = replacer(names.table() | hardware.supplement_disk_names(range(1, names.NODES + 1)))
+_rename = word_replacer(names.table() | hardware.supplement_disk_names(range(1, names.NODES + 1)))
 
 
 def merge_supplements(demo: Path, supplements: Mapping[str, Path]) -> None:
@@ -35,23 +35,23 @@ def merge_supplements(demo: Path, supplements: Mapping[str, Path]) -> None:
             with closing(RecordingFile(path)) as supplement:
                 lab_profile = parse_profile(_rename(supplement.metadata["profile"]), str(path))
                 profile = replace(profile, **{subsystem: getattr(lab_profile, subsystem)})
-                added += _office_answers(supplement, *office.span())
+                added += _office_answers(supplement, *office.time_span())
         replaced = {(answer.source, answer.request) for answer in added}
         kept = [
             answer
             for answer in office.answers_between(0.0, math.inf)
             if (answer.source, answer.request) not in replaced and answer.source.partition(" ")[0] not in supplements
         ]
-        streams = {name: office.stream(name, 0.0, math.inf) for name in office.streams()}
+        streams = {name: office.read_stream(name, 0.0, math.inf) for name in office.stream_names()}
         with closing(RecordingFile.create(new, {**office.metadata, "profile": format_profile(profile)})) as merged:
             merged.add([*kept, *added], streams)
 
 
 def _office_answers(supplement: RecordingFile, start: float, end: float) -> Iterator[RecordedAnswer]:
     """Yield the last responses with the office's names, as if they had been read at `start`."""
-    recorded_at = supplement.span()[1]
+    recorded_at = supplement.time_span()[1]
     for answer in supplement.answers_between(recorded_at, recorded_at):
-        if answer.request in (FACTS, LINK):  # The office has its own.
+        if answer.request in (NODE_FACTS_REQUEST, LINK_STATE_REQUEST):  # The office has its own.
             continue
         data = json.loads(answer.body, object_hook=hardware.with_kubernetes_hardware)
         data = _shift_times(data, seconds=math.floor(start - recorded_at))
@@ -65,7 +65,7 @@ def _office_answers(supplement: RecordingFile, start: float, end: float) -> Iter
 
 
 def _scrub(text: str) -> str:
-    return _rename(_CERTIFICATE_BODY.sub(f"{HIDDEN}\n", text))
+    return _rename(_CERTIFICATE_BODY.sub(f"{SECRET_MASK}\n", text))
 
 
 def _shift_times(data: Any, seconds: int, field: str = "") -> Any:

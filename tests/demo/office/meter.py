@@ -69,7 +69,7 @@ class MetricsRewriter:
     """Rewrites a node's metrics to show its own usage instead of this machine's."""
 
     def __init__(self, source: RecordingFile, node: str) -> None:
-        entries = list(source.stream(f"{METER} {node}", 0.0, time.time()))
+        entries = list(source.read_stream(f"{METER} {node}", 0.0, time.time()))
         self._times = [entry.at for entry in entries]
         self._measured = [json.loads(entry.data) for entry in entries]
         self._busy = self._before_power_cycle = 0.0

@@ -10,7 +10,8 @@ from pathlib import Path
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_receivers, plan_save_rule
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers
 from nasclustergui.subsystems.monitoring.plans import plan_setup
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
@@ -51,7 +52,7 @@ def set_up_monitoring(lab: Lab, session: Session) -> None:
     _run(session, plan_setup(_monitoring_state(session), node_name(CENTRAL_NODE), 15, cluster))
     lab.exec(CENTRAL_NODE, "systemd-run", "--unit=alert-webhook", "/usr/bin/python3", "-c", _WEBHOOK_SERVER)
     receivers = Receivers(webhooks=(f"http://127.0.0.1:{WEBHOOK_PORT}",))
-    _run(session, plan_receivers(_monitoring_state(session), receivers, None, cluster))
+    _run(session, plan_set_unnamed_receivers(_monitoring_state(session), receivers, None, cluster))
     for rule in _monitoring_state(session).rules:
         if rule.name in _HOST_WIDE_RULES:
             _run(session, plan_save_rule(_monitoring_state(session), replace(rule, for_seconds=3600), cluster))
@@ -77,14 +78,14 @@ def run_queries(session: Session) -> None:
 
 
 def _monitoring_state(session: Session) -> MonitoringState:
-    session.expire()
-    return session.require_manager(MONITORING).read(Job("read", quiet=True))
+    session.invalidate_cache()
+    return session.require_manager(MONITORING).read(Job("read", unlisted=True))
 
 
 def _scaling_state(session: Session) -> ScalingState:
-    session.expire()
-    return session.require_manager(SCALING).read(Job("read", quiet=True))
+    session.invalidate_cache()
+    return session.require_manager(SCALING).read(Job("read", unlisted=True))
 
 
 def _run(session: Session, plan: Plan) -> None:
-    session.executor.run(plan, Job("run"), confirmed=plan.confirmation_name)
+    session.executor.run(plan, Job("run"), typed_confirmation=plan.confirmation_name)

@@ -10,12 +10,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from nasclustergui.recording.anonymize import replacer
-from nasclustergui.recording.audit_stream import AUDIT
+from nasclustergui.recording.anonymize import word_replacer
+from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
-from nasclustergui.recording.recorder import FACTS, METRICS
+from nasclustergui.recording.recorder import METRICS_STREAM, NODE_FACTS_REQUEST
 from nasclustergui.recording.text_transform import transform_body
 from nasclustergui.remote.procfs import parse_facts
 from tests.demo.office import hardware, names
@@ -42,16 +42,16 @@ class RewrittenSource:
         self._all_disks = {loop: disk for disks in self._disks.values() for loop, disk in disks.items()}
 
     def _nodes(self) -> list[str]:
-        return [name.partition(" ")[2] for name in self._source.streams() if name.startswith(f"{METRICS} ")]
+        return [name.partition(" ")[2] for name in self._source.stream_names() if name.startswith(f"{METRICS_STREAM} ")]
 
     def _disks_of(self, node: str) -> dict[str, str]:
         rewriter = MetricsRewriter(self._source, node)
-        for entry in self._source.stream(f"{METRICS} {node}", 0.0, float("inf")):
+        for entry in self._source.read_stream(f"{METRICS_STREAM} {node}", 0.0, float("inf")):
             rewriter.disk_names(entry.data)
         return rewriter.disk_names(b"")
 
     def streams(self) -> list[str]:
-        return [name for name in self._source.streams() if not name.startswith(METER)]
+        return [name for name in self._source.stream_names() if not name.startswith(METER)]
 
     def answers_between(self, since: float, until: float) -> Iterator[RecordedAnswer]:
         for answer in self._with_early_copies(self._source.answers_between(since, until)):
@@ -88,14 +88,16 @@ class RewrittenSource:
         return re.sub(r",(\s*\])", r"\1", text)
 
     def stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
-        if name == AUDIT:  # The demo's audit log includes the setup, which precedes the recording.
-            yield from (entry._replace(at=max(entry.at, since + 1)) for entry in self._source.stream(name, 0.0, until))
+        if name == AUDIT_STREAM:  # The demo's audit log includes the setup, which precedes the recording.
+            yield from (
+                entry._replace(at=max(entry.at, since + 1)) for entry in self._source.read_stream(name, 0.0, until)
+            )
             return
         if name == EVENT_STREAM:  # Earlier events only reflect the load of starting the lab.
             since = max(since, self._start)
         kind, _blank, node = name.partition(" ")
-        rewriter = MetricsRewriter(self._source, node) if kind == METRICS else None
-        for entry in self._source.stream(name, since, until):
+        rewriter = MetricsRewriter(self._source, node) if kind == METRICS_STREAM else None
+        for entry in self._source.read_stream(name, since, until):
             yield entry if rewriter is None else entry._replace(data=rewriter.rewrite(entry))
 
 
@@ -113,13 +115,13 @@ def replacing(target: Path) -> Iterator[Path]:
 def postprocess(raw: Path, target: Path) -> None:
     """Write the demo recording, replacing the existing one."""
     with replacing(target) as new, closing(RecordingFile(raw)) as source:
-        first, last = source.span()
+        first, last = source.time_span()
         first = max(first, source.metadata.get("marks", {}).get(FIRST_CHAPTER, first) - LEAD_IN)
-        facts = source.answer(node_name(1), FACTS, last)
+        facts = source.answer_at(node_name(1), NODE_FACTS_REQUEST, last)
         assert facts is not None
         kernel = {parse_facts(facts.body).kernel: names.KERNEL}
         write_extract(
-            ExtractSpec(first, last, replacer(names.table() | kernel)),
+            ExtractSpec(first, last, word_replacer(names.table() | kernel)),
             [RewrittenSource(source, first)],
             new,
             _demo_metadata(source.metadata),

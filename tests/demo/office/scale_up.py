@@ -11,10 +11,10 @@ from typing import Any
 
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.profile_toml import format_profile, parse_profile
-from nasclustergui.recording.anonymize import replacer
-from nasclustergui.recording.etcd_recorder import ETCD
+from nasclustergui.recording.anonymize import word_replacer
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
-from nasclustergui.recording.states import STATE
+from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.recording.text_transform import TextTransform, transform_body, transform_values
 
 GLUSTER = "gluster"
@@ -27,7 +27,7 @@ def multiply(source: Path, target: Path, copies: int, seconds: float = 60.0) -> 
     Services other than GlusterFS are not duplicated.
     """
     with closing(RecordingFile(source)) as small:
-        last = small.span()[1]
+        last = small.time_span()[1]
         first = last - seconds
         profile = parse_profile(str(small.metadata["profile"]), str(source))
         changes = [_renamer(profile, _volumes(small, last), n) for n in range(copies)]
@@ -40,8 +40,8 @@ def multiply(source: Path, target: Path, copies: int, seconds: float = 60.0) -> 
         with closing(RecordingFile.create(target, about)) as large:
             for said in small.answers_between(first, last):
                 large.add(_answers(said, profile, changes), {})
-            for name in small.streams():
-                pieces = list(small.stream(name, 0.0 if name == ETCD else first, last))
+            for name in small.stream_names():
+                pieces = list(small.read_stream(name, 0.0 if name == ETCD_SOURCE else first, last))
                 kind, _blank, node = name.partition(" ")
                 for change in changes if node else changes[:1]:
                     large.add((), {f"{kind} {change(node)}".strip(): [_piece(piece, change) for piece in pieces]})
@@ -56,12 +56,12 @@ def _renamer(profile: Profile, volumes: list[str], n: int) -> TextTransform:
     for number, node in enumerate(profile.nodes, 1 + n * count):
         network, _dot, last = node.host.rpartition(".")
         table |= {node.name: f"nas{number}", node.host: f"{network.rpartition('.')[0]}.{100 + n}.{last}"}
-    names = replacer(table)
+    names = word_replacer(table)
     return lambda text: _UUID.sub(f"{n:04x}", names(text))
 
 
 def _volumes(small: RecordingFile, last: float) -> list[str]:
-    said = small.answer(GLUSTER, STATE, last)
+    said = small.answer_at(GLUSTER, STATE_REQUEST, last)
     return [volume["name"] for volume in json.loads(said.body)["volumes"]] if said is not None else []
 
 
@@ -73,7 +73,7 @@ def _answers(said: RecordedAnswer, profile: Profile, changes: list[TextTransform
             )
             for change in changes
         ]
-    if (said.source, said.request) != (GLUSTER, STATE):
+    if (said.source, said.request) != (GLUSTER, STATE_REQUEST):
         return [said]
     state = json.loads(said.body)
     return [

@@ -77,8 +77,8 @@ class DemoScenario:
         state = self.app.controller.state.state_of(DOCKER)
         assert state is not None
         numbers = {node_name(n): n for n in self.lab.spec.numbers}
-        tasks = state.services_by_name[service].running
-        return [(numbers[state.members_by_id[task.node_id].node], task.container) for task in tasks]
+        tasks = state.services_by_name[service].running_tasks
+        return [(numbers[state.members_by_id[task.node_id].profile_node], task.container_id) for task in tasks]
 
     def _run_plan(self, plan: Plan) -> None:
         self.app.workspace.propose(plan)
@@ -154,7 +154,7 @@ class DemoScenario:
         dialog = app.open_add_bricks(ARCHIVE)
         app.assign(dialog, [f"{node_name(n)}:/bricks/d4" for n in (2, 3, 4)])
         job = app.agree(app.review(dialog))
-        app.wait(lambda: job.ended is not None or _rebalancing(app.volume(ARCHIVE)), "the rebalance", 120)
+        app.wait(lambda: job.ended_at is not None or _rebalancing(app.volume(ARCHIVE)), "the rebalance", 120)
         app.workspace.run_action(f"gluster.rebalancing:{ARCHIVE}")
         app.finish(job, 400)
         pause(3_000)

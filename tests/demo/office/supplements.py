@@ -19,7 +19,7 @@ from nasclustergui.subsystems.drbd.resources.read import read_candidate
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.k3s.logs import PodLogLine, PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.model import Kind
-from nasclustergui.subsystems.k3s.recording import DetailSource, record_detail
+from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, record_detail
 from nasclustergui.subsystems.k3s.redaction import redact
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.k3s.workloads.read import read_history
@@ -78,17 +78,17 @@ def _read_drbd(session: Session, job: Job) -> None:
 def _read_k3s(session: Session, job: Job) -> None:
     manager = session.require_manager(K3S)
     state = manager.read(job)
-    client = manager.api(job)
+    client = manager.find_ready_client(job)
     recorder = session.recorder
     assert recorder is not None
     for ref in state.objects:
-        record_detail(recorder, DetailSource.YAML, ref, redact(client.get(ref.api_path, job)))
+        record_detail(recorder, RecordedDetailKind.YAML, ref, redact(client.get(ref.api_path, job)))
         if ref.kind in (Kind.DEPLOYMENT, Kind.STATEFUL_SET, Kind.DAEMON_SET):
-            record_detail(recorder, DetailSource.HISTORY, ref, read_history(client, ref, job))
+            record_detail(recorder, RecordedDetailKind.HISTORY, ref, read_history(client, ref, job))
     for pod in state.pods:
         lines: list[PodLogLine] = []
         read_logs(manager, PodLogQuery(pod.ref), lines.extend, job)
-        record_detail(recorder, DetailSource.LOGS, pod.ref, lines)
+        record_detail(recorder, RecordedDetailKind.LOGS, pod.ref, lines)
 
 
 def _fill_shares(lab: Lab) -> None:
@@ -141,6 +141,6 @@ def record_supplement(subsystem: str, target: Path) -> None:
         target.unlink(missing_ok=True)
         file = RecordingFile.create(target, recording_metadata(profile))
         with on_hub(lab.name), closing(Recorder(lambda _now: file)) as recorder, closing(Session(profile)) as session:
-            session.record(recorder)
+            session.start_recording(recorder)
             session.nodes.connect_all(CONNECT_TIMEOUT)
             supplement.read(session, Job("record"))

@@ -19,14 +19,14 @@ from nasclustergui.cluster.reboot.view import effect_state
 from nasclustergui.cluster.verdict import FirstSeenTracker, compute_verdict, find_problems
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.events import Event, Severity
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.dock import JobsDock
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.theme.states import STATE_SORT_RANK
 from nasclustergui.window.main_window import MainWindow
 from tests.recorded.states import having
 from tests.support import cluster_scenes
@@ -41,8 +41,8 @@ EVENTS = (
 
 
 @pytest.fixture
-def jobs(qapp: QApplication) -> Iterator[Jobs]:
-    found = Jobs()
+def jobs(qapp: QApplication) -> Iterator[JobRunner]:
+    found = JobRunner()
     yield found
     found.close()
 
@@ -71,7 +71,7 @@ class Window:
         return self.frame.grab().save(str(path))
 
     def show(self, state: ClusterState) -> None:
-        found = FirstSeenTracker().stamp(find_problems(state), NOW - 840)
+        found = FirstSeenTracker().record_first_seen(find_problems(state), NOW - 840)
         self.overview.set_state(state, compute_verdict(state, found))
         self.overview.set_events(EVENTS)
         self.nodes.set_state(state)
@@ -84,7 +84,7 @@ def test_overview_shows_worst_problem_and_its_action(qtbot: QtBot) -> None:
     assert "data" in card.accessibleDescription()
     assert card._badge.state in ("critical", "warn")
     commands: list[str] = []
-    window.overview.command.connect(commands.append)
+    window.overview.command_requested.connect(commands.append)
     qtbot.mouseClick(card._action_button, Qt.MouseButton.LeftButton)
     qtbot.mouseClick(card._all_alerts_link, Qt.MouseButton.LeftButton)
     assert commands[0].endswith(":data") or commands[0].endswith(":edge1")
@@ -98,7 +98,7 @@ def test_healthy_cluster_shows_no_action_or_alerts(qtbot: QtBot) -> None:
     assert card._badge.label == "Healthy"
     assert card._title.text() == "7/7 nodes online"
     assert not card._action_button.isVisible()
-    assert window.alerts._stack.showing() == "empty"
+    assert window.alerts._stack.current_view_name() == "empty"
 
 
 def test_stale_values_are_marked_and_stay_visible(qtbot: QtBot, output: Path) -> None:
@@ -109,16 +109,16 @@ def test_stale_values_are_marked_and_stay_visible(qtbot: QtBot, output: Path) ->
     assert "GlusterFS status is unavailable" in [p.title for p in find_problems(_with_gluster_error(error))]
     window.shot(output / "overview-stale.png")
     window.frame.show_page("nodes")
-    row = window.nodes.tree.rows.row(window.nodes.tree.rows.find("edge1"))
+    row = window.nodes.tree.tree_model.row(window.nodes.tree.tree_model.find("edge1"))
     assert row is not None
     assert all(cell.stale for cell in row.cells if cell.kind == "meter")
-    assert row.rank == SEVERITY["stale"]  # the node hosts nothing
+    assert row.severity_rank == STATE_SORT_RANK["stale"]  # the node hosts nothing
     window.shot(output / "nodes-stale.png")
 
 
 def _with_gluster_error(error: NasError) -> ClusterState:
     state = cluster_scenes.cluster()
-    return replace(state, errors={"gluster": error}, read_at={"gluster": NOW - 600, "etcd": NOW})
+    return replace(state, read_errors={"gluster": error}, read_at={"gluster": NOW - 600, "etcd": NOW})
 
 
 def test_status_is_unknown_before_the_first_reading(qtbot: QtBot, output: Path) -> None:
@@ -130,17 +130,17 @@ def test_status_is_unknown_before_the_first_reading(qtbot: QtBot, output: Path) 
 
 def test_offline_node_with_data_is_listed_first(qtbot: QtBot) -> None:
     state = cluster_scenes.cluster()
-    lost = tuple(replace(n, link=Link.LOST) if n.name == "node5" else n for n in state.nodes.nodes)
+    lost = tuple(replace(n, connection_state=LinkState.LOST) if n.name == "node5" else n for n in state.nodes.nodes)
     window = Window(qtbot, replace(state, nodes=replace(state.nodes, nodes=lost)))
     window.frame.show_page("nodes")
-    rows = window.nodes.tree.rows
+    rows = window.nodes.tree.tree_model
     assert rows.key(rows.index(0, 0)) == "node5"
 
 
 def test_offline_node_reports_unknown_brick_status() -> None:
     state = cluster_scenes.cluster()
-    lost = tuple(replace(n, link=Link.LOST) if n.name == "node5" else n for n in state.nodes.nodes)
-    pool = state.states["gluster"]
+    lost = tuple(replace(n, connection_state=LinkState.LOST) if n.name == "node5" else n for n in state.nodes.nodes)
+    pool = state.states_by_subsystem["gluster"]
     volumes = tuple(
         replace(v, bricks=tuple(replace(b, online=None) if b.node == "node5" else b for b in v.bricks))
         for v in pool.volumes
@@ -148,9 +148,11 @@ def test_offline_node_reports_unknown_brick_status() -> None:
     doubtful = having(state, gluster=replace(pool, volumes=volumes))
     doubtful = replace(doubtful, nodes=replace(state.nodes, nodes=lost))
     found = next(p for p in find_problems(doubtful) if p.key == "nodes/node5/link")
-    running = (part.belongs_to for part in doubtful.components_on("node5") if part.path and part.row[0] != "stopped")
+    running = (
+        part.belongs_to for part in doubtful.components_on("node5") if part.path and part.row_status[0] != "stopped"
+    )
     names = ", ".join(dict.fromkeys(running))
-    assert f"It is unknown whether its bricks of {names} are serving files." in found.text
+    assert f"It is unknown whether this node's bricks of {names} are serving files." in found.text
 
 
 def test_polling_keeps_selection_and_expansion(qtbot: QtBot) -> None:
@@ -161,7 +163,7 @@ def test_polling_keeps_selection_and_expansion(qtbot: QtBot) -> None:
     tree.select_key("node5")
     window.show(cluster_scenes.cluster())
     assert tree.current_key() == "node5"
-    assert tree.isExpanded(tree.rows.find("node2"))
+    assert tree.isExpanded(tree.tree_model.find("node2"))
     assert window.nodes.detail.node == "node5"
 
 
@@ -181,12 +183,12 @@ def test_filter_narrows_the_node_list(qtbot: QtBot) -> None:
     window = Window(qtbot, cluster_scenes.cluster())
     window.frame.show_page("nodes")
     window.nodes.filter.setText("edge")
-    assert window.nodes.tree.rows.shown_count() == 1
+    assert window.nodes.tree.tree_model.visible_row_count() == 1
     window.nodes.filter.clear()
-    assert window.nodes.tree.rows.shown_count() == 7
+    assert window.nodes.tree.tree_model.visible_row_count() == 7
 
 
-def test_jobs_dock_lists_and_cancels_jobs(qtbot: QtBot, jobs: Jobs, output: Path) -> None:
+def test_jobs_dock_lists_and_cancels_jobs(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     owner = QObject()
     dock = JobsDock(jobs)
     qtbot.addWidget(dock)
@@ -196,29 +198,29 @@ def test_jobs_dock_lists_and_cancels_jobs(qtbot: QtBot, jobs: Jobs, output: Path
     def work(job: Job) -> None:
         job.step_number = 2
         job.step_count = 3
-        job.report("files move", 0.62)
-        job.seconds_left = (3000.0, 5040.0, 6000.0)
-        job.write("node1", "$ gluster volume rebalance media start")
+        job.report_progress("files move", 0.62)
+        job.seconds_left_range = (3000.0, 5040.0, 6000.0)
+        job.write_output("node1", "$ gluster volume rebalance media start")
         job.sleep(30)
 
     def fail(job: Job) -> None:
         raise NasError("node2: the disk is full", hint="Free some space.")
 
-    running = jobs.submit(owner, Job("Rebalance media", ("gluster",), by="mara", icon="arrow-left-right"), work)
-    waiting = jobs.submit(owner, Job("Heal vm-images", ("gluster",), by="mara", icon="heart-pulse"), work)
-    failed = jobs.submit(owner, Job("Create volume x", by="mara", icon="plus"), fail)
+    running = jobs.submit(owner, Job("Rebalance media", ("gluster",), started_by="mara", icon="arrow-left-right"), work)
+    waiting = jobs.submit(owner, Job("Heal vm-images", ("gluster",), started_by="mara", icon="heart-pulse"), work)
+    failed = jobs.submit(owner, Job("Create volume x", started_by="mara", icon="plus"), fail)
     qtbot.waitUntil(lambda: failed.error is not None and running.progress is not None)
     dock.refresh()
     dock.select_job(running)
     dock.refresh()
-    rows = [dock.tree.rows.row(dock.tree.rows.index(n, 0)) for n in range(3)]
+    rows = [dock.tree.tree_model.row(dock.tree.tree_model.index(n, 0)) for n in range(3)]
     assert [row.cells[0].text for row in rows if row] == ["Rebalance media", "Heal vm-images", "Create volume x"]
     assert "1 h 24 min" in rows[0].cells[2].text.replace("\u00a0", " ")  # type: ignore[union-attr]
     assert rows[1].cells[2].text == "Waiting for Rebalance media"  # type: ignore[union-attr]
     assert "rebalance media start" in dock.console.toPlainText()
     dock.grab().save(str(output / "jobs-light.png"))
     qtbot.mouseClick(dock.cancel_button, Qt.MouseButton.LeftButton)
-    qtbot.waitUntil(lambda: running.ended is not None)
+    qtbot.waitUntil(lambda: running.ended_at is not None)
     waiting.cancel()
     dock.select_job(failed)
     dock.refresh()
@@ -266,7 +268,7 @@ def test_topology_is_read_aloud_and_opens_nodes_and_volumes(qtbot: QtBot) -> Non
     window = Window(qtbot, cluster_scenes.cluster())
     view = window.overview.topology_view
     commands: list[str] = []
-    window.overview.command.connect(commands.append)
+    window.overview.command_requested.connect(commands.append)
     volume_set = next(row for row in view.topology.rows if row.name == "data" and row.needs_attention)
     for row_key, expected in (("nodes", "Brick offline"), (volume_set.key, "on node3: offline")):
         view.setCurrentIndex(view.find_cell(row_key, "node3"))
@@ -302,5 +304,5 @@ def test_selected_node_shows_its_reboot_check(qtbot: QtBot) -> None:
             "Bring node3:/bricks/sdd/data back online first."
         ),
     ]
-    states = [effect_state(Effect(harm, "")) for harm in (Harm.NONE, Harm.DEGRADED, Harm.OUTAGE)]
+    states = [effect_state(FailureEffect(harm, "")) for harm in (Harm.NONE, Harm.DEGRADED, Harm.OUTAGE)]
     assert states == ["ok", "info", "critical"], "what people notice gets no tick"

@@ -15,7 +15,7 @@ from nasclustergui.cluster.services import view
 from nasclustergui.cluster.services.model import InstanceHealth, ServiceCatalog, ServiceInstance
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.services.read import consul_instances
-from nasclustergui.core.errors import StoreError
+from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
@@ -65,18 +65,18 @@ def visible_texts(page: ServiceDiscoveryPage) -> list[str]:
 
 def test_an_instance_names_its_load_balancers(page: ServiceDiscoveryPage, output: Path) -> None:
     page.section.tree.select_key("etcd/site/node1/site")
-    assert page.section.status_text() == "Followed by: web"
+    assert page.section.status_text() == "Used by: web"
     save_screenshot(page.window(), output / "service-discovery.png")
 
 
 def test_an_incomplete_list_is_not_called_empty(page: ServiceDiscoveryPage) -> None:
-    show(page, ServiceCatalog(incomplete={StoreKind.CONSUL: "No Consul agent responds."}))
+    show(page, ServiceCatalog(incomplete_reasons={StoreKind.CONSUL: "No Consul agent responds."}))
     assert {"No services are visible", "The list may be incomplete"} <= set(visible_texts(page))
 
 
 def test_nothing_looks_healthy_after_a_failed_reading(page: ServiceDiscoveryPage) -> None:
     show(page, StoreError("etcd is not responding."))
-    assert {row.cells[2].stale for row in page.section.tree.rows.shown_rows()} == {True}
+    assert {row.cells[2].stale for row in page.section.tree.tree_model.visible_rows()} == {True}
     assert any("etcd is not responding." in text for text in visible_texts(page))
 
 
@@ -84,3 +84,9 @@ def test_the_new_store_is_suggested_after_a_switch(page: ServiceDiscoveryPage) -
     profile = replace(PROFILE, consul=replace(PROFILE.consul, cluster_store=True))
     dialog = FollowServiceDialog(after_store_switch(), profile, page, balancer="web")
     assert (dialog.service.text(), dialog.store.currentText()) == ("site", "Consul")
+
+
+def test_deregistering_names_the_store_that_was_not_read(page: ServiceDiscoveryPage) -> None:
+    show(page, replace(CATALOG, etcd=None))
+    with pytest.raises(NasError, match="The services in etcd could not be read"):
+        page.section._plan_deregister(SITE)

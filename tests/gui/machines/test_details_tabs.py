@@ -14,7 +14,7 @@ from nasclustergui.machines.details import parse
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MountedFileSystem, RaidArray
 from nasclustergui.machines.details.smart import parse_smart
 from nasclustergui.machines.joining.model import ClockOffset
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
@@ -53,7 +53,7 @@ def machine_details() -> MachineDetails:
             progress="recovery 8.3%",
         ),
     )
-    facts = replace(facts, devices=devices, mounted=(*(facts.mounted or ()), brick), arrays=arrays)
+    facts = replace(facts, devices=devices, filesystems=(*(facts.filesystems or ()), brick), raid_arrays=arrays)
     texts = ((RECORDED / "smart" / f"{name}.json").read_text() for name in SMART_SAMPLES)
     smart = tuple(parse_smart(path, text) for path, text in zip(paths, texts, strict=True))
     updates = parse.parse_updates("node1", Result(0, (RECORDED / "updates-lab-node1.txt").read_text()))
@@ -91,10 +91,10 @@ def show(page: NodesPage, state: ClusterState, node: str = "node1") -> None:
 @pytest.mark.parametrize("mode", ["light", "dark"])
 def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> None:
     theme.apply_theme(mode)
-    show(page, replace(cluster_scenes.healthy(), machines={"node1": machine_details()}))
+    show(page, replace(cluster_scenes.healthy(), machine_details={"node1": machine_details()}))
     assert page.run_action("nodes.disks:node1")
     tree = page.node_page.machine_tabs["disks"].view.tree
-    found = {letter: tree.rows.row(tree.rows.find(f"disk//dev/sd{letter}")) for letter in "abcdefg"}
+    found = {letter: tree.tree_model.row(tree.tree_model.find(f"disk//dev/sd{letter}")) for letter in "abcdefg"}
     words = {letter: row.cells[1].text for letter, row in found.items() if row is not None}
     assert words == {
         "a": "Healthy",
@@ -110,7 +110,7 @@ def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> No
         page.node_page.machine_tabs["disks"].view.note.text()
         == "sde: The USB adapter does not pass SMART data through."
     )
-    array = tree.rows.row(tree.rows.find("array/md0"))
+    array = tree.tree_model.row(tree.tree_model.find("array/md0"))
     assert array is not None
     assert array.cells[1].text == "Degraded"
     QApplication.processEvents()
@@ -118,14 +118,16 @@ def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> No
 
 
 def test_unreachable_node_shows_stale_values_with_time(page: NodesPage) -> None:
-    state = replace(cluster_scenes.healthy(), machines={"node1": machine_details()})
+    state = replace(cluster_scenes.healthy(), machine_details={"node1": machine_details()})
     show(page, state)
     page.open_node("node1", "disks")
-    lost = tuple(replace(node, link=Link.LOST) if node.name == "node1" else node for node in state.nodes.nodes)
+    lost = tuple(
+        replace(node, connection_state=LinkState.LOST) if node.name == "node1" else node for node in state.nodes.nodes
+    )
     nodes = replace(state.nodes, nodes=lost, by_name={node.name: node for node in lost})
     show(page, replace(state, nodes=nodes))
     tree = page.node_page.machine_tabs["disks"].view.tree
-    row = tree.rows.row(tree.rows.find("disk//dev/sda"))
+    row = tree.tree_model.row(tree.tree_model.find("disk//dev/sda"))
     assert row is not None
     assert row.cells[1].state == "stale"  # rather than a green "Healthy"
     assert row.cells[0].stale
@@ -137,23 +139,27 @@ def test_unread_tabs_show_placeholder_instead_of_empty_table(page: NodesPage) ->
     show(page, state)
     for tab_id, tab in page.node_page.machine_tabs.items():
         page.open_node("node1", tab_id)
-        assert tab.stack.showing() == "loading"
+        assert tab.stack.current_view_name() == "loading"
     refused = MachineDetails(error="node1: sudo asks for a password", hint="Give one.")
-    show(page, replace(state, machines={"node1": refused}))
-    assert tab.stack.showing() == "failed"
-    lost = tuple(replace(node, link=Link.LOST) for node in state.nodes.nodes)
+    show(page, replace(state, machine_details={"node1": refused}))
+    assert tab.stack.current_view_name() == "failed"
+    lost = tuple(replace(node, connection_state=LinkState.LOST) for node in state.nodes.nodes)
     show(page, replace(state, nodes=replace(state.nodes, nodes=lost, by_name={node.name: node for node in lost})))
-    assert tab.stack.showing() == "empty"
+    assert tab.stack.current_view_name() == "empty"
 
 
 def test_software_and_hardware_summaries(page: NodesPage, output: Path) -> None:
-    show(page, replace(cluster_scenes.healthy(), machines={"node1": machine_details()}))
+    show(page, replace(cluster_scenes.healthy(), machine_details={"node1": machine_details()}))
     page.open_node("node1", "software")
-    card = page.node_page.machine_tabs["software"].view.card.shown()
+    card = page.node_page.machine_tabs["software"].view.card.values_by_name()
     assert card["Updates"] == "117 updates, including 76 security updates"
     assert card["Between nodes"] == "—"  # only one node was read
     page.open_node("node1", "hardware")
     assert (
-        page.node_page.machine_tabs["hardware"].view.processor_card.shown()["Memory errors"].startswith("No counters")
+        page.node_page.machine_tabs["hardware"]
+        .view.processor_card.values_by_name()["Memory errors"]
+        .startswith("No counters")
     )
-    assert page.node_page.machine_tabs["hardware"].view.temperature_card.shown() == {"Sensors": "None available"}
+    assert page.node_page.machine_tabs["hardware"].view.temperature_card.values_by_name() == {
+        "Sensors": "None available"
+    }

@@ -12,7 +12,7 @@ from nasclustergui.ui.theme.icons import ICON_DIR
 from nasclustergui.ui.theme.manager import font, role_color
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    Background,
+    BackgroundWidget,
     Badge,
     Icon,
     Label,
@@ -117,7 +117,7 @@ class Meters(QWidget):
         for k, (value, role, stale, text) in enumerate(self.ROWS):
             y = k * theme.px(22)
             draw_meter(p, QRectF(0, y + theme.px(8), 150, theme.size("meter")), value, role, stale)
-            p.setFont(font("caption", tabular=True))
+            p.setFont(font("caption", tabular_digits=True))
             p.setPen(role_color("text_muted" if stale else "text"))
             p.drawText(QRectF(166, y, 300, theme.px(22)), VC, text)
 
@@ -191,7 +191,7 @@ def states_group(lang: str) -> Panel:
     """Build the badges, tinted and plain."""
     badges = [Badge(s, w) for s, w in zip(STATES, WORDS[lang], strict=True)]
     badges.append(Badge("stale", "Seen 03:02" if lang == "en" else "Zuletzt 03:02"))
-    plain = [Badge(s, w, tint=False) for s, w in zip(STATES[:4], WORDS[lang][:4], strict=True)]
+    plain = [Badge(s, w, tinted_background=False) for s, w in zip(STATES[:4], WORDS[lang][:4], strict=True)]
     step = 5 if lang == "en" else 4
     rows = [row(*badges[i : i + step], FLEXIBLE_SPACE) for i in range(0, len(badges), step)]
     return group("State: icon, word, colour" if lang == "en" else "Status", *rows, row(*plain, FLEXIBLE_SPACE))
@@ -266,6 +266,6 @@ def sheet(lang: str = "en") -> QWidget:
     upper = row(stretched(buttons_group(lang)), stretched(states_group(lang)), gap=12)
     middle = row(stretched(inputs_group(lang), factor=3), stretched(group("Meters", Meters()), factor=2), gap=12)
     lower = row(stretched(kinds, factor=3), stretched(tags, factor=2), gap=12)
-    return Background(
+    return BackgroundWidget(
         "canvas", col(head, upper, middle, lower, icons, FLEXIBLE_SPACE, gap=12, margins=(24, 20, 24, 20))
     )

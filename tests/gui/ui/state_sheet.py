@@ -6,7 +6,7 @@ from PySide6.QtWidgets import QGridLayout, QLineEdit, QWidget
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.ui.widgets.parts import (
-    Background,
+    BackgroundWidget,
     Banner,
     EmptyPlaceholder,
     ErrorPlaceholder,
@@ -60,8 +60,8 @@ def states() -> QWidget:
         [button("Show members", small=True)],
     )
     name = Field("Name", QLineEdit("My Volume"), "Lower case letters, digits, - and _")
-    name.set_invalid("Only a–z, 0–9, - and _; no blank")
-    page = Background(
+    name.set_error_text("Only a–z, 0–9, - and _; no blank")
+    page = BackgroundWidget(
         "canvas", col(stretched(grid), lost, two, name, fixed_space(100), gap=14, margins=(24, 20, 24, 20))
     )
     toasts = ToastManager(page, bottom_margin=0)

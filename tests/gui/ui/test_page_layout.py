@@ -13,15 +13,15 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import DetailPage, DetailsPane
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import ActionsButton, MenuEntry, Submenu, build_row_menu
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.pages.tabs import Tab, TableTab
-from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
+from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import Button, Cell, Label, Row, Tree, box, col
+from nasclustergui.ui.widgets.parts import Button, Cell, Label, Row, Tree, as_widget, col
 
 
 def table(*names: str) -> Tree:
-    tree = Tree([("Name", -1)], flat=True, name="Names")
+    tree = Tree([("Name", -1)], flat=True, accessible_name="Names")
     tree.update_rows([Row(name, (Cell(name),)) for name in names])
     return tree
 
@@ -44,14 +44,14 @@ def test_each_tab_keeps_its_own_filter(qtbot: QtBot) -> None:
     members = TableTab(table("node1", "node2"), "Filter members")
     layout = shown(qtbot, Tab("keys", "Keys", keys), Tab("members", "Members", members), Tab("plain", "Plain", QWidget))
     tabs = layout.tabs
-    tabs.filter.setText("time")
+    tabs.filter_field.setText("time")
     tabs.show_tab("members")
-    assert (tabs.filter.text(), tabs.filter.accessibleName()) == ("", "Filter members")
-    assert members.tree.rows.shown_count() == 2
+    assert (tabs.filter_field.text(), tabs.filter_field.accessibleName()) == ("", "Filter members")
+    assert members.tree.tree_model.visible_row_count() == 2
     tabs.show_tab("plain")
-    assert tabs.filter.isHidden()
+    assert tabs.filter_field.isHidden()
     tabs.show_tab("keys")
-    assert (tabs.filter.text(), keys.tree.rows.shown_count()) == ("time", 1)
+    assert (tabs.filter_field.text(), keys.tree.tree_model.visible_row_count()) == ("time", 1)
 
 
 def test_contents_are_created_on_first_use_and_can_be_discarded(qtbot: QtBot) -> None:
@@ -60,21 +60,21 @@ def test_contents_are_created_on_first_use_and_can_be_discarded(qtbot: QtBot) ->
 
     layout = shown(qtbot, Tab("one", "One", create), Tab("two", "Two", create))
     tabs = layout.tabs
-    assert list(tabs.created) == ["one"]
+    assert list(tabs.created_widgets) == ["one"]
     first = tabs.current_content()
-    tabs.filter.setText("a")
+    tabs.filter_field.setText("a")
     with qtbot.waitSignal(tabs.content_created):
         tabs.discard_contents()
     assert tabs.current_content() is not first
-    assert tabs.filter.text() == ""
+    assert tabs.filter_field.text() == ""
 
 
 def test_a_single_tab_has_its_actions_in_the_row_of_the_filter(qtbot: QtBot) -> None:
     bar = ActionBar([Button("Open", small=True)], menu=list)
     layout = shown(qtbot, Tab("names", "Names", TableTab(table("a"), "Filter", bar)))
     assert layout.tabs.bar.isHidden()
-    assert abs(bar.geometry().center().y() - layout.tabs.filter.geometry().center().y()) <= 1
-    assert 0 < layout.tabs.filter.x() - bar.geometry().right() < 12
+    assert abs(bar.geometry().center().y() - layout.tabs.filter_field.geometry().center().y()) <= 1
+    assert 0 < layout.tabs.filter_field.x() - bar.geometry().right() < 12
 
 
 def test_details_grow_below_a_short_table_and_move_beside_it_in_a_wide_window(qtbot: QtBot) -> None:
@@ -119,8 +119,8 @@ def test_every_way_back_from_a_detail_page(qtbot: QtBot) -> None:
     card = SummaryCard("Capacity")
     card.show_facts([Fact("Used", "1 TiB")])
     bricks = table("brick")
-    detail = DetailPage("Names", Summary([card]), [Tab("bricks", "Bricks", TableTab(bricks, "Filter bricks"))])
-    assert (detail.tabs.current_id, card.shown()) == ("summary", {"Used": "1 TiB"})
+    detail = DetailPage("Names", SummaryCardGrid([card]), [Tab("bricks", "Bricks", TableTab(bricks, "Filter bricks"))])
+    assert (detail.tabs.current_id, card.values_by_name()) == ("summary", {"Used": "1 TiB"})
     detail.tabs.show_tab("bricks")
     ways_back = (
         detail.back_button.click,
@@ -149,8 +149,10 @@ def test_details_that_need_the_full_width_stay_below_in_a_wide_window(qtbot: QtB
 
 def test_table_button_serves_the_selected_view_of_a_tab(qtbot: QtBot) -> None:
     roles = table("root")
-    switcher = ViewSwitcher("Views", [View("Users", table("anna")), View("Roles", box(col(roles)))])
-    layout = shown(qtbot, Tab("access", "Access", box(col(switcher))), Tab("plain", "Plain", QWidget))
+    switcher = ViewSwitcher(
+        "Views", [SwitchableView("Users", table("anna")), SwitchableView("Roles", as_widget(col(roles)))]
+    )
+    layout = shown(qtbot, Tab("access", "Access", as_widget(col(switcher))), Tab("plain", "Plain", QWidget))
     switcher.selector.setCurrentIndex(1)
     assert layout.tabs.table_button.isVisible()
     with patch.object(roles.table_menu, "popup") as popup:

@@ -19,7 +19,7 @@ def _resize(view: TabView, width: int) -> None:
 def test_filter_and_tabs_give_way_in_a_narrow_window(qtbot: QtBot) -> None:
     contents = [TabContent() for _index in range(8)]
     for content in contents:
-        content.filter_hint = "Filter the bells by their name"
+        content.filter_placeholder = "Filter the bells by their name"
     view = TabView("Views", [Tab(str(n), f"Bell tower {n}", content) for n, content in enumerate(contents)])
     qtbot.addWidget(view)
     view.set_tab_visible("6", False)

@@ -12,18 +12,18 @@ from pytestqt.qtbot import QtBot
 from nasclustergui import __version__
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local import profiles
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.about_dialog import AboutDialog
 from nasclustergui.window.about_line import copy_report
 
 
 @pytest.fixture
 def dialog(qtbot: QtBot) -> Iterator[AboutDialog]:
-    jobs = Jobs()
+    jobs = JobRunner()
     made = AboutDialog(jobs)
     qtbot.addWidget(made)
     made.open()
-    qtbot.waitUntil(lambda: made._stack.showing() == "content", timeout=20_000)
+    qtbot.waitUntil(lambda: made._stack.current_view_name() == "content", timeout=20_000)
     yield made
     assert jobs.close()
 
@@ -32,7 +32,7 @@ def test_filter_finds_component_and_shows_its_licence(qtbot: QtBot, dialog: Abou
     assert "Permission is hereby granted" in dialog.text.toPlainText()
     assert __version__ in dialog.subtitle_label.text()
     qtbot.keyClicks(dialog.filter, "ofl")
-    assert dialog.tree.rows.shown_count() == 2
+    assert dialog.tree.tree_model.visible_row_count() == 2
     qtbot.keyClick(dialog.filter, Qt.Key.Key_Down)
     dialog.tree.select_key("JetBrains Mono")
     assert "SIL Open Font License" in dialog.text.toPlainText()

@@ -60,8 +60,8 @@ def test_crash_is_reported_at_the_next_start(qtbot: QtBot) -> None:
     qtbot.addWidget(frame)
     frame.show()
     ClusterOpener(frame, LaunchOptions(), Settings()).start()
-    qtbot.waitUntil(lambda: bool(frame.toasts.shown))
-    (toast,) = frame.toasts.shown
+    qtbot.waitUntil(lambda: bool(frame.toasts.visible_toasts))
+    (toast,) = frame.toasts.visible_toasts
     assert toast.text.startswith("The application quit unexpectedly")
     assert toast.is_persistent
     links = {button.text(): button for button in toast.findChildren(Button)}

@@ -20,7 +20,7 @@ from nasclustergui.core.settings import Settings
 from nasclustergui.local import profiles
 from nasclustergui.local.paths import bugs_file, clusters_dir, settings_file
 from nasclustergui.local.settings_store import load_settings
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window import connection_test
 from nasclustergui.window.about_line import AboutLine
@@ -89,8 +89,8 @@ def window(qtbot: QtBot) -> QWidget:
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    made = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    made = JobRunner()
     yield made
     assert made.close()
 
@@ -108,14 +108,16 @@ def stored() -> tuple[Path, ...]:
     return paths
 
 
-def open_chooser(qtbot: QtBot, jobs: Jobs, window: QWidget, current: Path | None = None) -> ClusterChooser:
+def open_chooser(qtbot: QtBot, jobs: JobRunner, window: QWidget, current: Path | None = None) -> ClusterChooser:
     dialog = ClusterChooser(jobs, current, window)
     with qtbot.waitSignal(dialog.cluster_list.loaded):
         dialog.open()
     return dialog
 
 
-def test_enter_opens_the_selected_cluster(qtbot: QtBot, jobs: Jobs, window: QWidget, stored: tuple[Path, ...]) -> None:
+def test_enter_opens_the_selected_cluster(
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, stored: tuple[Path, ...]
+) -> None:
     dialog = open_chooser(qtbot, jobs, window, stored[1])
     assert dialog.cluster_list.tree.current_key() == str(stored[1])
     with qtbot.waitSignal(dialog.open_requested) as opened:
@@ -124,7 +126,7 @@ def test_enter_opens_the_selected_cluster(qtbot: QtBot, jobs: Jobs, window: QWid
 
 
 def test_invalid_profile_can_be_edited_but_not_opened(
-    qtbot: QtBot, jobs: Jobs, window: QWidget, stored: tuple[Path, ...]
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, stored: tuple[Path, ...]
 ) -> None:
     dialog = open_chooser(qtbot, jobs, window)
     dialog.cluster_list.tree.select_key(str(stored[3]))
@@ -137,7 +139,7 @@ def test_invalid_profile_can_be_edited_but_not_opened(
 
 
 def test_removing_a_profile_needs_confirmation(
-    qtbot: QtBot, jobs: Jobs, window: QWidget, stored: tuple[Path, ...]
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, stored: tuple[Path, ...]
 ) -> None:
     dialog = open_chooser(qtbot, jobs, window)
     dialog.cluster_list.tree.select_key(str(stored[2]))
@@ -154,7 +156,7 @@ def test_removing_a_profile_needs_confirmation(
     assert not stored[2].exists()
 
 
-def test_only_new_is_enabled_without_clusters(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_only_new_is_enabled_without_clusters(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = open_chooser(qtbot, jobs, window)
     assert not dialog.open_button.isEnabled()
     assert not dialog.edit_button.isEnabled()
@@ -168,10 +170,10 @@ def report_all_results(_profile: Profile, _job: Job, tell: ResultCallback) -> No
 
 
 def test_connection_test_shows_each_nodes_result(
-    qtbot: QtBot, jobs: Jobs, window: QWidget, monkeypatch: pytest.MonkeyPatch
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     kept: list[HostKeyUnknown] = []
-    monkeypatch.setattr(connection_test, "store_keys", lambda _profile, errors: kept.extend(errors))
+    monkeypatch.setattr(connection_test, "store_host_keys", lambda _profile, errors: kept.extend(errors))
     dialog = ConnectionTestDialog(PROFILE, report_all_results, jobs, window)
     dialog.open()
     qtbot.waitUntil(lambda: not dialog.runner.running and dialog.retry_button.isVisible())  # finished and displayed
@@ -186,7 +188,7 @@ def test_connection_test_shows_each_nodes_result(
     qtbot.waitUntil(lambda: kept == [UNKNOWN])
 
 
-def test_escape_stops_a_hanging_connection_test(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_escape_stops_a_hanging_connection_test(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     began = threading.Event()
 
     def hang(_profile: Profile, job: Job, tell: ResultCallback) -> None:
@@ -207,7 +209,7 @@ def test_escape_stops_a_hanging_connection_test(qtbot: QtBot, jobs: Jobs, window
     assert not dialog.isVisible()
 
 
-def test_bug_in_connection_test_opens_the_bug_dialog(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_bug_in_connection_test_opens_the_bug_dialog(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     def fail(_profile: Profile, _job: Job, _tell: ResultCallback) -> None:
         raise ValueError("mistake")
 
@@ -217,7 +219,7 @@ def test_bug_in_connection_test_opens_the_bug_dialog(qtbot: QtBot, jobs: Jobs, w
     assert not dialog.runner.running
 
 
-def test_settings_apply_immediately_and_are_saved(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_settings_apply_immediately_and_are_saved(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = SettingsDialog(Settings(last_cluster="x.toml"), jobs, window)
     dialog.open()
     chosen: list[Settings] = []
@@ -252,7 +254,7 @@ def test_resource_usage_is_shown_and_copied_for_bug_reports(qtbot: QtBot) -> Non
     assert str(bugs_file()) in copied
 
 
-def test_error_is_shown_if_settings_cannot_be_saved(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_error_is_shown_if_settings_cannot_be_saved(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     settings_file().parent.parent.mkdir(parents=True)
     settings_file().parent.write_text("")  # a file where the folder should be
     dialog = SettingsDialog(Settings(), jobs, window)
@@ -262,7 +264,7 @@ def test_error_is_shown_if_settings_cannot_be_saved(qtbot: QtBot, jobs: Jobs, wi
     assert "cannot be written" in dialog._error_banner.title()
 
 
-def test_custom_text_size_from_the_file_is_offered(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_custom_text_size_from_the_file_is_offered(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = SettingsDialog(Settings(text_scale=133), jobs, window)
     assert dialog.scale_choice.currentData() == 133
 
@@ -270,7 +272,7 @@ def test_custom_text_size_from_the_file_is_offered(qtbot: QtBot, jobs: Jobs, win
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])
 def test_screenshots(
     qtbot: QtBot,
-    jobs: Jobs,
+    jobs: JobRunner,
     window: QWidget,
     stored: tuple[Path, ...],
     output: Path,
@@ -297,7 +299,7 @@ def test_screenshots(
 
 
 def test_removing_a_profile_forgets_its_health(
-    qtbot: QtBot, jobs: Jobs, window: QWidget, stored: tuple[Path, ...]
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, stored: tuple[Path, ...]
 ) -> None:
     monitor = HealthMonitor(jobs, window)
     monitor.is_enabled = False
@@ -313,7 +315,7 @@ def test_removing_a_profile_forgets_its_health(
 
 
 def test_running_check_of_a_forgotten_profile_is_discarded(
-    qtbot: QtBot, jobs: Jobs, window: QWidget, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     healthy = ClusterHealth(Severity.OK, "Healthy", "")
     monkeypatch.setattr("nasclustergui.window.health_monitor.check_health", lambda *_arguments: healthy)

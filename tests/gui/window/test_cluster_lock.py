@@ -22,10 +22,10 @@ from tests.support import cluster_scenes
 HOLDER = LockHolder(
     user="bert@desk-4",
     instance_id="b",
-    title="Heal volume data",
+    plan_title="Heal volume data",
     resource_path="gluster",
     plan_id="0123456789ab",
-    started=1795452153.0,
+    started_at=1795452153.0,
     other_plan_count=0,
     create_revision=7,
 )
@@ -49,19 +49,19 @@ def make_dialog(qtbot: QtBot, **more: bool) -> PlanDialog:
 
 
 def test_plan_waits_while_the_lock_is_taken(dialog: PlanDialog, qtbot: QtBot) -> None:
-    dialog.set_lock(FREE)
+    dialog.set_lock_status(FREE)
     assert (dialog.waits_for_lock, dialog.lock_banner.isVisible(), dialog.run_button.text()) == (
         False,
         False,
         "Stop volume data",
     )
-    dialog.set_lock(TAKEN)
+    dialog.set_lock_status(TAKEN)
     assert (dialog.waits_for_lock, dialog.lock_banner.isVisible()) == (True, True)
     assert dialog.lock_banner.title().startswith("bert@desk-4 is running “Heal volume data” (since")
     assert dialog.run_button.text() == "Wait for the lock, then run"
     with qtbot.waitSignal(dialog.break_lock_requested):
         dialog.break_lock_button.click()
-    dialog.set_lock(LockStatus(LockState.OURS, HOLDER))
+    dialog.set_lock_status(LockStatus(LockState.HELD_BY_US, HOLDER))
     assert (dialog.waits_for_lock, dialog.lock_banner.isVisible(), dialog.run_button.text()) == (
         False,
         False,
@@ -71,14 +71,14 @@ def test_plan_waits_while_the_lock_is_taken(dialog: PlanDialog, qtbot: QtBot) ->
 
 def test_lock_banner_does_not_push_the_command_out_of_sight(dialog: PlanDialog, qtbot: QtBot) -> None:
     height = dialog.height()
-    dialog.set_lock(TAKEN)
+    dialog.set_lock_status(TAKEN)
     assert dialog.height() > height
     qtbot.waitUntil(lambda: dialog.steps.viewport().visibleRegion().boundingRect() == dialog.steps.rect())
 
 
 def test_unavailable_lock_is_shown_as_a_consequence(dialog: PlanDialog) -> None:
     assert not dialog._no_lock_notice.isVisible()
-    dialog.set_lock(MISSING)
+    dialog.set_lock_status(MISSING)
     assert dialog._no_lock_notice.isVisible()
     assert not dialog.waits_for_lock
 
@@ -86,7 +86,7 @@ def test_unavailable_lock_is_shown_as_a_consequence(dialog: PlanDialog) -> None:
 def test_plan_without_lock_ignores_the_lock_state(qtbot: QtBot) -> None:
     dialog = make_dialog(qtbot, takes_cluster_lock=False)
     for view in (TAKEN, MISSING):
-        dialog.set_lock(view)
+        dialog.set_lock_status(view)
         assert (dialog.waits_for_lock, dialog.lock_banner.isVisible(), dialog._no_lock_notice.isVisible()) == (
             False,
             False,
@@ -121,6 +121,6 @@ def test_status_bar_follows_the_lock(qtbot: QtBot) -> None:
 def test_job_shows_that_it_waits_for_the_lock(qtbot: QtBot) -> None:
     job = Job("Stop volume data")
     job.state = JobState.RUNNING
-    job.waits_for = HOLDER.description
+    job.waiting_for_text = HOLDER.description
     cell = job_rows([job])[0].cells[2]
     assert (cell.text, cell.state, cell.tip) == ("Waiting", "wait", HOLDER.description)

@@ -37,4 +37,4 @@ def _stray_controls(page: Page) -> list[str]:
     """Return the names of the visible tab bars and filters that are not those of the layout."""
     tabs = page.page_layout.tabs
     controls = [*visible_widgets(page, QTabBar), *visible_widgets(page, SearchField)]
-    return [control.accessibleName() for control in controls if control not in (tabs.bar, tabs.filter)]
+    return [control.accessibleName() for control in controls if control not in (tabs.bar, tabs.filter_field)]

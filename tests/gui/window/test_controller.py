@@ -18,7 +18,7 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan, Step
-from nasclustergui.execution.guard import NoGuard
+from nasclustergui.execution.guard import NullLockGuard
 from nasclustergui.machines.model import Link, NodesState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.scaling.model import ScalingState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.controller import MAX_VERDICT_AGE, ClusterController
 from tests.support import cluster_scenes, storage_scenes
 
@@ -43,27 +43,31 @@ class FakeSession:
         self.pool: GlusterState | Exception = storage_scenes.pool(storage_scenes.healthy())
         self.store: EtcdState | Exception = cluster_scenes.etcd()
         self.machines_now: NodesState = cluster_scenes.healthy().nodes
-        self.machines = SimpleNamespace(read=lambda: self.machines_now)
+        self.nodes_manager = SimpleNamespace(current_state=lambda: self.machines_now)
         self.gluster = SimpleNamespace(
-            read=lambda _job: _answer(self.pool), expire=self.expire, allow_retry=lambda: None
+            read=lambda _job: _answer(self.pool), invalidate_cache=self.invalidate_cache, allow_retry=lambda: None
         )
-        self.docker = SimpleNamespace(read=lambda _job: DockerState(), expire=lambda: None, allow_retry=lambda: None)
+        self.docker = SimpleNamespace(
+            read=lambda _job: DockerState(), invalidate_cache=lambda: None, allow_retry=lambda: None
+        )
         self.monitoring = SimpleNamespace(
-            read=lambda _job: MonitoringState(), expire=lambda: None, allow_retry=lambda: None
+            read=lambda _job: MonitoringState(), invalidate_cache=lambda: None, allow_retry=lambda: None
         )
-        self.scaling = SimpleNamespace(read=lambda _job: ScalingState(), expire=lambda: None, allow_retry=lambda: None)
+        self.scaling = SimpleNamespace(
+            read=lambda _job: ScalingState(), invalidate_cache=lambda: None, allow_retry=lambda: None
+        )
         self.etcd = SimpleNamespace(
             read=lambda _job: _answer(self.store),
-            expire=lambda: None,
+            invalidate_cache=lambda: None,
             allow_retry=lambda: self.calls.append("etcd again"),
         )
         self.nodes = SimpleNamespace(
-            listen=self._listen,
+            add_connection_listener=self._listen,
             retry_now=lambda *names: self.calls.append(f"retry {names}"),
-            retry_early=self.hurried.extend,
+            retry_unless_refused=self.hurried.extend,
         )
         self.drivers = SimpleNamespace(builtin={})
-        self.guard = NoGuard("")
+        self.cluster_lock = NullLockGuard("")
         self.executor = SimpleNamespace(run=self._run)
         self.calls: list[str] = []
         self.on_sample: Callable[[str, Any], None] = lambda _n, _s: None
@@ -73,9 +77,9 @@ class FakeSession:
     def _listen(self, listener: Callable[[str, object], None]) -> Callable[[], None]:
         return lambda: self.calls.append("forgot")
 
-    def _run(self, plan: Plan, job: Job, *, confirmed: str, wait_lock: float | None) -> tuple[str, ...]:
-        waits = " waits" if wait_lock is None else ""
-        self.calls.append(f"run {plan.title} by {plan.by} confirmed {confirmed!r}{waits}")
+    def _run(self, plan: Plan, job: Job, *, typed_confirmation: str, lock_timeout: float | None) -> tuple[str, ...]:
+        waits = " waits" if lock_timeout is None else ""
+        self.calls.append(f"run {plan.title} by {plan.author} confirmed {typed_confirmation!r}{waits}")
         if self.refuses is not None:
             raise self.refuses
         job.set_result_summary("All went.", {})
@@ -85,10 +89,10 @@ class FakeSession:
         names = ("gluster", "docker", "etcd", "monitoring", "scaling")
         return {name: getattr(self, name) for name in names}
 
-    def expire(self, _by: Plan | None = None) -> None:
+    def invalidate_cache(self, _by: Plan | None = None) -> None:
         self.calls.append("expire")
 
-    def disks(self, _job: Job) -> tuple[Any, ...]:
+    def read_disks(self, _job: Job) -> tuple[Any, ...]:
         return storage_scenes.disks()
 
     def start(self, on_sample: Callable[[str, Any], None]) -> None:
@@ -111,7 +115,7 @@ def session() -> FakeSession:
 
 @pytest.fixture
 def controller(qapp: QApplication, session: FakeSession) -> Iterator[ClusterController]:
-    jobs = Jobs()
+    jobs = JobRunner()
     found = ClusterController(session, jobs)  # type: ignore[arg-type]
     found.start()
     yield found
@@ -133,7 +137,7 @@ def test_failed_reading_keeps_last_state_and_raises_problem(
     qtbot.waitUntil(lambda: "gluster" in controller.state.read_at)
     session.pool = ServiceDown("glusterd does not run on node1", hint="Start it.")
     controller.pollers["gluster"].poll_now()
-    qtbot.waitUntil(lambda: "gluster" in controller.state.errors)
+    qtbot.waitUntil(lambda: "gluster" in controller.state.read_errors)
     assert controller.state.state_of(GLUSTER) is not None
     problem = next(p for p in controller.problems if p.key == "gluster/read")
     assert "glusterd does not run on node1" in problem.text
@@ -141,7 +145,7 @@ def test_failed_reading_keeps_last_state_and_raises_problem(
     since = problem.since
     session.pool = storage_scenes.pool(storage_scenes.healthy())
     controller.pollers["gluster"].poll_now()
-    qtbot.waitUntil(lambda: "gluster" not in controller.state.errors)
+    qtbot.waitUntil(lambda: "gluster" not in controller.state.read_errors)
     assert since is not None
     assert controller.verdict.severity is Severity.OK
 
@@ -165,8 +169,8 @@ def test_unexpected_exception_is_reported_as_bug(
 ) -> None:
     session.pool = ZeroDivisionError("oops")
     controller.pollers["gluster"].poll_now()
-    qtbot.waitUntil(lambda: "gluster" in controller.state.errors)
-    assert "This is a bug" in str(controller.state.errors["gluster"])
+    qtbot.waitUntil(lambda: "gluster" in controller.state.read_errors)
+    assert "This is a bug" in str(controller.state.read_errors["gluster"])
 
 
 def test_changes_between_readings_become_events(
@@ -185,7 +189,9 @@ def test_node_seen_again_by_peers_is_reconnected_at_once(
     healthy = storage_scenes.pool(storage_scenes.healthy())
     away = tuple(replace(p, connected=False) if p.node == "node3" else p for p in healthy.peers)
     nodes = session.machines_now.nodes
-    session.machines_now = NodesState(tuple(replace(n, link=Link.LOST) if n.name == "node3" else n for n in nodes))
+    session.machines_now = NodesState(
+        tuple(replace(n, connection_state=Link.LOST) if n.name == "node3" else n for n in nodes)
+    )
     session.pool = replace(healthy, peers=away)
     controller.pollers["gluster"].poll_now()
     qtbot.waitUntil(
@@ -202,15 +208,18 @@ def test_lost_node_leaves_gap_in_its_series(qtbot: QtBot, controller: ClusterCon
     session.on_sample("node1", cluster_scenes.sample("node1", now))
     qtbot.waitUntil(lambda: len(controller.series_store.series("node1", "cpu_percent")) > 0, timeout=5000)
     nodes = session.machines_now.nodes
-    lost = tuple(replace(n, link=Link.LOST) if n.name == "node1" else n for n in nodes)
+    lost = tuple(replace(n, connection_state=Link.LOST) if n.name == "node1" else n for n in nodes)
     session.machines_now = NodesState(lost, now)
     series = controller.series_store.series("node1", "cpu_percent")
-    qtbot.waitUntil(lambda: series.last != series.last, timeout=5000)  # NaN
+    qtbot.waitUntil(lambda: series.last_value != series.last_value, timeout=5000)  # NaN
     assert any(event.title == "node1 became unreachable" for event in controller.events)
 
 
 PLAN = Plan(
-    "Stop volume data", "fra-storage", (Step("Stop", "node1", Command(("true",)), "gluster"),), touches=("gluster",)
+    "Stop volume data",
+    "fra-storage",
+    (Step("Stop", "node1", Command(("true",)), "gluster"),),
+    affected_resources=("gluster",),
 )
 
 
@@ -264,7 +273,7 @@ def test_refresh_also_retries_unreachable_nodes(controller: ClusterController, s
 
 
 def test_stop_closes_the_session(qtbot: QtBot, qapp: QApplication, session: FakeSession) -> None:
-    jobs = Jobs()
+    jobs = JobRunner()
     controller = ClusterController(session, jobs)  # type: ignore[arg-type]
     controller.start()
     controller.stop()
@@ -276,15 +285,17 @@ def test_stop_closes_the_session(qtbot: QtBot, qapp: QApplication, session: Fake
 def test_subsystem_metrics_are_sampled_with_each_reading(qtbot: QtBot, controller: ClusterController) -> None:
     qtbot.waitUntil(lambda: len(controller.series_store.series("data", "gluster.used")) > 0)
     used = controller.series_store.series("data", "gluster.used")
-    assert 0 < used.last < 100
+    assert 0 < used.last_value < 100
     # A gap for a node with the same name must not affect the volume
     controller.series_store.record_gap("data", time.time())
-    assert 0 < used.last < 100
+    assert 0 < used.last_value < 100
 
 
 def wait_until_idle(qtbot: QtBot, controller: ClusterController) -> list[str]:
     """Wait for all readings, stop the timers, and return a list that collects the signals from now on."""
-    qtbot.waitUntil(lambda: not controller.state.unread and not controller.is_reading and bool(controller.disks))
+    qtbot.waitUntil(
+        lambda: not controller.state.never_read_subsystems and not controller.is_reading and bool(controller.disks)
+    )
     for timer in (
         controller._tick_timer,
         controller._disk_read_timer,
@@ -293,13 +304,13 @@ def wait_until_idle(qtbot: QtBot, controller: ClusterController) -> list[str]:
         timer.stop()
     signals: list[str] = []
     controller.changed.connect(lambda: signals.append("changed"))
-    controller.sampled.connect(lambda: signals.append("sampled"))
+    controller.node_samples_changed.connect(lambda: signals.append("sampled"))
     return signals
 
 
 def add_sample(session: FakeSession, **figures: float) -> None:
     first, *others = session.machines_now.nodes
-    first = replace(first, sample=replace(first.sample, **figures), seen_at=first.seen_at + 1)
+    first = replace(first, last_sample=replace(first.last_sample, **figures), last_seen_at=first.last_seen_at + 1)
     session.machines_now = NodesState((first, *others), session.machines_now.read_at + 1)
 
 
@@ -310,7 +321,7 @@ def test_samples_trigger_health_pass_only_when_relevant(
     controller._evaluated_at = math.inf  # Independent of the machine's speed
     add_sample(session, cpu_percent=77.0)
     controller._on_tick()
-    assert (signals, controller.state.nodes.nodes[0].sample.cpu_percent) == (["sampled"], 77.0)
+    assert (signals, controller.state.nodes.nodes[0].last_sample.cpu_percent) == (["sampled"], 77.0)
     add_sample(session, memory_available=0)
     controller._on_tick()
     assert signals == ["sampled", "changed"]
@@ -332,14 +343,16 @@ def test_read_deadlines_shrink_when_last_node_is_lost(
     for each in (poller, unused):
         each._read = lambda job: job.sleep(600)
         each.deadline_ms = 3_600_000
-    session.machines_now = NodesState((*nodes[:answering], *(replace(n, link=Link.LOST) for n in nodes[answering:])))
+    session.machines_now = NodesState(
+        (*nodes[:answering], *(replace(n, connection_state=Link.LOST) for n in nodes[answering:]))
+    )
     controller._on_tick()
     assert (poller._deadline_timer.remainingTime() < 60_000) is hurried
     assert unused._deadline_timer.remainingTime() > 60_000
     if hurried:
-        qtbot.waitUntil(lambda: "gluster" in controller.state.errors, timeout=30_000)
-        assert {tile.title: tile.state for tile in overview_tiles(controller.state)}["Volumes"] == "stale"
-        assert "etcd" not in controller.state.errors  # etcd is reached without SSH
+        qtbot.waitUntil(lambda: "gluster" in controller.state.read_errors, timeout=30_000)
+        assert {tile.title: tile.display_state for tile in overview_tiles(controller.state)}["Volumes"] == "stale"
+        assert "etcd" not in controller.state.read_errors  # etcd is reached without SSH
 
 
 def test_first_node_back_online_triggers_retry_of_others(
@@ -348,7 +361,7 @@ def test_first_node_back_online_triggers_retry_of_others(
     wait_until_idle(qtbot, controller)
     nodes = session.machines_now.nodes
     for answering in (0, 1, 2):
-        lost = (replace(node, link=Link.LOST) for node in nodes[answering:])
+        lost = (replace(node, connection_state=Link.LOST) for node in nodes[answering:])
         session.machines_now = NodesState((*nodes[:answering], *lost))
         controller._on_tick()
     assert session.hurried == [node.name for node in nodes[1:]]

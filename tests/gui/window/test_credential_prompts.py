@@ -218,4 +218,4 @@ def test_screenshots(qtbot: QtBot, output: Path, name: str, scale: float) -> Non
 def test_encryption_is_not_promised_outside_ssh(window: QWidget, kind: PromptKind) -> None:
     dialog = CredentialDialog(LoginPrompt(kind, "Password", "reader"), PROFILE, parent=window)
     dialog.field.setText("secret")
-    assert "only with HTTPS" in dialog._note.text()
+    assert "only if HTTPS is used" in dialog._note.text()

@@ -28,8 +28,8 @@ def test_silenced_problem_is_listed_but_not_counted(qapp: QApplication) -> None:
     badges: list[tuple[int, str]] = []
     page.badge_changed.connect(lambda *badge: badges.append(badge))
     page.set_verdict(compute_verdict(cluster_scenes.healthy(), (FULL, SILENCED)))
-    assert page.tree.rows.rowCount() == 2
-    rows = [page.tree.rows.row(page.tree.rows.find(problem.key)) for problem in (FULL, SILENCED)]
+    assert page.tree.tree_model.rowCount() == 2
+    rows = [page.tree.tree_model.row(page.tree.tree_model.find(problem.key)) for problem in (FULL, SILENCED)]
     assert [row.cells[1].text for row in rows if row is not None] == ["Warning", "Silenced"]
     assert page.subtitle == "1 alert · 1 silenced"
     assert badges == [(1, "warn")]
@@ -52,7 +52,7 @@ def test_each_problem_is_notified_once(qapp: QApplication, monkeypatch: pytest.M
     assert len(sent) == 1
     monkeypatch.setattr(window, "isActiveWindow", lambda: False)
     for wanted, count in (("", 1), ("critical", 2), ("warn", 3)):
-        notices.min_severity = lambda wanted=wanted: wanted  # type: ignore[misc]
+        notices.get_min_severity = lambda wanted=wanted: wanted  # type: ignore[misc]
         notices.update(alerts(DOWN, FULL))
         assert len(sent) == count, wanted
     notices.close()

@@ -14,7 +14,7 @@ from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.core.settings import Settings
 from nasclustergui.local.profiles import StoredProfile
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.window.cluster_chooser import ClusterChooser, confirm_profile_removal
@@ -43,8 +43,8 @@ def _german(qapp: QApplication) -> Iterator[None]:
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    made = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    made = JobRunner()
     yield made
     assert made.close()
 
@@ -116,16 +116,16 @@ def test_changed_host_key_dialog_fits(qtbot: QtBot, output: Path) -> None:
     error.file = FILE
     error.line = 12
     error.key_type = "ssh-ed25519"
-    error.stored = FINGERPRINT
-    error.shown = FINGERPRINT
+    error.stored_fingerprint = FINGERPRINT
+    error.presented_fingerprint = FINGERPRINT
     assert_fits(qtbot, HostKeyChangedDialog(error, PROFILE), output, "host-key-changed")
 
 
-def test_profile_dialog_fits(qtbot: QtBot, jobs: Jobs, output: Path) -> None:
+def test_profile_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     window = QWidget()
     dialog = ProfileDialog(jobs, _no_op_tester, Path("fra-storage.toml"), PROFILE, window)
     assert_fits(qtbot, dialog, output, "profile")
-    dialog.form.cluster.name.setText("other")
+    dialog.form.cluster_form.name.setText("other")
     dialog.reject()
     assert_fits(qtbot, dialog, output, "profile-discard")
 
@@ -134,19 +134,19 @@ def _no_op_tester(_profile: Profile, _job: Job, _tell: ResultCallback) -> None:
     pass
 
 
-def test_cluster_chooser_fits(qtbot: QtBot, jobs: Jobs, output: Path) -> None:
+def test_cluster_chooser_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     window = QWidget()
     assert_fits(qtbot, ClusterChooser(jobs, None, window), output, "clusters")
     stored = StoredProfile(Path("/home/admin/.config/nasclustergui/clusters/fra-storage.toml"), PROFILE)
     assert_fits(qtbot, confirm_profile_removal(stored, lambda: None), output, "remove")
 
 
-def test_settings_dialog_fits(qtbot: QtBot, jobs: Jobs, output: Path) -> None:
+def test_settings_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     window = QWidget()
     assert_fits(qtbot, SettingsDialog(Settings(text_scale=150), jobs, window), output, "settings")
 
 
-def test_connection_test_dialog_fits(qtbot: QtBot, jobs: Jobs, output: Path) -> None:
+def test_connection_test_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     hint = i18n._("Check the node's power and network connection, then its SSH server.")
 
     def say(_profile: Profile, _job: Job, tell: ResultCallback) -> None:

@@ -52,7 +52,7 @@ def test_history_is_requested_by_button_and_shortcut(qtbot: QtBot) -> None:
 def test_recording_has_no_history_button(qtbot: QtBot) -> None:
     frame = MainWindow()
     qtbot.addWidget(frame)
-    frame.set_cluster(replace(PROFILE, recording_notice="This is a recording from 12 Mar."))
+    frame.set_cluster(replace(PROFILE, playback_mode_message="This is a recording from 12 Mar."))
     frame.add_page(Overview())
     assert not history_buttons(frame)
 
@@ -69,7 +69,7 @@ def test_history_opens_the_recordings_on_the_same_page(tmp_path: Path, monkeypat
         with pytest.raises(NasError, match="There are no recordings of office yet") as told:
             open_history_window("office", "nodes", LaunchOptions(), recorder)
         assert why in told.value.hint
-    folder = retention.cluster_folder(CLUSTER.name)
+    folder = retention.cluster_recordings_dir(CLUSTER.name)
     folder.mkdir(parents=True)
     recording(folder / "2026-03-12.nasrec")
     open_history_window("office", "nodes", LaunchOptions(language="de"), None)

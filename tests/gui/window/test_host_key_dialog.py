@@ -11,11 +11,11 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
 from nasclustergui.core.profile import NodeProfile, Profile
-from nasclustergui.remote.ssh.host_keys import HostKeys, console_command
+from nasclustergui.remote.ssh.host_keys import HostKeys, fingerprint_command
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import CopyLine
+from nasclustergui.ui.widgets.parts import CopyableLine
 from nasclustergui.window.host_key_dialog import (
     HostKeyChangedDialog,
     HostKeyDialog,
@@ -51,10 +51,10 @@ class FakeNodes:
     def __iter__(self) -> Iterator[str]:
         return iter(self.infos)
 
-    def link(self, name: str) -> LinkInfo:
+    def link_info(self, name: str) -> LinkInfo:
         return self.infos[name]
 
-    def listen(self, listener: Callable[[str, LinkInfo], None]) -> Callable[[], None]:
+    def add_connection_listener(self, listener: Callable[[str, LinkInfo], None]) -> Callable[[], None]:
         self.listeners.append(listener)
         return lambda: self.listeners.remove(listener)
 
@@ -80,7 +80,7 @@ def dialogs(qtbot: QtBot, nodes: FakeNodes) -> Iterator[HostKeyPrompter]:
     window = QWidget()
     qtbot.addWidget(window)
     window.show()
-    jobs = Jobs()
+    jobs = JobRunner()
     made = HostKeyPrompter(nodes, PROFILE, jobs, window)
     yield made
     made.close()
@@ -94,7 +94,7 @@ def open_dialog(qtbot: QtBot, dialogs: HostKeyPrompter) -> HostKeyDialog:
 
 
 def copy_lines(dialog: QWidget) -> list[str]:
-    return [line.text() for line in dialog.findChildren(CopyLine)]
+    return [line.text() for line in dialog.findChildren(CopyableLine)]
 
 
 def test_single_key_is_accepted_by_click_but_not_by_enter(qtbot: QtBot) -> None:
@@ -144,15 +144,15 @@ def test_fingerprint_is_shown_in_full_and_can_be_copied(qtbot: QtBot) -> None:
     qtbot.addWidget(dialog)
     dialog.resize(10, 10)
     dialog.show()
-    line = dialog.rows[0].findChildren(CopyLine)[0]
+    line = dialog.rows[0].findChildren(CopyableLine)[0]
     assert line.width() >= theme.text_width(line.text(), "mono")
     qtbot.mouseClick(line.findChildren(QPushButton)[0], Qt.MouseButton.LeftButton)
     assert QGuiApplication.clipboard().text() == "SHA256:" + FINGERPRINT.format(1)
 
 
 def test_console_command_matches_the_key_type() -> None:
-    assert console_command("ssh-rsa").endswith("ssh_host_rsa_key.pub")
-    assert console_command("sk-ssh-new") == "for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done"
+    assert fingerprint_command("ssh-rsa").endswith("ssh_host_rsa_key.pub")
+    assert fingerprint_command("sk-ssh-new") == "for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done"
 
 
 def test_changed_key_cannot_be_accepted(qtbot: QtBot, tmp_path: Path) -> None:
@@ -163,8 +163,8 @@ def test_changed_key_cannot_be_accepted(qtbot: QtBot, tmp_path: Path) -> None:
     assert [b.text() for b in (dialog.retry_button, dialog.close_button)] == ["Reconnect", "Close"]
     assert not any("ccept" in button.text() for button in dialog.findChildren(QPushButton))
     assert copy_lines(dialog) == [
-        error.stored,
-        error.shown,
+        error.stored_fingerprint,
+        error.presented_fingerprint,
         "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub",
         f"ssh-keygen -R 10.0.0.3 -f '{tmp_path}/known hosts'",
     ]
@@ -205,7 +205,7 @@ def test_declined_key_is_prompted_again_only_on_request(
     nodes.fail(unknown_key(1))
     QApplication.processEvents()
     assert not dialogs._batch_timer.isActive()
-    dialogs.ask_again("node1")
+    dialogs.allow_new_prompts("node1")
     nodes.fail(unknown_key(1))
     assert [shown.error.node for shown in open_dialog(qtbot, dialogs).rows] == ["node1"]
     assert nodes.accepted == []
@@ -248,5 +248,5 @@ def test_replacement_key_of_another_type_gets_its_own_command(qtbot: QtBot) -> N
     replacement = unknown_key(1, mark=77)
     replacement.key_type = "ssh-rsa"
     dialog.add(replacement)
-    assert console_command("ssh-rsa") in copy_lines(dialog)
-    qtbot.waitUntil(lambda: console_command(first.key_type) not in copy_lines(dialog))
+    assert fingerprint_command("ssh-rsa") in copy_lines(dialog)
+    qtbot.waitUntil(lambda: fingerprint_command(first.key_type) not in copy_lines(dialog))

@@ -82,7 +82,7 @@ def test_entries_say_why_they_are_unavailable(menu_bar: MenuBar) -> None:
     assert isinstance(window, MainWindow)
     add_node = entry(menu_bar, "Add node…")
     assert (add_node.isEnabled(), add_node.toolTip()) == (False, "No cluster is open.")
-    window.set_cluster(replace(PROFILE, recording_notice="This is a recording."))
+    window.set_cluster(replace(PROFILE, playback_mode_message="This is a recording."))
     assert (add_node.isEnabled(), add_node.toolTip()) == (False, "This is not available in a recording.")
     assert entry(menu_bar, "Jobs").isEnabled()
     window.set_cluster(PROFILE)
@@ -169,7 +169,7 @@ def test_list_of_shortcuts_follows_the_commands(menu_bar: MenuBar) -> None:
     dialog = menu_bar.window().findChild(ShortcutsDialog)
     assert dialog is not None
     assert dialog.table.select_key("File/Quit")
-    assert "Ctrl+Q" in dialog.table.copy_text()
+    assert "Ctrl+Q" in dialog.table.selection_as_text()
     assert dialog.table.select_key("Nodes/Terminal")
     dialog.reject()
 

@@ -14,7 +14,7 @@ from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.ui.dialogs.errors import ErrorDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.window.plan_refresher import PlanRefresher
 from tests.support import cluster_scenes
@@ -35,7 +35,7 @@ class FakeCluster:
         self.asked.append(job)
         job.on_cancel(self.gate.set)
         self.gate.wait(20)
-        job.check()
+        job.raise_if_cancelled()
         if self.error is not None:
             raise self.error
         return Plan(f"{plan.title}, now", plan.cluster, plan.steps)
@@ -50,7 +50,7 @@ def cluster() -> Iterator[FakeCluster]:
 
 @pytest.fixture
 def reader(qtbot: QtBot, cluster: FakeCluster) -> Iterator[PlanRefresher]:
-    jobs = Jobs()
+    jobs = JobRunner()
     window = QWidget()
     qtbot.addWidget(window)
     window.show()
@@ -60,8 +60,8 @@ def reader(qtbot: QtBot, cluster: FakeCluster) -> Iterator[PlanRefresher]:
 
 def test_refreshed_plan_is_emitted(qtbot: QtBot, cluster: FakeCluster, reader: PlanRefresher) -> None:
     cluster.gate.set()
-    with qtbot.waitSignal(reader.ready) as shown:
-        reader.read(OLD)
+    with qtbot.waitSignal(reader.plan_ready) as shown:
+        reader.refresh(OLD)
     assert shown.args[0].title == "Stop volume data, now"
     assert reader.progress_dialog is None
 
@@ -70,8 +70,8 @@ def test_slow_refresh_shows_a_dialog_and_can_be_cancelled(
     qtbot: QtBot, cluster: FakeCluster, reader: PlanRefresher
 ) -> None:
     ready_plans: list[Plan] = []
-    reader.ready.connect(ready_plans.append)
-    reader.read(OLD)
+    reader.plan_ready.connect(ready_plans.append)
+    reader.refresh(OLD)
     qtbot.waitUntil(lambda: reader.progress_dialog is not None)
     assert reader.progress_dialog is not None
     reader.progress_dialog.reject()
@@ -84,9 +84,9 @@ def test_slow_refresh_shows_a_dialog_and_can_be_cancelled(
 
 def test_newer_request_replaces_the_pending_one(qtbot: QtBot, cluster: FakeCluster, reader: PlanRefresher) -> None:
     ready_plans: list[str] = []
-    reader.ready.connect(lambda plan: ready_plans.append(plan.title))
-    reader.read(OLD)
-    reader.read(Plan("Start", OLD.cluster, OLD.steps))
+    reader.plan_ready.connect(lambda plan: ready_plans.append(plan.title))
+    reader.refresh(OLD)
+    reader.refresh(Plan("Start", OLD.cluster, OLD.steps))
     cluster.gate.set()
     qtbot.waitUntil(lambda: bool(ready_plans))
     qtbot.wait(50)
@@ -96,7 +96,7 @@ def test_newer_request_replaces_the_pending_one(qtbot: QtBot, cluster: FakeClust
 def test_refresh_error_is_shown(qtbot: QtBot, cluster: FakeCluster, reader: PlanRefresher) -> None:
     cluster.error = Unreachable("node1", "unreachable")
     cluster.gate.set()
-    reader.read(OLD)
+    reader.refresh(OLD)
     window = reader.parent()
     assert isinstance(window, QWidget)
     qtbot.waitUntil(lambda: window.findChild(ErrorDialog) is not None)
@@ -107,7 +107,10 @@ def test_refresh_error_is_shown(qtbot: QtBot, cluster: FakeCluster, reader: Plan
 
 def test_changed_plan_shows_what_changed(qtbot: QtBot) -> None:
     dialog = PlanDialog(
-        OLD, cluster_scenes.PROFILE, lambda _path, _text: None, changes=("The plan is now destructive.",)
+        OLD,
+        cluster_scenes.PROFILE,
+        lambda _path, _text: None,
+        changes_since_confirmed=("The plan is now destructive.",),
     )
     qtbot.addWidget(dialog)
     assert dialog.changes_banner is not None

@@ -17,7 +17,7 @@ from nasclustergui.core.i18n import set_language
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import find
-from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write_batch
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, serialize_batch
 from nasclustergui.recording.file import RecordingFile, StreamEntry
 from nasclustergui.ui.charts.playback_bar import PlaybackBar
 from nasclustergui.ui.charts.time_slider import TimeSlider
@@ -237,7 +237,7 @@ def test_new_entries_are_appended_to_rebuilt_events(frame: MainWindow, qtbot: Qt
             (),
             {
                 EVENT_STREAM: [
-                    StreamEntry(LAST + 9, write_batch(EventBatch(LAST + 9, (Event(LAST + 9, Severity.OK, "new"),))))
+                    StreamEntry(LAST + 9, serialize_batch(EventBatch(LAST + 9, (Event(LAST + 9, Severity.OK, "new"),))))
                 ]
             },
         )
@@ -245,7 +245,7 @@ def test_new_entries_are_appended_to_rebuilt_events(frame: MainWindow, qtbot: Qt
     qtbot.waitUntil(lambda: len(player.event_batches) > len(retold), timeout=60_000)
     assert player.event_batches[:-1] == retold
     assert player.bar.slider.events[-1].title == "new"
-    assert player.bar.slider.last == LAST + 9
+    assert player.bar.slider.end_time == LAST + 9
     opener.close()
 
 

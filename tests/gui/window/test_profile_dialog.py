@@ -15,7 +15,7 @@ from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Pr
 from nasclustergui.local import profiles
 from nasclustergui.local.paths import clusters_dir
 from nasclustergui.subsystems.etcd.profile_form import EtcdForm, default_endpoints
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import tokens
 from nasclustergui.window.connection_test import ResultCallback
@@ -43,8 +43,8 @@ def window(qtbot: QtBot) -> QWidget:
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    opened = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    opened = JobRunner()
     yield opened
     assert opened.close()
 
@@ -54,13 +54,13 @@ def no_op_tester(_profile: Profile, _job: Job, _tell: ResultCallback) -> None:
 
 
 @pytest.fixture
-def dialog(jobs: Jobs, window: QWidget) -> ProfileDialog:
+def dialog(jobs: JobRunner, window: QWidget) -> ProfileDialog:
     opened = ProfileDialog(jobs, no_op_tester, parent=window)
     opened.open()
     return opened
 
 
-def open_editor(jobs: Jobs, window: QWidget, path: Path | None, profile: Profile) -> ProfileDialog:
+def open_editor(jobs: JobRunner, window: QWidget, path: Path | None, profile: Profile) -> ProfileDialog:
     opened = ProfileDialog(jobs, no_op_tester, path, profile, window)
     opened.open()
     return opened
@@ -68,7 +68,7 @@ def open_editor(jobs: Jobs, window: QWidget, path: Path | None, profile: Profile
 
 def type_into(qtbot: QtBot, dialog: ProfileDialog, row: int, field: str, text: str) -> None:
     """Select a cell, type the text and press Enter."""
-    table = dialog.form.nodes.table
+    table = dialog.form.nodes_form.table
     table.select_cell(row, field)
     qtbot.keyClick(table, text[0])
     editor = cell_editor(dialog)
@@ -79,7 +79,7 @@ def type_into(qtbot: QtBot, dialog: ProfileDialog, row: int, field: str, text: s
 
 def cell_editor(dialog: ProfileDialog) -> QLineEdit:
     """Return the open cell editor."""
-    table = dialog.form.nodes.table
+    table = dialog.form.nodes_form.table
     editor = table.indexWidget(table.currentIndex())
     assert isinstance(editor, QLineEdit)
     return editor
@@ -87,7 +87,7 @@ def cell_editor(dialog: ProfileDialog) -> QLineEdit:
 
 def etcd_form(form: ProfileForm) -> EtcdForm:
     """Return the etcd part of the form."""
-    return next(part for part in form.services if isinstance(part, EtcdForm))
+    return next(part for part in form.service_forms if isinstance(part, EtcdForm))
 
 
 def test_etcd_endpoints_use_addresses_instead_of_ssh_aliases(tmp_path: Path) -> None:
@@ -102,13 +102,13 @@ def test_etcd_endpoints_use_addresses_instead_of_ssh_aliases(tmp_path: Path) -> 
 def test_new_profile_names_missing_fields_and_then_saves(qtbot: QtBot, dialog: ProfileDialog) -> None:
     assert dialog.hint.text() == "Enter a name for the cluster."
     assert not dialog.save_button.isEnabled()
-    assert dialog.form.cluster.fields["name"].reason == ""  # an empty field is not marked as invalid
-    qtbot.keyClicks(dialog.form.cluster.name, "staging")
+    assert dialog.form.cluster_form.fields["name"].error_text == ""  # an empty field is not marked as invalid
+    qtbot.keyClicks(dialog.form.cluster_form.name, "staging")
     assert dialog.hint.text() == "Add at least one node."
-    qtbot.mouseClick(dialog.form.nodes.add_button, Qt.MouseButton.LeftButton)
+    qtbot.mouseClick(dialog.form.nodes_form.add_button, Qt.MouseButton.LeftButton)
     type_into(qtbot, dialog, 0, "host", "nas-1.example.org")
-    assert dialog.form.nodes.model.nodes() == (NodeProfile("nas-1", "nas-1.example.org"),)
-    dialog.form.cluster.environment.setCurrentIndex(1)
+    assert dialog.form.nodes_form.model.nodes() == (NodeProfile("nas-1", "nas-1.example.org"),)
+    dialog.form.cluster_form.environment.setCurrentIndex(1)
     qtbot.mouseClick(etcd_form(dialog.form).fill_button, Qt.MouseButton.LeftButton)
     qtbot.waitUntil(lambda: bool(dialog.form.profile().etcd.endpoints))
     with qtbot.waitSignal(dialog.saved) as saved:
@@ -120,12 +120,12 @@ def test_new_profile_names_missing_fields_and_then_saves(qtbot: QtBot, dialog: P
     assert profile.etcd.endpoints == ("https://nas-1.example.org:2379",)
 
 
-def test_profile_round_trips_through_the_form(qtbot: QtBot, jobs: Jobs, window: QWidget, tmp_path: Path) -> None:
+def test_profile_round_trips_through_the_form(qtbot: QtBot, jobs: JobRunner, window: QWidget, tmp_path: Path) -> None:
     path = profiles.save_profile(FULL_PROFILE, tmp_path / "fra.toml")
     dialog = open_editor(jobs, window, path, FULL_PROFILE)
     assert dialog.form.profile() == FULL_PROFILE
     assert not dialog.has_changes()
-    dialog.form.cluster.read_only.click()
+    dialog.form.cluster_form.read_only.click()
     with qtbot.waitSignal(dialog.saved):
         dialog.save_button.click()
     home = str(Path("~").expanduser())
@@ -136,7 +136,7 @@ def test_profile_round_trips_through_the_form(qtbot: QtBot, jobs: Jobs, window: 
 
 
 def test_escape_asks_before_discarding_changes(qtbot: QtBot, dialog: ProfileDialog) -> None:
-    qtbot.keyClicks(dialog.form.cluster.name, "half")
+    qtbot.keyClicks(dialog.form.cluster_form.name, "half")
     qtbot.keyClick(dialog, Qt.Key.Key_Escape)
     assert dialog.isVisible()
     assert dialog.hint.text() == "Your unsaved changes will be lost."
@@ -155,41 +155,41 @@ def test_escape_closes_at_once_without_changes(qtbot: QtBot, dialog: ProfileDial
 
 
 def test_escape_in_a_cell_only_closes_the_editor(qtbot: QtBot, dialog: ProfileDialog) -> None:
-    table = dialog.form.nodes.table
-    dialog.form.nodes.add_button.click()
+    table = dialog.form.nodes_form.table
+    dialog.form.nodes_form.add_button.click()
     qtbot.keyClick(table, "x")
     qtbot.keyClick(cell_editor(dialog), Qt.Key.Key_Escape)
     assert dialog.isVisible()
-    assert dialog.form.nodes.model.nodes() == ()
+    assert dialog.form.nodes_form.model.nodes() == ()
 
 
-def test_invalid_values_are_marked_at_their_fields(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_invalid_values_are_marked_at_their_fields(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = open_editor(jobs, window, None, FULL_PROFILE)
     form = dialog.form
     type_into(qtbot, dialog, 2, "host", "10.0.0.3; reboot")
-    index = form.nodes.model.index(2, COLUMNS.index("host"))
-    assert "is not a valid host" in form.nodes.model.problem(index)
-    assert "is not a valid host" in form.nodes._note.text()
+    index = form.nodes_form.model.index(2, COLUMNS.index("host"))
+    assert "is not a valid host" in form.nodes_form.model.problem(index)
+    assert "is not a valid host" in form.nodes_form._note.text()
     assert not dialog.save_button.isEnabled()
     type_into(qtbot, dialog, 2, "host", "10.0.0.2")
-    assert "Two nodes use the host" in form.nodes._note.text()
+    assert "Two nodes use the host" in form.nodes_form._note.text()
     type_into(qtbot, dialog, 2, "host", "10.0.0.3")
     etcd_form(form).key.edit.clear()
-    assert "certificate and its key must be given together" in etcd_form(form).key.reason
-    etcd_form(form).endpoints.lines.setPlainText("https://10.0.0.1:2379\nnot an endpoint")
-    assert "is not a valid etcd endpoint" in etcd_form(form).endpoints.reason
-    form.login.keys.lines.setPlainText("id_rsa")
-    assert "is a relative path" in form.login.keys.reason
+    assert "certificate and its key must be given together" in etcd_form(form).key.error_text
+    etcd_form(form).endpoints.lines_edit.setPlainText("https://10.0.0.1:2379\nnot an endpoint")
+    assert "is not a valid etcd endpoint" in etcd_form(form).endpoints.error_text
+    form.login.keys.lines_edit.setPlainText("id_rsa")
+    assert "is a relative path" in form.login.keys.error_text
     form.set_profile(FULL_PROFILE)
     assert form.problems == ()
     assert dialog.save_button.isEnabled()
 
 
-def test_duplicate_cluster_name_is_rejected(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_duplicate_cluster_name_is_rejected(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     path = profiles.save_profile(FULL_PROFILE)
     dialog = open_editor(jobs, window, None, replace(FULL_PROFILE, name="FRA-storage"))
     qtbot.waitUntil(lambda: "already" in dialog.hint.text())
-    assert "already" in dialog.form.cluster.fields["name"].reason
+    assert "already" in dialog.form.cluster_form.fields["name"].error_text
     dialog.reject()
     same = open_editor(jobs, window, path, FULL_PROFILE)
     qtbot.waitUntil(lambda: bool(same.form._taken_names) or same.save_button.isEnabled())
@@ -197,7 +197,7 @@ def test_duplicate_cluster_name_is_rejected(qtbot: QtBot, jobs: Jobs, window: QW
 
 
 def test_hosts_are_pasted_as_rows(qtbot: QtBot, dialog: ProfileDialog) -> None:
-    nodes = dialog.form.nodes
+    nodes = dialog.form.nodes_form
     QGuiApplication.clipboard().setText("10.0.0.1 nas-1\n10.0.0.2 nas-2\n")
     qtbot.mouseClick(nodes.paste_button, Qt.MouseButton.LeftButton)
     QGuiApplication.clipboard().setText("10.0.0.3\n10.0.0.4")
@@ -219,18 +219,18 @@ def test_hosts_are_pasted_as_rows(qtbot: QtBot, dialog: ProfileDialog) -> None:
 
 
 def test_down_on_last_row_adds_a_row_that_is_ignored_while_empty(qtbot: QtBot, dialog: ProfileDialog) -> None:
-    table = dialog.form.nodes.table
-    dialog.form.nodes.add_button.click()
+    table = dialog.form.nodes_form.table
+    dialog.form.nodes_form.add_button.click()
     type_into(qtbot, dialog, 0, "host", "10.0.0.1")
     qtbot.keyClick(table, Qt.Key.Key_Down)
     qtbot.keyClick(table, Qt.Key.Key_Down)
     assert table.model().rowCount() == 2
-    assert len(dialog.form.nodes.model.nodes()) == 1
+    assert len(dialog.form.nodes_form.model.nodes()) == 1
 
 
-def test_role_can_be_selected(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_role_can_be_selected(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = open_editor(jobs, window, None, FULL_PROFILE)
-    model = dialog.form.nodes.model
+    model = dialog.form.nodes_form.model
     index = model.index(0, COLUMNS.index("role"))
     assert model.setData(index, "manager")
     assert index.data() == "Manager"
@@ -259,7 +259,7 @@ def test_importing_an_invalid_file_shows_an_error(
     qtbot.waitUntil(lambda: "is not valid TOML" in dialog.hint.text())
 
 
-def test_dialog_stays_open_if_saving_fails(qtbot: QtBot, jobs: Jobs, window: QWidget, tmp_path: Path) -> None:
+def test_dialog_stays_open_if_saving_fails(qtbot: QtBot, jobs: JobRunner, window: QWidget, tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     dialog = open_editor(jobs, window, tmp_path / "file" / "x.toml", FULL_PROFILE)
     dialog.save_button.click()
@@ -285,11 +285,11 @@ def test_invalid_key_path_is_shown_at_the_node_name(qtbot: QtBot) -> None:
     form.set_profile(
         replace(FULL_PROFILE, nodes=(replace(FULL_PROFILE.nodes[0], identity_files=("id",)), *FULL_PROFILE.nodes[1:]))
     )
-    assert "is a relative path" in form.nodes.model.problem(form.nodes.model.index(0, 1))
+    assert "is a relative path" in form.nodes_form.model.problem(form.nodes_form.model.index(0, 1))
 
 
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])
-def test_screenshots(qtbot: QtBot, jobs: Jobs, window: QWidget, output: Path, name: str, scale: float) -> None:
+def test_screenshots(qtbot: QtBot, jobs: JobRunner, window: QWidget, output: Path, name: str, scale: float) -> None:
     theme.apply_theme(name, scale)
     size = "" if scale == 1.0 else f"-{scale:.0%}".rstrip("%")
     dialog = open_editor(jobs, window, Path("fra-storage.toml"), FULL_PROFILE)
@@ -297,9 +297,9 @@ def test_screenshots(qtbot: QtBot, jobs: Jobs, window: QWidget, output: Path, na
     QApplication.processEvents()
     assert dialog.grab().save(str(output / f"dialog-profile-{name}{size}.png"))
     type_into(qtbot, dialog, 2, "host", "10.0.0.3; reboot")
-    dialog.form.cluster.colour.set_colour("")
+    dialog.form.cluster_form.colour.set_colour("")
     etcd_form(dialog.form).key.edit.clear()
-    dialog.form.login.keys.lines.setPlainText("id_rsa")
+    dialog.form.login.keys.lines_edit.setPlainText("id_rsa")
     dialog.resize(1200, 1100)
     QApplication.processEvents()
     assert dialog.grab().save(str(output / f"dialog-profile-wrong-{name}{size}.png"))

@@ -51,13 +51,13 @@ def test_peers_and_certificates_show_when_they_were_last_recorded(
 ) -> None:
     with demo_window(qtbot) as demo:
         recorded_at = wall_time() - 600
-        real_answer = Playback.answer
+        real_answer = Playback.latest_answer
 
         def older_answer(playback, source, request, at=None):
             answer = real_answer(playback, source, request, at)
             return answer and answer._replace(until=recorded_at)
 
-        monkeypatch.setattr(Playback, "answer", older_answer)
+        monkeypatch.setattr(Playback, "latest_answer", older_answer)
         demo.workspace.run_action("gluster.peers")
         peers = demo.shown(PeersSection)
         demo.wait(lambda: peers.reading.value)

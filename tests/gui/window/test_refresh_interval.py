@@ -12,20 +12,20 @@ from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.registry import entries
+from nasclustergui.registry import registry_entries
 from nasclustergui.session.session import Session
 from nasclustergui.ui.jobs.poller import HIDDEN_FACTOR
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.widgets.parts import Label
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 from tests.support import cluster_scenes
 
 INTERVAL = 5
-PAGES = [entry.id for entry in entries() if entry.id and entry.page]
+PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page]
 
 
-class IdleJobs(Jobs):
+class IdleJobs(JobRunner):
     """A job runner that accepts jobs but never runs them."""
 
     def submit(self, owner: Any, job: Job, work: Any, *_more: Any) -> Job:
@@ -99,7 +99,9 @@ def test_overdue_state_is_stale(space: Workspace) -> None:
 
 def test_service_that_was_never_read_is_not_live(space: Workspace) -> None:
     state = space.controller.state
-    states = {name: value for name, value in state.states.items() if name != "etcd"}
-    space.controller.state = replace(state, states=states, errors={"etcd": StoreError("No endpoint answers.")})
+    states = {name: value for name, value in state.states_by_subsystem.items() if name != "etcd"}
+    space.controller.state = replace(
+        state, states_by_subsystem=states, read_errors={"etcd": StoreError("No endpoint answers.")}
+    )
     space._on_tick()
     assert "Partly live" in status_bar_text(space)

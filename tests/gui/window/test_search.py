@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QApplication, QDialog, QFileDialog
 from pytestqt.qtbot import QtBot
 from shiboken6 import isValid
 
-from nasclustergui.cluster.search.sources import query_sources, state_sources
+from nasclustergui.cluster.search.sources import remote_sources, sources_from_state
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.i18n import set_language
 from nasclustergui.core.job import Job
@@ -32,7 +32,7 @@ def demo(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[DrivenWindow
 
 
 def replace_queries(monkeypatch: pytest.MonkeyPatch, load: Callable[[Job], Iterable[SearchItem]]) -> None:
-    monkeypatch.setattr(search, "query_sources", lambda _state, _managers: [SearchSource("etcd keys", load)])
+    monkeypatch.setattr(search, "remote_sources", lambda _state, _managers: [SearchSource("etcd keys", load)])
 
 
 def test_palette_is_operated_by_keyboard_and_mouse(demo: DrivenWindow) -> None:
@@ -129,14 +129,14 @@ def test_every_kind_of_result_is_handled_and_runs_no_plan(demo: DrivenWindow, mo
         monkeypatch.setattr(QFileDialog, name, Mock(return_value=("", "")))
     monkeypatch.setattr(QFileDialog, "getExistingDirectory", Mock(return_value=""))
     state = workspace.controller.state
-    sources = [*state_sources(state), *query_sources(state, workspace.session.managers())]
+    sources = [*sources_from_state(state), *remote_sources(state, workspace.session.managers())]
     items = [item for source in sources for item in source.load(Job("search")) if not item.unavailable_reason]
-    examples = {(item.command.partition(":")[0], item.kind): item for item in items}
+    examples = {(item.action_id.partition(":")[0], item.kind): item for item in items}
     assert len(examples) > 50
     unhandled = []
     for item in examples.values():
-        if not workspace.run_action(item.command):
-            unhandled.append(item.command)
+        if not workspace.run_action(item.action_id):
+            unhandled.append(item.action_id)
         QApplication.processEvents()
         for dialog in demo.window.findChildren(QDialog):
             if isValid(dialog) and dialog.isVisible():

@@ -24,7 +24,7 @@ from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.local.secret_store import SecretStore
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.widgets.parts import Banner, Button
 from nasclustergui.window.setup_wizard.findings import group_findings
@@ -37,8 +37,8 @@ PLAN = Plan("Set up cluster web", "web", (Step("Install", "node1", Command(("tru
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    runner = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    runner = JobRunner()
     yield runner
     runner.close()
 
@@ -52,14 +52,14 @@ def workflow() -> Mock:
 
 
 @pytest.fixture
-def wizard(qtbot: QtBot, jobs: Jobs, workflow: Mock) -> SetupWizard:
+def wizard(qtbot: QtBot, jobs: JobRunner, workflow: Mock) -> SetupWizard:
     dialog = SetupWizard(jobs, SecretStore())
     dialog.workflow = workflow
     qtbot.addWidget(dialog)
     dialog.show()
     dialog.machines_step.name.setText("web")
     QApplication.clipboard().setText("192.0.2.1\n192.0.2.2\n192.0.2.3")
-    dialog.machines_step.nodes.paste_button.click()
+    dialog.machines_step.nodes_form.paste_button.click()
     return dialog
 
 
@@ -109,7 +109,7 @@ def test_too_few_machines_or_managers_block(qtbot: QtBot, wizard: SetupWizard) -
     assert not wizard.next_button.isEnabled()
     wizard.back_button.click()
     wizard.back_button.click()
-    wizard.machines_step.nodes.model.remove([0])
+    wizard.machines_step.nodes_form.model.remove([0])
     assert wizard.status.text() == "A cluster needs at least 3 machines."
 
 
@@ -121,12 +121,14 @@ def test_unreachable_machine_blocks_until_it_is_checked_again(
     go_to(qtbot, wizard, wizard.checks_step)
     assert wizard.checks_step.findings.banner.title() == "node3 could not be checked"
     assert not wizard.next_button.isEnabled()
-    wizard.checks_step.findings.again_button.click()
+    wizard.checks_step.findings.check_again_button.click()
     qtbot.waitUntil(wizard.next_button.isEnabled)
 
 
 def test_obstacle_prevents_the_plan(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
-    workflow.propose.return_value = SetupProposal(report_with(survey(1, free_bytes={"/": 0})), DESCRIPTION.ssh_profile)
+    workflow.propose.return_value = SetupProposal(
+        report_with(survey(1, free_bytes_by_mount={"/": 0})), DESCRIPTION.ssh_profile
+    )
     go_to(qtbot, wizard, wizard.plan_step)
     assert wizard.plan_step.findings.banner.title() == "The setup cannot start yet"
     assert not wizard.next_button.isEnabled()
@@ -143,7 +145,7 @@ def test_going_back_cancels_the_check(qtbot: QtBot, wizard: SetupWizard, workflo
 
 
 def test_failure_shows_at_its_node_and_is_planned_again(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
-    def fail(_plan: Plan, _job: Job, *, confirmed: str, outcomes: list[StepOutcome]) -> None:
+    def fail(_plan: Plan, _job: Job, *, typed_confirmation: str, outcomes: list[StepOutcome]) -> None:
         states = (StepState.DONE, StepState.FAILED, StepState.NOT_RUN)
         outcomes[:] = [StepOutcome(n, "Install", f"node{n}", state) for n, state in enumerate(states, 1)]
         raise NasError("node2: the disk is full")
@@ -152,7 +154,11 @@ def test_failure_shows_at_its_node_and_is_planned_again(qtbot: QtBot, wizard: Se
     run_plan(qtbot, wizard)
     qtbot.waitUntil(lambda: wizard.job is None and "web" in list_drafts())
     assert wizard.progress_step.banner.title() == "node2: the disk is full"
-    assert [row.cells[1].text for row in wizard.progress_step.tree.rows.shown_rows()] == ["Done", "Failed", "Stopped"]
+    assert [row.cells[1].text for row in wizard.progress_step.tree.tree_model.visible_rows()] == [
+        "Done",
+        "Failed",
+        "Stopped",
+    ]
     go_to(qtbot, wizard, wizard.plan_step)
     assert workflow.propose.call_count == 2
 
@@ -197,7 +203,7 @@ def test_described_disk_that_is_used_or_missing_blocks(qtbot: QtBot, wizard: Set
     assert not wizard.next_button.isEnabled()
 
 
-def test_start_page_continues_and_discards_a_draft(qtbot: QtBot, wizard: SetupWizard, jobs: Jobs) -> None:
+def test_start_page_continues_and_discards_a_draft(qtbot: QtBot, wizard: SetupWizard, jobs: JobRunner) -> None:
     wizard.close_button.click()
     page = WelcomePage(jobs)
     qtbot.addWidget(page)
@@ -214,7 +220,7 @@ def test_start_page_continues_and_discards_a_draft(qtbot: QtBot, wizard: SetupWi
 
 def test_equal_findings_are_listed_once_and_worst_first() -> None:
     groups = group_findings(
-        report_with(survey(1, cores=2), survey(2, cores=2), survey(3, free_bytes={"/": 0})).findings
+        report_with(survey(1, cores=2), survey(2, cores=2), survey(3, free_bytes_by_mount={"/": 0})).findings
     )
     assert [[finding.node for finding in group] for group in groups[:2]] == [["node3"], ["node1", "node2"]]
 

@@ -11,7 +11,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui import registry
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.profile import NodeService, Profile, with_service_nodes
-from nasclustergui.registry import Entry, Group
+from nasclustergui.registry import Group, RegistryEntry
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.theme import manager as theme
@@ -59,9 +59,9 @@ def all_services(qapp: QApplication) -> Iterator[Workspace]:
 def read_docker(workspace: Workspace, result: DockerState | ServiceDown) -> None:
     state = workspace.controller.state
     if isinstance(result, DockerState):
-        workspace.controller.state = replace(state, states={"docker": result}, errors={})
+        workspace.controller.state = replace(state, states_by_subsystem={"docker": result}, read_errors={})
     else:
-        workspace.controller.state = replace(state, errors={"docker": result})
+        workspace.controller.state = replace(state, read_errors={"docker": result})
     workspace.refresh()
 
 
@@ -143,10 +143,10 @@ def test_all_pages_fit_a_small_screen_and_scroll_with_large_text(all_services: W
 
 def test_third_party_pages_choose_their_group(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
     more = [
-        Entry("bells", "bell", "Bells"),
+        RegistryEntry("bells", "bell", "Bells"),
         registry.SEPARATOR,
-        Entry("minio", "disc", "MinIO", group=Group.STORAGE),
-        Entry("tapes", "disc", "Tapes", group="Backup"),
+        RegistryEntry("minio", "disc", "MinIO", group=Group.STORAGE),
+        RegistryEntry("tapes", "disc", "Tapes", group="Backup"),
     ]
     monkeypatch.setattr(registry, "MORE", more)
     window = MainWindow()
@@ -172,7 +172,7 @@ class EmbeddedPage(Page):
 
 
 def test_embedded_page_is_shown_and_counted_by_its_host(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(registry, "MORE", [Entry("racks", "server", "Racks", tab_of="nodes")])
+    monkeypatch.setattr(registry, "MORE", [RegistryEntry("racks", "server", "Racks", parent_page_id="nodes")])
     window = MainWindow()
     qtbot.addWidget(window)
     host = HostPage()

@@ -13,7 +13,7 @@ from PySide6.QtGui import QImage
 from PySide6.QtWidgets import QApplication, QDialog, QWidget
 
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
-from nasclustergui.registry import entries
+from nasclustergui.registry import registry_entries
 from nasclustergui.ui.screen_size import ASSUMED_PANEL_SIZE, WINDOW_FRAME_SIZE, max_window_size, set_initial_size
 from nasclustergui.ui.widgets.scrolling import PageScrollArea
 from nasclustergui.window.main_window import MainWindow
@@ -23,7 +23,7 @@ from tests.gui.test_problem_buttons import IdleJobs, StaticSession
 from tests.support import cluster_scenes, storage_scenes
 
 SMALLEST = QSize(1366, 768) - ASSUMED_PANEL_SIZE - WINDOW_FRAME_SIZE
-PAGES = [entry.id for entry in entries() if entry.id and entry.page]
+PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page]
 DIALOGS = ("create", "add-brick:data", "stop:data", "delete:scratch", "failed-disk:data", "replace-brick:data")
 
 

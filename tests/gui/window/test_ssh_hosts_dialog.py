@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.settings import LaunchOptions, Settings
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.profile_dialog import ProfileDialog
@@ -22,8 +22,8 @@ CONFIG = "Host github.com\nHost nas-1.lan nas-2.lan\n User admin\nHost web *.org
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    made = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    made = JobRunner()
     yield made
     assert made.close()
 
@@ -34,15 +34,15 @@ def write_ssh_config(text: str) -> None:
     (folder / "config").write_text(text)
 
 
-def show_dialog(qtbot: QtBot, jobs: Jobs) -> SshHostsDialog:
+def show_dialog(qtbot: QtBot, jobs: JobRunner) -> SshHostsDialog:
     dialog = SshHostsDialog(jobs)
     qtbot.addWidget(dialog)
     dialog.open()
-    qtbot.waitUntil(lambda: dialog._stack.showing() != "loading")
+    qtbot.waitUntil(lambda: dialog._stack.current_view_name() != "loading")
     return dialog
 
 
-def test_selection_by_keyboard_and_mouse_survives_filtering(qtbot: QtBot, jobs: Jobs) -> None:
+def test_selection_by_keyboard_and_mouse_survives_filtering(qtbot: QtBot, jobs: JobRunner) -> None:
     write_ssh_config(CONFIG)
     dialog = show_dialog(qtbot, jobs)
     assert not dialog.continue_button.isEnabled()
@@ -51,7 +51,7 @@ def test_selection_by_keyboard_and_mouse_survives_filtering(qtbot: QtBot, jobs: 
     qtbot.keyClick(dialog.filter, Qt.Key.Key_Down)
     dialog.tree.select_key("nas-2.lan")
     qtbot.keyClick(dialog.tree, Qt.Key.Key_Space)
-    place = dialog.tree.visualRect(dialog.tree.rows.find("nas-1.lan")).center()
+    place = dialog.tree.visualRect(dialog.tree.tree_model.find("nas-1.lan")).center()
     qtbot.mouseClick(dialog.tree.viewport(), Qt.MouseButton.LeftButton, pos=place)
     dialog.filter.clear()
     assert dialog.selected == ("nas-1.lan", "nas-2.lan")
@@ -61,7 +61,7 @@ def test_selection_by_keyboard_and_mouse_survives_filtering(qtbot: QtBot, jobs: 
     assert taken.args == [("nas-1.lan", "nas-2.lan")]
 
 
-def test_enter_imports_current_host(qtbot: QtBot, jobs: Jobs) -> None:
+def test_enter_imports_current_host(qtbot: QtBot, jobs: JobRunner) -> None:
     write_ssh_config(CONFIG)
     dialog = show_dialog(qtbot, jobs)
     dialog.tree.select_key("web")
@@ -70,22 +70,22 @@ def test_enter_imports_current_host(qtbot: QtBot, jobs: Jobs) -> None:
     assert taken.args == [("web",)]
 
 
-def test_empty_and_rejected_config_are_reported(qtbot: QtBot, jobs: Jobs) -> None:
-    assert show_dialog(qtbot, jobs)._stack.showing() == "empty"
+def test_empty_and_rejected_config_are_reported(qtbot: QtBot, jobs: JobRunner) -> None:
+    assert show_dialog(qtbot, jobs)._stack.current_view_name() == "empty"
     write_ssh_config(CONFIG)
     (Path.home() / ".ssh" / "config").chmod(0o666)
-    assert show_dialog(qtbot, jobs)._stack.showing() == "failed"
+    assert show_dialog(qtbot, jobs)._stack.current_view_name() == "failed"
 
 
-def test_profile_form_imports_hosts_with_unique_names(qtbot: QtBot, jobs: Jobs) -> None:
+def test_profile_form_imports_hosts_with_unique_names(qtbot: QtBot, jobs: JobRunner) -> None:
     write_ssh_config("Host a.lan a.org 10.0.0.9\n")
     form = ProfileDialog(jobs, Mock())
     qtbot.addWidget(form)
     form.open()
-    form.form.nodes.add_hosts(("a.lan",))
-    form.form.nodes.hosts_button.click()
+    form.form.nodes_form.add_hosts(("a.lan",))
+    form.form.nodes_form.hosts_button.click()
     (dialog,) = form.findChildren(SshHostsDialog)
-    qtbot.waitUntil(lambda: dialog._stack.showing() == "content")
+    qtbot.waitUntil(lambda: dialog._stack.current_view_name() == "content")
     for alias in ("a.org", "10.0.0.9"):
         dialog.toggle(alias)
     dialog.continue_button.click()
@@ -103,7 +103,7 @@ def test_import_from_start_page_opens_profile_form(qtbot: QtBot) -> None:
     assert opener.welcome is not None
     opener.welcome.hosts_button.click()
     (dialog,) = (each for each in QApplication.topLevelWidgets() if isinstance(each, SshHostsDialog))
-    qtbot.waitUntil(lambda: dialog._stack.showing() == "content")
+    qtbot.waitUntil(lambda: dialog._stack.current_view_name() == "content")
     dialog.toggle("nas-1.lan")
     dialog.continue_button.click()
     (form,) = (each for each in QApplication.topLevelWidgets() if isinstance(each, ProfileDialog))

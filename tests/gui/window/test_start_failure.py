@@ -14,7 +14,7 @@ from nasclustergui.window.main_window import MainWindow
 
 @pytest.mark.parametrize("error", [ImportError("libfoo.so is missing"), SystemExit("libfoo.so is missing")])
 def test_failed_preload_is_shown(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch, error: BaseException) -> None:
-    monkeypatch.setattr("nasclustergui.registry.load_pages", Mock(side_effect=error))
+    monkeypatch.setattr("nasclustergui.registry.import_page_modules", Mock(side_effect=error))
     window = MainWindow()
     qtbot.addWidget(window)
     show_loading(window, "")

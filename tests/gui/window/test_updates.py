@@ -11,7 +11,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.remote.updates import Release, UpdateChannel, UpdateChecker, UpdateCheckFailed
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window import app_features, updates
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
@@ -41,13 +41,13 @@ class FakeUpdates(UpdateChecker):
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    made = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    made = JobRunner()
     yield made
     assert made.close()
 
 
-def test_check_now_shows_the_result(qtbot: QtBot, jobs: Jobs, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_check_now_shows_the_result(qtbot: QtBot, jobs: JobRunner, monkeypatch: pytest.MonkeyPatch) -> None:
     opened: list[str] = []
     monkeypatch.setattr(updates.QDesktopServices, "openUrl", lambda url: opened.append(url.toString()))
     fake = FakeUpdates()
@@ -56,7 +56,7 @@ def test_check_now_shows_the_result(qtbot: QtBot, jobs: Jobs, monkeypatch: pytes
     dialog.open()
     field = dialog.updates_field
     assert field is not None
-    assert not field.check.isChecked()
+    assert not field.check_box.isChecked()
     assert "updates.example.org" in field.status.text()
     for answer, said in (
         (NEW_RELEASE, "Version 99.0 is available. Faster."),
@@ -70,17 +70,17 @@ def test_check_now_shows_the_result(qtbot: QtBot, jobs: Jobs, monkeypatch: pytes
         if answer is NEW_RELEASE:
             field.release_notes_button.click()
     assert opened == [NEW_RELEASE.address]
-    field.check.click()
+    field.check_box.click()
     assert dialog.settings.updates
 
 
-def test_no_update_setting_without_a_channel(qtbot: QtBot, jobs: Jobs) -> None:
+def test_no_update_setting_without_a_channel(qtbot: QtBot, jobs: JobRunner) -> None:
     dialog = SettingsDialog(Settings(), jobs)
     qtbot.addWidget(dialog)
     assert dialog.updates_field is None
 
 
-def test_no_check_until_enabled(qtbot: QtBot, jobs: Jobs) -> None:
+def test_no_check_until_enabled(qtbot: QtBot, jobs: JobRunner) -> None:
     fake = FakeUpdates()
     owner = QObject()
     found: list[Release] = []
@@ -111,8 +111,8 @@ def test_window_announces_a_new_version_only_if_enabled(
     opener = ClusterOpener(frame, LaunchOptions(), Settings(updates=wanted))
     opener.start()
     if wanted:
-        qtbot.waitUntil(lambda: bool(frame.toasts.shown))
-        assert frame.toasts.shown[0].text == "Version 99.0 is available. Faster."
+        qtbot.waitUntil(lambda: bool(frame.toasts.visible_toasts))
+        assert frame.toasts.visible_toasts[0].text == "Version 99.0 is available. Faster."
     else:
         frame.sidebar.settings_button.click()
         assert fake.asked == 0

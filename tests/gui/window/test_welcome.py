@@ -11,7 +11,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.local import profiles
 from nasclustergui.local.paths import clusters_dir
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window.welcome import WelcomePage
 
@@ -38,7 +38,7 @@ def stored() -> tuple[Path, ...]:
 
 @pytest.fixture
 def welcome(qtbot: QtBot) -> Iterator[WelcomePage]:
-    jobs = Jobs()
+    jobs = JobRunner()
     widget = WelcomePage(jobs)
     qtbot.addWidget(widget)
     widget.resize(1000, 760)
@@ -111,7 +111,7 @@ def test_looks(qtbot: QtBot, welcome: WelcomePage, output: Path, name: str, scal
 def test_demo_and_recordings_can_be_opened(
     qtbot: QtBot, welcome: WelcomePage, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr("nasclustergui.recording.find.resource", tmp_path.joinpath)
+    monkeypatch.setattr("nasclustergui.recording.find.bundled_path", tmp_path.joinpath)
     reload(qtbot, welcome)
     assert not welcome.demo_button.isVisible(), "a package may leave it out"
     (tmp_path / "demo").mkdir()

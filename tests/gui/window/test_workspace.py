@@ -26,7 +26,7 @@ from nasclustergui.local.audit import AuditEntry, AuditLog
 from nasclustergui.local.paths import audit_file
 from nasclustergui.machines.journal import BOOT_FINISHED
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.widgets.parts import Button
 from nasclustergui.ui.widgets.toast import control_rects
 from nasclustergui.window.main_window import MainWindow
@@ -39,7 +39,7 @@ SET_OPTION_STEP = Step(
     "node1",
     Command(("gluster", "volume", "set", "data", "cache", "64MB")),
     "gluster",
-    undo=Command(("gluster", "volume", "set", "data", "cache", "32MB")),
+    undo_command=Command(("gluster", "volume", "set", "data", "cache", "32MB")),
 )
 
 
@@ -71,7 +71,7 @@ def test_toasts_cover_no_button_on_any_page(space: Workspace, size: tuple[int, i
         QApplication.processEvents()
         finish_plan(space, SET_OPTION_STEP)
         frame.toasts.show("critical", "Heal data failed: commit failed on node3", ("Details", lambda: None))
-        toasts = frame.toasts.shown
+        toasts = frame.toasts.visible_toasts
         taken = control_rects(frame, toasts)
         covered = [(name, rect) for toast in toasts for rect in taken if toast.geometry().intersects(rect)]
         if name == "gluster":
@@ -83,7 +83,7 @@ def test_toasts_cover_no_button_on_any_page(space: Workspace, size: tuple[int, i
 
 def test_toast_offers_undo_after_a_change(space: Workspace) -> None:
     finish_plan(space, SET_OPTION_STEP)
-    (toast,) = space.main_window.toasts.shown
+    (toast,) = space.main_window.toasts.visible_toasts
     next(each for each in toast.findChildren(Button) if each.text() == "Undo…").click()
     assert space.plan_dialog is not None
     assert [str(step.command) for step in space.plan_dialog.plan.steps] == ["gluster volume set data cache 32MB"]
@@ -94,15 +94,15 @@ def test_toast_has_no_undo_for_an_irreversible_plan(space: Workspace) -> None:
     finish_plan(
         space, SET_OPTION_STEP, Step("Heal data", "node1", Command(("gluster", "volume", "heal", "data")), "gluster")
     )
-    (toast,) = space.main_window.toasts.shown
+    (toast,) = space.main_window.toasts.visible_toasts
     assert [each.text() for each in toast.findChildren(Button) if each.text()] == ["Show"]
 
 
 def logs_query(space: Workspace) -> tuple[tuple[str, ...], int]:
     """Return the nodes and the middle of the time range that the Logs page is set to."""
     query = space.services["logs"].filters.query()
-    assert query.since is not None
-    return query.nodes, query.since // 10**6 + 60
+    assert query.since_us is not None
+    return query.nodes, query.since_us // 10**6 + 60
 
 
 @pytest.mark.parametrize("page", ["overview", "timeline"])
@@ -140,7 +140,7 @@ def test_timeline_includes_events_from_before_the_window_opened(qtbot: QtBot, sp
     log = AuditLog(audit_file())
     for kind in ("start", "end"):
         log.write(AuditEntry(kind, cluster_scenes.PROFILE.name, "a", "Stop volume data", outcome="done"))
-    jobs = Jobs()
+    jobs = JobRunner()
     session = cast(
         Session, SimpleNamespace(profile=cluster_scenes.PROFILE, managers=dict, nodes=FakeJournals(), playback=None)
     )
@@ -154,7 +154,7 @@ def test_timeline_includes_events_from_before_the_window_opened(qtbot: QtBot, sp
     assert "node2" in past.coverage_text
     assert "node1" not in past.coverage_text
     space.main_window.show_page("timeline")
-    space.event_history.unwatched = ()
+    space.event_history.unwatched_periods = ()
     space.event_history.events = past.events
     space.event_history.coverage_text = past.coverage_text
     space.event_history.changed.emit()

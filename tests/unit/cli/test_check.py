@@ -32,18 +32,18 @@ def healthy_cluster(**more: Any) -> ClusterState:
     nodes = (ONLINE, replace(ONLINE, name="node2", host="10.0.0.2"))
     known: dict[str, Any] = {
         "nodes": NodesState(nodes, 100.0),
-        "gluster": GlusterState((volume,), (*PEERS, peer), read_at=100.0, status_at=100.0),
+        "gluster": GlusterState((volume,), (*PEERS, peer), read_at=100.0, status_read_at=100.0),
         "etcd": None,
         "read_at": {"nodes": 100.0, "gluster": 100.0},
     }
     known |= more
     states = {name: now for name in ("gluster", "etcd") if (now := known.pop(name, None)) is not None}
     states |= {"docker": DockerState(), "monitoring": MonitoringState()}
-    return ClusterState(PROFILE, states=states, **known)  # type: ignore[arg-type]
+    return ClusterState(PROFILE, states_by_subsystem=states, **known)  # type: ignore[arg-type]
 
 
-FULL = replace(ONLINE, sample=replace(SAMPLE, filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 1),)))
-REFUSED = replace(ONLINE, link=Link.REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
+FULL = replace(ONLINE, last_sample=replace(SAMPLE, filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 1),)))
+REFUSED = replace(ONLINE, connection_state=Link.REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
 NODES = {"nodes": 100.0}  # A single reading has no older state to fall back on.
 HANGS = {"gluster": ServiceDown("glusterd hung.")}
 
@@ -51,7 +51,7 @@ HANGS = {"gluster": ServiceDown("glusterd hung.")}
 def all_bricks_down() -> GlusterState:
     """Return a state in which all of the volume's bricks are offline."""
     volume = replace(VOLUME, bricks=tuple(replace(b, online=False, heal_pending=0) for b in VOLUME.bricks))
-    return GlusterState((volume,), PEERS, read_at=100.0, status_at=100.0)
+    return GlusterState((volume,), PEERS, read_at=100.0, status_read_at=100.0)
 
 
 def run_check(monkeypatch: pytest.MonkeyPatch, state: ClusterState | Exception, *words: str) -> int:
@@ -75,17 +75,17 @@ def test_healthy_cluster_prints_nothing(monkeypatch: pytest.MonkeyPatch, capsys:
         (healthy_cluster(nodes=NodesState((FULL,), 100.0)), 1, "lab: Needs attention. /b on node1 is 99 % full."),
         (healthy_cluster(gluster=all_bricks_down()), 2, "lab: Act now. "),
         (
-            healthy_cluster(errors=HANGS, gluster=None, read_at=NODES),
+            healthy_cluster(read_errors=HANGS, gluster=None, read_at=NODES),
             2,
             "lab: Act now. GlusterFS status is unavailable. glusterd hung.",
         ),
         (
-            healthy_cluster(errors=HANGS, gluster=None, read_at=NODES, nodes=NodesState((FULL,), 100.0)),
+            healthy_cluster(read_errors=HANGS, gluster=None, read_at=NODES, nodes=NodesState((FULL,), 100.0)),
             2,
             "lab: Act now. GlusterFS status is unavailable. glusterd hung. 1 more",
         ),
         (
-            healthy_cluster(errors={"etcd": StoreError("no | quorum")}),
+            healthy_cluster(read_errors={"etcd": StoreError("no | quorum")}),
             2,
             "lab: Act now. etcd status is unavailable. no / quorum.",
         ),
@@ -96,7 +96,7 @@ def test_healthy_cluster_prints_nothing(monkeypatch: pytest.MonkeyPatch, capsys:
         ),
         (healthy_cluster(gluster=None), 3, "lab: Not known. "),
         (
-            healthy_cluster(nodes=NodesState((REFUSED,), 100.0), errors=HANGS, gluster=None),
+            healthy_cluster(nodes=NodesState((REFUSED,), 100.0), read_errors=HANGS, gluster=None),
             3,
             "lab: Not known. glusterd hung.",
         ),
@@ -120,12 +120,12 @@ def test_any_other_status_prints_one_line(
 
 def test_silenced_problems_are_not_counted(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     other = FileSystem("/dev/sdc", "xfs", "/c", 100, 1)
-    both = replace(FULL, sample=replace(SAMPLE, filesystems=(*FULL.filesystems, other)))
+    both = replace(FULL, last_sample=replace(SAMPLE, filesystems=(*FULL.filesystems, other)))
     state = healthy_cluster(nodes=NodesState((both,), 100.0))
     run_check(monkeypatch, state)
     assert capsys.readouterr().out.endswith(" is 99 % full. 1 more problem.\n")
     seen = MonitoringState(acknowledgements=(Acknowledgement("nodes/node1/disk//c", "anna", time.time()),))
-    run_check(monkeypatch, replace(state, states={**state.states, "monitoring": seen}))
+    run_check(monkeypatch, replace(state, states_by_subsystem={**state.states_by_subsystem, "monitoring": seen}))
     assert capsys.readouterr().out.endswith(" is 99 % full.\n")
 
 

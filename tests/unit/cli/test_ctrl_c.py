@@ -32,7 +32,7 @@ def test_ctrl_c_does_not_wait_for_unresponsive_node() -> None:
     with pytest.raises(Interrupted) as stopped:
         run_without_progress("read", deaf)
     answer.set()
-    assert stopped.value.code is Exit.INTERRUPTED
+    assert stopped.value.exit_code is Exit.INTERRUPTED
 
 
 @unix

@@ -305,7 +305,7 @@ def test_signal_cancels_job_and_waits_for_rollback(
 
     with pytest.raises(Interrupted) as stopped:
         run_job(Job("x"), task)
-    assert stopped.value.code is code
+    assert stopped.value.exit_code is code
     assert done == ["undone"]
     assert "Cancelling" in capsys.readouterr().err
 
@@ -343,7 +343,7 @@ def test_each_step_is_printed_once(capsys: pytest.CaptureFixture[str]) -> None:
     def task(job: Job) -> None:
         job.step_number = 1
         job.step_count = 1
-        job.report("Stop volume data", 0.5)
+        job.report_progress("Stop volume data", 0.5)
 
     run_job(Job("x"), task)
     assert capsys.readouterr().err == "Step 1 of 1: Stop volume data\n"

@@ -111,7 +111,7 @@ def test_time_is_exact_to_the_second(file: str, capsys: pytest.CaptureFixture[st
     [
         ("03:05", "node1", Exit.OK, "GO. node1 can be rebooted.\n  + data would remain"),
         ("03:11", "node1", Exit.FAILED, "NO. Do not reboot node1 now.\n  - Some files of data would be inaccessible"),
-        ("03:11", "node3", Exit.OK, "Nothing else depends on it\nAs of 03:11:00."),
+        ("03:11", "node3", Exit.OK, "Nothing else is affected\nAs of 03:11:00."),
         ("03:11", "node9", Exit.INVALID, ""),
     ],
 )

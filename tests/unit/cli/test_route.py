@@ -62,7 +62,7 @@ def test_text_output_continues_after_invalid_host(capsys: pytest.CaptureFixture[
     assert out.splitlines()[:3] == [
         "nas1",
         "  ops@gate:22",
-        "  admin@10.0.0.1:2222, known as shelf, only with ~/.ssh/nas",
+        "  admin@10.0.0.1:2222, host key alias shelf, only with ~/.ssh/nas",
     ]
     assert "form a loop" in err
     assert "“a b” is not a valid host" in err

@@ -9,11 +9,11 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.cli.status import show_status, status_data
-from nasclustergui.cluster.verdict import Verdict
+from nasclustergui.cluster.verdict import HealthVerdict
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.events import Severity
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Profile
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.session.state import ClusterState
@@ -30,7 +30,7 @@ from nasclustergui.subsystems.gluster.model import (
 from nasclustergui.subsystems.gluster.status_text import volume_type
 
 PROFILE = Profile("lab", (NodeProfile("node1", "10.0.0.1"), NodeProfile("node2", "10.0.0.2")), Environment.LAB)
-SAMPLE = Sample(
+SAMPLE = NodeMetricsSample(
     at=100.0,
     uptime=5000.0,
     load=0.5,
@@ -43,9 +43,15 @@ SAMPLE = Sample(
     send_rate=0.0,
     filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 40),),
 )
-ONLINE = NodeState("node1", "10.0.0.1", link=Link.ONLINE, seen_at=100.0, sample=SAMPLE)
+ONLINE = NodeState("node1", "10.0.0.1", connection_state=Link.ONLINE, last_seen_at=100.0, last_sample=SAMPLE)
 LOST = NodeState(
-    "node2", "10.0.0.2", link=Link.LOST, error="node2: no route", hint="Check the cable.", seen_at=50.0, sample=SAMPLE
+    "node2",
+    "10.0.0.2",
+    connection_state=Link.LOST,
+    error="node2: no route",
+    hint="Check the cable.",
+    last_seen_at=50.0,
+    last_sample=SAMPLE,
 )
 VOLUME = Volume(
     "data",
@@ -60,20 +66,20 @@ VOLUME = Volume(
 )
 PEERS = (Peer("u1", ("node1",), "node1", True, PeerState.CONNECTED),)
 ETCD = EtcdState(
-    (Member(1, "node1", "node1", healthy=True, leader=True), Member(2, "m2", "node2", error="connection timeout"))
+    (Member(1, "node1", "node1", healthy=True, is_leader=True), Member(2, "m2", "node2", error="connection timeout"))
 )
 
 
 def state(**more: object) -> ClusterState:
     known: dict[str, object] = {
         "nodes": NodesState((ONLINE, LOST), 100.0),
-        "gluster": GlusterState((VOLUME,), PEERS, read_at=100.0, status_at=100.0),
+        "gluster": GlusterState((VOLUME,), PEERS, read_at=100.0, status_read_at=100.0),
         "etcd": ETCD,
         "read_at": {"nodes": 100.0, "gluster": 101.0},
     }
     known |= more
     states = {name: now for name in ("gluster", "etcd") if (now := known.pop(name, None)) is not None}
-    return ClusterState(PROFILE, states=states, **known)  # type: ignore[arg-type]
+    return ClusterState(PROFILE, states_by_subsystem=states, **known)  # type: ignore[arg-type]
 
 
 def test_json_contains_all_known_values() -> None:
@@ -111,7 +117,7 @@ def test_partial_size_is_shown_with_missing_bricks(capsys: pytest.CaptureFixture
     off = Brick("node2", "/b/scratch", node="node2", online=False)
     bricks = (Brick("node1", "/b/scratch", node="node1", online=True, size=2 << 30, free=1 << 30), off)
     scratch = Volume("scratch", "id", VolumeType.DISTRIBUTE, VolumeStatus.STARTED, bricks)
-    seen = state(gluster=GlusterState((scratch,), PEERS, read_at=100.0, status_at=100.0))
+    seen = state(gluster=GlusterState((scratch,), PEERS, read_at=100.0, status_read_at=100.0))
     (volume,) = status_data(seen)["volumes"]
     assert (volume["size"], volume["available"]) == (None, None)  # These always refer to the whole volume.
     assert (volume["known_size"], volume["known_available"]) == (2 << 30, 1 << 30)
@@ -122,7 +128,7 @@ def test_partial_size_is_shown_with_missing_bricks(capsys: pytest.CaptureFixture
     assert "≥ 2.0 GiB" in out
     assert "scratch: the status or size of node2:/b/scratch is unknown." in out
     stopped = replace(scratch, status=VolumeStatus.STOPPED)
-    assert (stopped.unreported_bricks, stopped.known_total("size")) == ((), 2 << 30)
+    assert (stopped.unreported_bricks, stopped.total_of_known_sets("size")) == ((), 2 << 30)
 
 
 def test_unreachable_node_has_no_metrics() -> None:
@@ -134,7 +140,7 @@ def test_unreachable_node_has_no_metrics() -> None:
 
 def test_unreadable_service_is_null_with_reason() -> None:
     errors = {"gluster": ServiceDown("glusterd hung.", hint="Restart it."), "etcd": StoreError("no quorum")}
-    data = status_data(state(gluster=None, etcd=None, errors=errors, read_at={"nodes": 100.0}))
+    data = status_data(state(gluster=None, etcd=None, read_errors=errors, read_at={"nodes": 100.0}))
     assert (data["volumes"], data["peers"], data["leader"]) == (None, None, None)
     assert data["errors"] == {
         "gluster": {"error": "glusterd hung.", "hint": "Restart it."},
@@ -145,7 +151,7 @@ def test_unreadable_service_is_null_with_reason() -> None:
 
 
 def test_stale_state_is_not_shown_as_current() -> None:
-    data = status_data(state(errors={"gluster": ServiceDown("glusterd hung.")}))
+    data = status_data(state(read_errors={"gluster": ServiceDown("glusterd hung.")}))
     assert (data["volumes"], data["peers"]) == (None, None)
 
 
@@ -155,7 +161,7 @@ def test_unreadable_brick_status_has_reason() -> None:
 
 
 def test_the_first_sample_has_no_cpu_yet() -> None:
-    sample = Sample(
+    sample = NodeMetricsSample(
         at=1.0,
         uptime=1.0,
         load=0.0,
@@ -167,7 +173,7 @@ def test_the_first_sample_has_no_cpu_yet() -> None:
         receive_rate=math.nan,
         send_rate=math.nan,
     )
-    node = NodeState("node1", "10.0.0.1", link=Link.ONLINE, sample=sample)
+    node = NodeState("node1", "10.0.0.1", connection_state=Link.ONLINE, last_sample=sample)
     shown = status_data(state(nodes=NodesState((node,), 1.0)))["nodes"][0]
     assert (shown["cpu_percent"], shown["memory_percent"], shown["disk_percent"]) == (None, None, None)
 
@@ -189,7 +195,7 @@ def test_names_of_volume_types(kind: VolumeType, count: int, replica: int, dispe
 
 
 def test_text_output_without_etcd(capsys: pytest.CaptureFixture[str]) -> None:
-    show_status(replace(state(), states={}), as_json=False)
+    show_status(replace(state(), states_by_subsystem={}), as_json=False)
     out = capsys.readouterr().out
     assert "etcd leader" not in out
     assert any(line.rstrip().endswith("Disk") for line in out.splitlines())
@@ -211,7 +217,7 @@ def test_text_output(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_unreadable_gluster_is_not_shown_as_no_volumes(capsys: pytest.CaptureFixture[str]) -> None:
-    show_status(state(gluster=None, errors={"gluster": ServiceDown("glusterd hung.")}), as_json=False)
+    show_status(state(gluster=None, read_errors={"gluster": ServiceDown("glusterd hung.")}), as_json=False)
     assert "Volumes: unknown. glusterd hung." in capsys.readouterr().out
 
 
@@ -235,6 +241,13 @@ def test_nothing_readable_exits_as_unreachable(capsys: pytest.CaptureFixture[str
 def test_json_has_stable_severity_and_verdict(
     severity: Severity, name: str, verdict: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("nasclustergui.cli.status.compute_verdict", lambda *_: Verdict(severity, "label", "title"))
+    monkeypatch.setattr(
+        "nasclustergui.cli.status.compute_verdict", lambda *_: HealthVerdict(severity, "label", "title")
+    )
     data = status_data(state())
     assert (data["severity"], data["verdict"]) == (name, verdict)
+
+
+def test_json_keys_of_a_problem() -> None:
+    data = status_data(state(read_errors={"gluster": ServiceDown("glusterd hung.")}))
+    assert set(data["problems"][0]) == {"severity", "key", "title", "text", "todo", "subject", "quiet"}

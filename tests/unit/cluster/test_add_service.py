@@ -29,7 +29,7 @@ def test_other_nodes_only_open_their_ports_and_only_if_they_have_the_service() -
 def test_warns_of_unread_nodes_and_of_dnf() -> None:
     plan = docker_on_first(replace(FIRST, packages=PackageFacts(PackageManager.DNF, {})))
     titles = [consequence.title for consequence in plan.consequences]
-    assert titles[:2] == ["Not read: node2", "Installation with dnf has not been tested"]
+    assert titles[:2] == ["Could not be queried: node2", "Installation with dnf has not been tested"]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.verdict import HeadlineTracker, Verdict, compute_verdict, find_problems
+from nasclustergui.cluster.verdict import HeadlineTracker, HealthVerdict, compute_verdict, find_problems
 from nasclustergui.core.events import Problem, Severity, TimelineEventKind
 from nasclustergui.session.state import ClusterState
 from tests.recorded.troubles import troubles
@@ -15,15 +15,15 @@ TROUBLES = list(troubles())
 HUNG = Problem("gluster/status", Severity.WARN, "GlusterFS is waiting for node2", "It hangs.", subject="node2")
 
 
-def verdict_with(*found: Problem) -> Verdict:
+def verdict_with(*found: Problem) -> HealthVerdict:
     if not found:
-        return Verdict(Severity.OK, "Healthy", "4/4 nodes online")
-    return Verdict(
+        return HealthVerdict(Severity.OK, "Healthy", "4/4 nodes online")
+    return HealthVerdict(
         severity=found[0].severity,
         label="",
         title=found[0].title,
         text=found[0].text,
-        problem=found[0],
+        most_urgent_problem=found[0],
         other_problems=found[1:],
     )
 

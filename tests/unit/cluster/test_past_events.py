@@ -62,8 +62,8 @@ class FakeEtcd:
             raise StoreError("gone", details="etcdserver: mvcc: required revision has been compacted")
         return KeyValue(key.encode(), f"2026-01-02T03:04:{revision}Z".encode())
 
-    def replay(self, key: str, until: int, newest: int, job: Job) -> KeyHistory:
-        assert until == 30
+    def key_history(self, key: str, until_revision: int, max_events: int, job: Job) -> KeyHistory:
+        assert until_revision == 30
         put = EventKind.PUT
         gone = EventKind.DELETE
         changes: Any = ((put, 5, 1), (put, 12, 2), (gone, 20, 0), (put, 30, 1))

@@ -11,12 +11,12 @@ from nasclustergui.cluster.store_switch.plans import plan_switch
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.job import Job
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.keyvalue.nodes.health import node_problems
 from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.nodes.read import refresh_records
 from nasclustergui.keyvalue.prefixes.archive import load_archive
-from nasclustergui.keyvalue.store_marker import MOVED_KEY
+from nasclustergui.keyvalue.store_marker import STORE_SWITCHED_KEY
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import Delete
@@ -51,7 +51,7 @@ def cli(request: pytest.FixtureRequest, consul: ConsulCluster, etcd: EtcdClient)
 def test_copy_takes_only_the_clusters_permanent_keys(cli: StoreCli, etcd: EtcdClient) -> None:
     for n in range(70):
         etcd.put(f"/cluster/monitoring/seen/disk//bricks/{n}", bytes([255, n]))
-    etcd.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=etcd.lease(600))
+    etcd.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=etcd.grant_lease(600))
     etcd.put("/other", "1")
     assert cli("store copy --to consul --dry-run").status == Exit.OK
     assert cli("store verify --to consul").status == Exit.FAILED
@@ -65,7 +65,7 @@ def test_copy_takes_only_the_clusters_permanent_keys(cli: StoreCli, etcd: EtcdCl
     }
     assert len(cli("consul kv list --json").data["keys"]) == 71
     assert not cli("store copy --to consul --yes --ensure --json").data["changed"]
-    assert cluster_store(load_profile(cli.profile_file)) is StoreKind.ETCD
+    assert cluster_store_kind(load_profile(cli.profile_file)) is StoreKind.ETCD
 
 
 def test_switch_refuses_outdated_profiles_and_can_be_reversed(cli: StoreCli, etcd: EtcdClient) -> None:
@@ -80,7 +80,7 @@ def test_switch_refuses_outdated_profiles_and_can_be_reversed(cli: StoreCli, etc
     assert etcd.get("/cluster/app/lost") is None
     records, _error = refresh_records(NodeRecords(StoreKind.ETCD), etcd, job=None, has_leader=True)
     assert [problem.text for problem in node_problems(records)] == [
-        "The cluster's keys have moved from etcd to Consul."
+        "The cluster's key-value store has been switched from etcd to Consul."
     ]
     assert cli("profile store consul").status == Exit.OK
     assert cli("consul kv put cluster/config/smb/workgroup HOME --yes").status == Exit.OK
@@ -104,9 +104,9 @@ def test_change_in_the_source_prevents_the_switch(
         etcd.put("/cluster/app/late", "1")
         with pytest.raises(PlanOutdated, match="/cluster/app/late"):
             session.executor.run(plan, Job("test"))
-    assert [kv.value for kv in load_archive(backup).keys] == [b"OLD"]
-    assert etcd.get(MOVED_KEY) is None
-    assert cluster_store(load_profile(cli.profile_file)) is StoreKind.ETCD
+    assert [kv.value for kv in load_archive(backup).unleased_keys] == [b"OLD"]
+    assert etcd.get(STORE_SWITCHED_KEY) is None
+    assert cluster_store_kind(load_profile(cli.profile_file)) is StoreKind.ETCD
 
 
 @pytest.mark.parametrize(("key", "size"), [("/cluster/a/../b", 1), ("/cluster/large", 600_000)])
@@ -121,7 +121,7 @@ def test_key_that_consul_cannot_hold_stops_the_copy_beforehand(
 def test_partly_readable_source_is_not_copied(cli: StoreCli, consul: ConsulCluster) -> None:
     consul.api().put("/kv/cluster/config/nfs/version", "3")
     cli.token = consul.api().create_token('key_prefix "cluster/config/" { policy = "read" }')
-    assert "may not read all keys" in cli("store copy --to etcd --yes").err
+    assert "lacks permission to read some keys" in cli("store copy --to etcd --yes").err
 
 
 def test_deny_rule_stops_a_copy_or_is_warned_of(cli: StoreCli, consul: ConsulCluster, tmp_path: Path) -> None:
@@ -131,7 +131,7 @@ def test_deny_rule_stops_a_copy_or_is_warned_of(cli: StoreCli, consul: ConsulClu
     export = f"consul kv export cluster/ {tmp_path}/keys.json --json"
     assert "may_be_incomplete" not in cli(export).data
     cli.token = consul.api().create_token(rules + 'acl = "read"')
-    assert "may not read all keys" in cli("store copy --to etcd --yes").err
+    assert "lacks permission to read some keys" in cli("store copy --to etcd --yes").err
     assert cli(export).status != Exit.OK
     cli.token = consul.api().create_token(rules)
     assert cli(export).data["may_be_incomplete"]

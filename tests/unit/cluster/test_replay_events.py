@@ -39,14 +39,14 @@ def test_events_are_found_by_sampling_if_none_were_recorded(playback: Playback) 
     down, up = (next(at for at, title in found if what in title) for what in ("went offline", "back online"))
     assert 0 <= down - FAILS < 10
     assert 0 <= up - BACK < 10
-    lasting = [each.at for each in story if PROBLEM_KEY in each.problem_starts]
-    assert (lasting[0], {each.problem_starts.get(PROBLEM_KEY) for each in story} - {None}) == (down, {down})
-    assert playback.clock.now() == playback.clock.first  # the displayed clock is unchanged
+    lasting = [each.at for each in story if PROBLEM_KEY in each.problem_start_times]
+    assert (lasting[0], {each.problem_start_times.get(PROBLEM_KEY) for each in story} - {None}) == (down, {down})
+    assert playback.clock.now() == playback.clock.start_time  # the displayed clock is unchanged
     assert abs(clock.wall_time() - time.time()) < 5
 
 
 def test_events_are_rebuilt_in_the_users_language_at_the_same_times(playback: Playback, german: None) -> None:
-    recorded = tuple(map(read_batch, playback.stream(EVENT_STREAM, 0.0, LAST)))
+    recorded = tuple(map(read_batch, playback.read_stream(EVENT_STREAM, 0.0, LAST)))
     story = rebuild_events(playback, recorded, Job("retell"))
     assert [each.at for each in story] == [FAILS, BACK]
     assert {each.language for each in story} == {"de"}

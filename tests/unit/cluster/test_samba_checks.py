@@ -14,9 +14,9 @@ def test_only_ctdb_nodes_outside_a_domain_are_renamed() -> None:
     member = SambaIdentity("OFFICE", "OLD", is_clustered=True)
     servers = {"a": member, "b": member, "c": member._replace(is_in_domain=True), "d": SambaIdentity("OFFICE", "D")}
     first, _second, in_domain = samba_drift(servers, config)
-    assert first.enforce("lab").nodes == ("a", "b")
-    assert first.adopt("lab").steps[0].driver == "consul"
-    assert in_domain.enforce is None
+    assert first.enforce_plan_factory("lab").nodes == ("a", "b")
+    assert first.adopt_plan_factory("lab").steps[0].driver == "consul"
+    assert in_domain.enforce_plan_factory is None
 
 
 def test_load_balancer_is_reported_only_without_ctdb() -> None:

@@ -22,7 +22,7 @@ def test_a_registration_is_replaced_only_on_request_and_only_if_unchanged():
     with pytest.raises(NameTaken):
         plan_register(etcd_services(), ServiceDefinition("site", 9000), ["node1"], PROFILE)
     plan = plan_register(etcd_services(), ServiceDefinition("site", 9000), ["node1"], PROFILE, replace_existing=True)
-    assert 'mod("/cluster/services/site/instances/node1/site") = "7"' in plan.steps[0].line
+    assert 'mod("/cluster/services/site/instances/node1/site") = "7"' in plan.steps[0].command_text
 
 
 def test_other_keys_of_a_service_are_not_instances():
@@ -46,7 +46,7 @@ def test_other_keys_of_a_service_are_not_instances():
 )
 def test_an_instance_that_was_not_checked_is_never_passing(value, health):
     session = MagicMock(profile=PROFILE)
-    session.key_value_store().get_prefix().items = [etcd_services(value).instances[0].item]
+    session.key_value_store().get_prefix().items = [etcd_services(value).instances[0].key_value]
     session.nodes["node1"].run.side_effect = Unreachable("node1")
     assert [instance.health for instance in read_catalog(session, Job("read")).instances] == [health]
 
@@ -54,8 +54,8 @@ def test_an_instance_that_was_not_checked_is_never_passing(value, health):
 def test_a_failed_store_and_a_narrow_token_make_the_list_incomplete():
     session = MagicMock(profile=replace(PROFILE, consul=replace(PROFILE.consul, nodes=("node1",))))
     session.key_value_store.side_effect = StoreError("etcd is not responding.")
-    consul = ConsulState(has_leader=True, access=TokenAccess(restricted=(AclResource.SERVICE,)))
-    assert set(read_catalog(session, Job("read"), consul).incomplete) == {"etcd", "consul"}
+    consul = ConsulState(has_leader=True, token_access=TokenAccess(restricted_resources=(AclResource.SERVICE,)))
+    assert set(read_catalog(session, Job("read"), consul).incomplete_reasons) == {"etcd", "consul"}
 
 
 def test_nothing_is_passing_while_consul_has_no_leader():

@@ -10,29 +10,29 @@ import pytest
 from nasclustergui.cluster.impact.simulation import fault_tolerance, simulate_failure
 from nasclustergui.cluster.topology import build_topology
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.impact import FailureScenario, tolerance_text
+from nasclustergui.core.impact import FailureScenario, tolerated_failures_text
 from nasclustergui.core.topology import STATES_BY_URGENCY, TopologyRow
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.ui.theme.states import STATES
+from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR
 from tests.recorded import balancer_troubles, docker_troubles
 from tests.support import balancer_scenes, docker_states, large_clusters
 
 SMALL = large_clusters.cluster(3, 0, 1)
-VOLUME: Volume = SMALL.states["gluster"].volumes[0]
+VOLUME: Volume = SMALL.states_by_subsystem["gluster"].volumes[0]
 
 
 def with_states(**states: object) -> ClusterState:
-    return replace(SMALL, states={**SMALL.states, **states})
+    return replace(SMALL, states_by_subsystem={**SMALL.states_by_subsystem, **states})
 
 
 def with_volume(**changes: object) -> ClusterState:
     volume = replace(VOLUME, **changes)  # type: ignore[arg-type]
-    return with_states(gluster=replace(SMALL.states["gluster"], volumes=(volume,)))
+    return with_states(gluster=replace(SMALL.states_by_subsystem["gluster"], volumes=(volume,)))
 
 
 def with_first_brick(**changes: object) -> ClusterState:
@@ -51,7 +51,7 @@ def status(row: TopologyRow) -> tuple[str, str, list[str]]:
 
 
 def test_every_display_state_has_an_urgency() -> None:
-    assert set(STATES_BY_URGENCY) == set(STATES)
+    assert set(STATES_BY_URGENCY) == set(STATE_ICON_AND_COLOR)
 
 
 def test_replica_set_shows_the_state_of_each_brick() -> None:
@@ -59,14 +59,14 @@ def test_replica_set_shows_the_state_of_each_brick() -> None:
     assert status(find_row(with_first_brick(online=False), "vol1")) == ("warn", "2 of 3 online", ["offline", "", ""])
     assert status(find_row(with_first_brick(online=None), "vol1")) == ("unknown", "Unknown", ["unknown", "", ""])
     assert status(find_row(with_first_brick(heal_pending=5), "vol1"))[:2] == ("busy", "Healing")
-    assert status(find_row(with_first_brick(split_brain=1), "vol1"))[:2] == ("critical", "Split-brain")
+    assert status(find_row(with_first_brick(split_brain_count=1), "vol1"))[:2] == ("critical", "Split-brain")
     assert status(find_row(with_volume(status=VolumeStatus.STOPPED), "vol1")) == ("stopped", "Stopped", ["stopped"] * 3)
 
 
 def test_arbiters_and_distributed_volumes() -> None:
     bricks = (*VOLUME.bricks[:2], replace(VOLUME.bricks[2], arbiter=True))
     row = find_row(with_volume(type=VolumeType.ARBITER, arbiter=1, bricks=bricks), "vol1")
-    assert (row.kind, row.members[2].label) == ("replica 2 + arbiter", "arbiter")
+    assert (row.type_label, row.members[2].label) == ("replica 2 + arbiter", "arbiter")
     thin = with_volume(replica=2, bricks=bricks[:2], thin_arbiter="far:/ta", thin_arbiter_online=False)
     assert status(find_row(thin, "vol1")) == ("warn", "Degraded", ["", "", "offline"])
     distributed = with_volume(type=VolumeType.DISTRIBUTE, replica=1)
@@ -91,8 +91,8 @@ def test_simulation_shows_the_effect_in_the_rows() -> None:
 @pytest.mark.parametrize(
     "state",
     [
-        replace(SMALL, errors={"gluster": NasError("timed out")}),
-        with_states(gluster=replace(SMALL.states["gluster"], status_error="timed out")),
+        replace(SMALL, read_errors={"gluster": NasError("timed out")}),
+        with_states(gluster=replace(SMALL.states_by_subsystem["gluster"], status_error="timed out")),
     ],
 )
 def test_stale_rows_are_never_green(state: ClusterState) -> None:
@@ -101,7 +101,7 @@ def test_stale_rows_are_never_green(state: ClusterState) -> None:
 
 
 def test_member_on_an_unreachable_node_is_not_green() -> None:
-    nodes = (replace(SMALL.nodes.nodes[0], link=Link.LOST), *SMALL.nodes.nodes[1:])
+    nodes = (replace(SMALL.nodes.nodes[0], connection_state=LinkState.LOST), *SMALL.nodes.nodes[1:])
     state = replace(SMALL, nodes=replace(SMALL.nodes, nodes=nodes))
     assert status(find_row(state, "vol1")) == ("stale", "Stale", ["stale", "", ""])
 
@@ -110,7 +110,7 @@ def test_virtual_ip_moves_to_the_backup() -> None:
     def virtual_ip(*failed: str) -> TopologyRow:
         return next(iter(BALANCER.topology_rows(balancer_scenes.busy(), FailureScenario(frozenset(failed)))))
 
-    assert virtual_ip().action == "balancer.open-vip:10.20.0.100"
+    assert virtual_ip().open_action_id == "balancer.open-vip:10.20.0.100"
     assert status(virtual_ip()) == ("ok", "", ["backup", "master", "backup"])
     assert status(virtual_ip("node2")) == ("warn", "No backup node", ["new master", "master", "backup"])
     assert status(virtual_ip("node1"))[:2] == ("warn", "No backup node")
@@ -135,18 +135,20 @@ def test_every_fault_in_a_row_is_named() -> None:
 
 
 def test_capacity_warns_of_a_nearly_full_set() -> None:
-    volume = large_clusters.cluster(6, 0, 4).states["gluster"].volumes[3]
+    volume = large_clusters.cluster(6, 0, 4).states_by_subsystem["gluster"].volumes[3]
     bricks = tuple(replace(brick, size=100, free=5 if n < 3 else 95) for n, brick in enumerate(volume.bricks))
     stopped = replace(VOLUME, status=VolumeStatus.STOPPED)
-    state = replace(SMALL.states["gluster"], volumes=(replace(volume, bricks=bricks), stopped))
+    state = replace(SMALL.states_by_subsystem["gluster"], volumes=(replace(volume, bricks=bricks), stopped))
     (capacity,) = GLUSTER.capacities(state)
-    assert (capacity.used_fraction, capacity.warning) == (0.5, "One set is 95\u00a0% full")
+    assert (capacity.used_fraction, capacity.warning) == (0.5, "One set of bricks is 95\u00a0% full")
 
 
 def test_fault_tolerance_names_swarm_nodes_outside_the_profile() -> None:
     swarm = docker_states.busy()
-    members = tuple(replace(member, node="", name=f"far-{member.name}") for member in swarm.members)
+    members = tuple(replace(member, profile_node="", name=f"far-{member.name}") for member in swarm.members)
     tolerance = fault_tolerance(with_states(docker=replace(swarm, members=members)))
-    assert frozenset({"far-node1", "far-node2"}) in tolerance.critical_sets or "far-node" in tolerance.text
-    assert all(all(nodes) for nodes in tolerance.critical_sets)
-    assert tolerance_text([frozenset({""})], 1) == "Does not tolerate the failure of a node outside the profile"
+    assert frozenset({"far-node1", "far-node2"}) in tolerance.critical_node_sets or "far-node" in tolerance.text
+    assert all(all(nodes) for nodes in tolerance.critical_node_sets)
+    assert (
+        tolerated_failures_text([frozenset({""})], 1) == "Does not tolerate the failure of a node outside the profile"
+    )

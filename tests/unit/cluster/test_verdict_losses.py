@@ -14,7 +14,8 @@ from nasclustergui.core.errors import NasError, ServiceDown, StoreError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.keyvalue.nodes.model import Registration
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
@@ -42,7 +43,7 @@ SHAPES = (
     volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3),
     volume(options=SERVER),
 )
-LINKS = (Link.ONLINE, Link.REFUSED, Link.LOST)
+LINKS = (LinkState.ONLINE, LinkState.REFUSED, LinkState.LOST)
 BRICK = (True, False, None)  # Online, offline, unknown
 READING = ("good", "old", "never")
 
@@ -59,7 +60,7 @@ class ClusterScenario:
     """
 
     shape: Volume
-    links: tuple[Link, ...]
+    links: tuple[LinkState, ...]
     bricks: tuple[bool | None, ...]
     noticed: bool
     gluster: str
@@ -72,7 +73,7 @@ class ClusterScenario:
     def cluster_state(self) -> ClusterState:
         """Return the state that the application would read."""
         nodes = tuple(
-            NodeState(f"node{n}", f"10.0.0.{n}", link=link, seen_at=900.0)
+            NodeState(f"node{n}", f"10.0.0.{n}", connection_state=link, last_seen_at=900.0)
             for n, link in zip(NODES, self.links, strict=True)
         )
         errors: dict[str, NasError] = {}
@@ -94,7 +95,7 @@ class ClusterScenario:
         )
 
     def _gone(self) -> set[str]:
-        return {f"node{n}" for n, link in zip(NODES, self.links, strict=True) if link is Link.LOST}
+        return {f"node{n}" for n, link in zip(NODES, self.links, strict=True) if link is LinkState.LOST}
 
     def _pool(self) -> GlusterState:
         gone = self._gone()
@@ -111,7 +112,7 @@ class ClusterScenario:
             more = {"status_error": "Gluster waits.", "blocking_nodes": tuple(sorted(gone)) if not self.noticed else ()}
         if self.states == "never":
             left = [{"online": None}] * len(left)
-            more["status_at"] = 0.0
+            more["status_read_at"] = 0.0
         return state(with_bricks(self.shape, *left), peers=peers, **more)
 
     def _store(self) -> EtcdState:
@@ -120,7 +121,7 @@ class ClusterScenario:
         leader = up.index(True) if sum(up) >= 2 else -1
         return EtcdState(
             tuple(
-                Member(n, f"node{n}", f"node{n}", healthy=on, leader=n - 1 == leader)
+                Member(n, f"node{n}", f"node{n}", healthy=on, is_leader=n - 1 == leader)
                 for n, on in zip((1, 2, 3), up, strict=True)
             ),
             read_at=1000.0,
@@ -141,15 +142,15 @@ class ClusterScenario:
         tasks = [
             task(n, n) if runs else task(n, n, "failed", error="lost") for n, runs in zip(NODES[:3], up, strict=False)
         ]
-        found = (replace(service("web", *tasks), desired_tasks=3),)
+        found = (replace(service("web", *tasks), desired_task_count=3),)
         quorum = len(asked) > 1
         first = asked[0] if quorum else ""
         return DockerState(
             engines=engines,
             swarm_id="swarm1",
-            quorum=quorum,
+            has_quorum=quorum,
             manager_count=3,
-            reachable_managers=len(asked),
+            reachable_manager_count=len(asked),
             queried_manager=first,
             members=members,
             services=found,
@@ -208,7 +209,7 @@ SCENARIOS = st.builds(
 )
 HEALTHY = ClusterScenario(
     shape=SHAPES[0],
-    links=(Link.ONLINE,) * 4,
+    links=(LinkState.ONLINE,) * 4,
     bricks=(True,) * 6,
     noticed=True,
     gluster="good",
@@ -229,8 +230,8 @@ def test_further_loss_never_improves_verdict(world: ClusterScenario) -> None:
 
 
 def test_all_nodes_off_is_no_better_than_one() -> None:
-    one = replace(HEALTHY, links=(Link.LOST, *HEALTHY.links[1:]))
-    never = replace(HEALTHY, links=(Link.LOST,) * 4, gluster="never", etcd="never", docker="never")
+    one = replace(HEALTHY, links=(LinkState.LOST, *HEALTHY.links[1:]))
+    never = replace(HEALTHY, links=(LinkState.LOST,) * 4, gluster="never", etcd="never", docker="never")
     assert verdict_severity(HEALTHY.cluster_state()) is Severity.OK
     assert verdict_severity(one.cluster_state()) is verdict_severity(never.cluster_state()) is Severity.CRITICAL
 
@@ -238,15 +239,17 @@ def test_all_nodes_off_is_no_better_than_one() -> None:
 @pytest.mark.parametrize("known", [True, False])
 def test_unreachable_node_is_only_a_warning_if_known_to_be_idle(known: bool) -> None:
     # node4 has no brick and no etcd member
-    seen = replace(HEALTHY, links=(*HEALTHY.links[:3], Link.LOST)).cluster_state()
+    seen = replace(HEALTHY, links=(*HEALTHY.links[:3], LinkState.LOST)).cluster_state()
     silent = next(p for p in find_problems(seen if known else having(seen, gluster=None)) if p.unreachable_node)
     assert silent.severity is (Severity.WARN if known else Severity.CRITICAL)
 
 
 def test_unreadable_heartbeats_are_as_severe_as_missing_one() -> None:
     seen = HEALTHY.cluster_state()
-    assert seen.states["etcd"] is not None
+    assert seen.states_by_subsystem["etcd"] is not None
     alone = (Registration("node1"),)
-    missing = having(seen, etcd=replace(seen.states["etcd"], registrations=alone, expected_nodes=("node1", "node2")))
-    unread = having(seen, etcd=replace(seen.states["etcd"], registrations_error="not allowed"))
+    missing = having(
+        seen, etcd=replace(seen.states_by_subsystem["etcd"], registrations=alone, expected_nodes=("node1", "node2"))
+    )
+    unread = having(seen, etcd=replace(seen.states_by_subsystem["etcd"], registrations_error="not allowed"))
     assert verdict_severity(unread) is verdict_severity(missing) is Severity.WARN

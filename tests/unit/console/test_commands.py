@@ -12,7 +12,7 @@ def parser() -> CommandParser:
     group = CommandGroup(top.add_subparsers(dest="kind", required=True, metavar="COMMAND"), "bells", add_common_options)
     group.add_command("mute", "mute a bell", "run:mute", aliases=("hush",))
     group.add_command("tune", "set the pitch", "run:set_pitch", hidden=True)
-    group.add_nested_command("pitch", "set", "set the pitch", "run:set_pitch", aliases=("put",), group_text="pitches")
+    group.add_nested_command("pitch", "set", "set the pitch", "run:set_pitch", aliases=("put",), group_help="pitches")
     return top
 
 

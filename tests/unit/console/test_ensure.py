@@ -186,6 +186,7 @@ UNRELATED_MESSAGES = (  # In these messages, "already" is about something other 
     "Another resource already has “{setting}”",
     "{file} already exists",
     "{path} already exists",
+    "The cluster description already sets",
 )
 
 

@@ -14,8 +14,8 @@ ESCAPED = r"a\x1b[2Jb\x9b1m\r\x07\u202ec"
 
 def test_output_and_notes_are_escaped(capsys: pytest.CaptureFixture[str]) -> None:
     terminal.print_line(RAW)
-    terminal.print_line(f"{RAW}\n\tü\xa0x", exact=True)
-    terminal.print_note(RAW)
+    terminal.print_line(f"{RAW}\n\tü\xa0x", keep_nbsp=True)
+    terminal.print_stderr(RAW)
     assert capsys.readouterr() == (f"{ESCAPED}\n{ESCAPED}\n\tü\xa0x\n", f"{ESCAPED}\n")
 
 

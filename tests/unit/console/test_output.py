@@ -19,7 +19,7 @@ from nasclustergui.console.terminal import write_bytes
 from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 
 PROGRAM = (sys.executable, "-m", "nasclustergui")
 ANSWERS = [["--help"], ["profile", "list"], ["profile", "list", "--json"]]
@@ -63,7 +63,7 @@ class FullStream(io.StringIO):
 
 def test_job_continues_when_progress_cannot_be_written(monkeypatch: pytest.MonkeyPatch) -> None:
     def task(job: Job) -> str:
-        job.report("Stop volume data")
+        job.report_progress("Stop volume data")
         return "done"
 
     monkeypatch.setattr(sys, "stderr", FullStream())
@@ -73,12 +73,12 @@ def test_job_continues_when_progress_cannot_be_written(monkeypatch: pytest.Monke
 def test_redirected_output_has_plain_spaces(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    terminal.print_line(f"{size(3 << 30)}\u2009free")
+    terminal.print_line(f"{format_size(3 << 30)}\u2009free")
     assert capsys.readouterr().out == "3.0 GiB free\n"
-    terminal.print_line("a\u00a0b", exact=True)
+    terminal.print_line("a\u00a0b", keep_nbsp=True)
     assert capsys.readouterr().out == "a\u00a0b\n"
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
-    terminal.print_line(size(3 << 30))
+    terminal.print_line(format_size(3 << 30))
     assert capsys.readouterr().out == "3.0\u00a0GiB\n"
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from nasclustergui.console.commands import entry_count, seconds, time_span
+from nasclustergui.console.commands import duration_in_seconds, non_negative_int, non_negative_seconds
 from nasclustergui.console.parser import CommandParser
 
 
@@ -15,11 +15,11 @@ from nasclustergui.console.parser import CommandParser
     [
         (int, "1.5", "a whole number"),
         (float, "abc", "a number"),
-        (entry_count, "abc", "a whole number"),
-        (seconds, "abc", "a number"),
-        (seconds, "inf", "a finite number of 0 or more"),
-        (time_span, "3x", "a duration such as 90s, 15m, 2h or 3d"),
-        (time_span, "0", "a duration such as 90s, 15m, 2h or 3d"),
+        (non_negative_int, "abc", "a whole number"),
+        (non_negative_seconds, "abc", "a number"),
+        (non_negative_seconds, "inf", "a finite number of 0 or more"),
+        (duration_in_seconds, "3x", "a duration such as 90s, 15m, 2h or 3d"),
+        (duration_in_seconds, "0", "a duration such as 90s, 15m, 2h or 3d"),
     ],
 )
 def test_error_says_what_was_expected(

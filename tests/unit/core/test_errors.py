@@ -9,9 +9,9 @@ JOINED_WITH_A_SPACE = re.compile(r"""\{([\w.]+)\} \{\1\.hint\}|" "\.join\(.*str\
 
 
 def test_a_full_stop_separates_message_and_hint() -> None:
-    assert NasError("Timed out after 20 s", hint="Try again.").with_hint == "Timed out after 20 s. Try again."
-    assert NasError("It failed.", hint="Try again.").with_hint == "It failed. Try again."
-    assert NasError("Timed out after 20 s").with_hint == "Timed out after 20 s"
+    assert NasError("Timed out after 20 s", hint="Try again.").message_with_hint == "Timed out after 20 s. Try again."
+    assert NasError("It failed.", hint="Try again.").message_with_hint == "It failed. Try again."
+    assert NasError("Timed out after 20 s").message_with_hint == "Timed out after 20 s"
 
 
 def test_no_module_joins_message_and_hint_itself() -> None:

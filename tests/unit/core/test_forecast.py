@@ -7,7 +7,7 @@ import math
 import numpy as np
 import pytest
 
-from nasclustergui.core.forecast import Forecast, forecast
+from nasclustergui.core.forecast import Forecast, forecast_time_until_full
 
 DAY = 86400.0
 TIMES = np.arange(0, 14 * DAY, 600.0)
@@ -18,43 +18,43 @@ def noise(size: float, seed: int = 1) -> np.ndarray:
 
 
 def test_steady_growth() -> None:
-    result = forecast(TIMES, (60 + 0.5 * TIMES / DAY + noise(0.4)).astype(np.float32))
+    result = forecast_time_until_full(TIMES, (60 + 0.5 * TIMES / DAY + noise(0.4)).astype(np.float32))
     assert result is not None
-    assert result.likely == pytest.approx(66 * DAY, rel=0.1)
-    assert result.low <= result.likely <= result.high
+    assert result.likely_seconds == pytest.approx(66 * DAY, rel=0.1)
+    assert result.low_seconds <= result.likely_seconds <= result.high_seconds
     assert result.text() == "full in about 9 weeks (9 to 10)"
 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_daily_cycle_and_noise_are_not_growth(seed: int) -> None:
     values = 60 + 3 * np.sin(TIMES / DAY * 2 * math.pi) + noise(1.0, seed)
-    result = forecast(TIMES, values.astype(np.float32))
+    result = forecast_time_until_full(TIMES, values.astype(np.float32))
     assert result is None
 
 
 def test_single_jump_is_not_growth() -> None:
-    assert forecast(TIMES, np.where(TIMES < 7 * DAY, 40, 70).astype(np.float32)) is None
+    assert forecast_time_until_full(TIMES, np.where(TIMES < 7 * DAY, 40, 70).astype(np.float32)) is None
 
 
 def test_no_forecast_for_shrinking_values() -> None:
-    assert forecast(TIMES, (90 - TIMES / DAY).astype(np.float32)) is None
+    assert forecast_time_until_full(TIMES, (90 - TIMES / DAY).astype(np.float32)) is None
 
 
 def test_no_forecast_beyond_horizon() -> None:
-    assert forecast(TIMES, (10 + 0.01 * TIMES / DAY).astype(np.float32)) is None
+    assert forecast_time_until_full(TIMES, (10 + 0.01 * TIMES / DAY).astype(np.float32)) is None
 
 
 def test_gaps_and_short_history() -> None:
     values = (60 + TIMES / DAY).astype(np.float32)
     values[300:900] = np.nan
-    assert forecast(TIMES, values) is not None
-    assert forecast(TIMES, np.full(len(TIMES), np.nan, np.float32)) is None
-    assert forecast(TIMES[:3], values[:3]) is None
-    assert forecast(np.empty(0), np.empty(0, np.float32)) is None
+    assert forecast_time_until_full(TIMES, values) is not None
+    assert forecast_time_until_full(TIMES, np.full(len(TIMES), np.nan, np.float32)) is None
+    assert forecast_time_until_full(TIMES[:3], values[:3]) is None
+    assert forecast_time_until_full(np.empty(0), np.empty(0, np.float32)) is None
 
 
 def test_already_full() -> None:
-    result = forecast(TIMES, np.minimum(90 + TIMES / DAY, 100).astype(np.float32))
+    result = forecast_time_until_full(TIMES, np.minimum(90 + TIMES / DAY, 100).astype(np.float32))
     assert result is not None
     assert result.text() == "full in less than 2 h"
 

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.masking import is_secret_name, mask_text
+from nasclustergui.core.masking import is_secret_name, mask_secret_patterns
 from nasclustergui.core.plan import Plan, Step
-from nasclustergui.core.plan_json import stored_undo
+from nasclustergui.core.plan_json import undo_plan_json
 from nasclustergui.local.audit import AuditEntry, AuditLog
 
 SECRET = "Zq7hunter2Zq7hunter2Zq7"
@@ -56,19 +56,19 @@ HARMLESS = [
 def test_command_is_shown_masked_but_sent_unmasked(line: str) -> None:
     command = Command(tuple(shlex.split(line % SECRET)))
     assert shlex.split(str(command)) == shlex.split(line % "***")
-    assert SECRET in command.line()
+    assert SECRET in command.unmasked_command_line()
     assert command.has_secret
 
 
 @pytest.mark.parametrize("line", COMMANDS)
 def test_command_is_masked_as_plain_text(line: str) -> None:
-    assert SECRET not in mask_text(line % SECRET)
+    assert SECRET not in mask_secret_patterns(line % SECRET)
 
 
 @pytest.mark.parametrize("line", HARMLESS)
 def test_command_without_secrets_is_unchanged(line: str) -> None:
     command = Command(tuple(shlex.split(line)))
-    assert str(command) == command.line()
+    assert str(command) == command.unmasked_command_line()
     assert not command.has_secret
 
 
@@ -81,17 +81,17 @@ def test_secrets_within_one_argument() -> None:
 
 def test_secret_values_in_etcd_transaction() -> None:
     text = 'mod("/smtp/password") = "7"\nvalue("/smtp/password") = "%s"\nput -- "/smtp/password" "%s"\nput "/a" "b"'
-    assert mask_text(text % ("old", r"new \" one")) == text % ("***", "***")
+    assert mask_secret_patterns(text % ("old", r"new \" one")) == text % ("***", "***")
 
 
 def test_secret_references_in_compose_document_are_kept() -> None:
     document = json.dumps({"secrets": {"db": {"name": "shop_db"}}, "web": {"secrets": [{"source": "db"}]}})
-    assert mask_text(document) == document
-    assert mask_text(json.dumps({"secrets": {"db": SECRET}})) == '{"secrets": "***"}'
+    assert mask_secret_patterns(document) == document
+    assert mask_secret_patterns(json.dumps({"secrets": {"db": SECRET}})) == '{"secrets": "***"}'
 
 
 def test_switch_without_value_is_not_masked_in_text() -> None:
-    assert mask_text("etcdctl user add --no-password backup") == "etcdctl user add --no-password backup"
+    assert mask_secret_patterns("etcdctl user add --no-password backup") == "etcdctl user add --no-password backup"
 
 
 def test_names_that_end_in_key() -> None:
@@ -117,8 +117,15 @@ def test_an_undo_plan_with_a_secret_is_not_stored(
     tmp_path: Path, undo_argument: str, old_value: str, kept: bool
 ) -> None:
     undo = Command(("configure", undo_argument))
-    step = Step("Configure", "node1", Command(("configure", "MODE=b")), "nodes", undo=undo, args={"was": old_value})
+    step = Step(
+        "Configure",
+        "node1",
+        Command(("configure", "MODE=b")),
+        "nodes",
+        undo_command=undo,
+        driver_args={"was": old_value},
+    )
     path = tmp_path / "audit.jsonl"
-    AuditLog(path).write(AuditEntry("start", "lab", back=stored_undo(Plan("Configure", "lab", (step,)))))
+    AuditLog(path).write(AuditEntry("start", "lab", back=undo_plan_json(Plan("Configure", "lab", (step,)))))
     assert SECRET not in path.read_text()
     assert ("back" in json.loads(path.read_text())) is kept

@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from nasclustergui.core.command import Secret
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets
+from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secrets
 
 TEMPLATES = {  # %s stands for the secret.
     "haproxy user": "userlist admins\n    user admin insecure-password %s\n    user op password $5$x$y\n",
@@ -77,7 +77,7 @@ def test_secret_is_masked_and_rest_is_kept(place: str) -> None:
     for secret in secrets(string.ascii_letters + string.digits + "+/=_.!?*^~%-"):
         masked = mask_secrets(before + secret + after)
         assert secret not in masked
-        assert masked.replace(HIDDEN, "").strip("\"'") != "", "something is left"
+        assert masked.replace(SECRET_MASK, "").strip("\"'") != "", "something is left"
         for word in ("nas", "25", "5432", "/srv", "refresh 5s", "auth_type PASS"):
             assert masked.count(word) >= (before + after).count(word), masked
 
@@ -92,7 +92,7 @@ def test_secrets_with_spaces_and_punctuation(place: str) -> None:
 
 @pytest.mark.parametrize("secret", TOKENS)
 def test_known_token_formats_are_masked_without_name(secret: str) -> None:
-    assert mask_secrets(f"join with {secret} now") == f"join with {HIDDEN} now"
+    assert mask_secrets(f"join with {secret} now") == f"join with {SECRET_MASK} now"
 
 
 @pytest.mark.parametrize("kind", ["", "RSA ", "EC ", "OPENSSH ", "ENCRYPTED "])
@@ -112,7 +112,7 @@ def test_harmless_text_is_unchanged(text: str) -> None:
 
 def test_masked_data_can_still_be_parsed() -> None:
     data = {"user": "nas", "password": 'a "b" \\ c', "pin_token": 1234, "tokens": ["a", {"x": "b"}], "port": 25}
-    hidden = {"password": HIDDEN, "pin_token": HIDDEN, "tokens": HIDDEN}
+    hidden = {"password": SECRET_MASK, "pin_token": SECRET_MASK, "tokens": SECRET_MASK}
     assert json.loads(mask_secrets(json.dumps(data))) == data | hidden
     assert json.loads(mask_secrets(json.dumps(data, indent=2))) == data | hidden
     for place in ("YAML", "YAML block", "YAML in quotes"):
@@ -122,7 +122,7 @@ def test_masked_data_can_still_be_parsed() -> None:
 
 def test_live_secret_is_masked_anywhere() -> None:
     held = Secret("correct horse")
-    assert mask_secrets("the correct horse ran") == f"the {HIDDEN} ran"
+    assert mask_secrets("the correct horse ran") == f"the {SECRET_MASK} ran"
     del held
 
 

@@ -36,12 +36,12 @@ steps = st.builds(
     driver=texts,
     risk=st.sampled_from(Risk),
     undo_text=texts,
-    undo=st.none() | commands,
-    check=texts,
-    follow=texts,
-    prompts=st.lists(texts, max_size=2).map(tuple),
-    args=st.dictionaries(texts, texts, max_size=2),
-    expect=texts,
+    undo_command=st.none() | commands,
+    precondition=texts,
+    background_task=texts,
+    auto_confirmed_prompts=st.lists(texts, max_size=2).map(tuple),
+    driver_args=st.dictionaries(texts, texts, max_size=2),
+    expected_output=texts,
 )
 plans = st.builds(
     Plan,
@@ -49,14 +49,14 @@ plans = st.builds(
     cluster=texts,
     steps=st.lists(steps, min_size=1, max_size=3).map(tuple),
     consequences=st.lists(st.builds(Consequence, st.sampled_from(Severity), texts, texts), max_size=2).map(tuple),
-    undo=texts,
+    undo_text=texts,
     confirmation_name=texts,
-    touches=st.lists(texts, max_size=2).map(tuple),
-    seconds=seconds,
-    cancel_effect=texts,
-    created=st.floats(0, 1e12),
-    by=texts,
-    rollback=st.booleans(),
+    affected_resources=st.lists(texts, max_size=2).map(tuple),
+    estimated_seconds=seconds,
+    cancel_effect_text=texts,
+    created_at=st.floats(0, 1e12),
+    author=texts,
+    rollback_on_failure=st.booleans(),
 )
 json_values: st.SearchStrategy[Any] = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text(max_size=5),
@@ -68,7 +68,7 @@ STEP = Step("Stop volume scratch", "node1", Command(("gluster", "volume", "stop"
 
 def plan_with(risk: Risk, confirmation_name: str = "scratch") -> Plan:
     return Plan(
-        "Stop volume scratch", "lab", (replace(STEP, risk=risk),), confirmation_name=confirmation_name, created=1.0
+        "Stop volume scratch", "lab", (replace(STEP, risk=risk),), confirmation_name=confirmation_name, created_at=1.0
     )
 
 
@@ -84,14 +84,14 @@ def test_json_round_trip(plan: Plan) -> None:
 
 def test_plans_from_earlier_releases_load_and_keep_their_id() -> None:
     """They stored a single resource path as "lane", and no "touches"."""
-    plan = replace(plan_with(Risk.SAFE), touches=("gluster/data",))
+    plan = replace(plan_with(Risk.SAFE), affected_resources=("gluster/data",))
     data = json.loads(to_json(plan))
     assert data.pop("touches") == [data["lane"]] == ["gluster/data"]
     read = from_json(json.dumps(data))
     assert read == plan
     digest = hashlib.sha256(json.dumps(data, ensure_ascii=True, sort_keys=True).encode()).hexdigest()
     assert plan_id(read) == digest[:12]
-    assert from_json(json.dumps({**data, "lane": ""})).touches == ()
+    assert from_json(json.dumps({**data, "lane": ""})).affected_resources == ()
 
 
 @given(plans, st.data())
@@ -138,11 +138,11 @@ def test_different_plans_have_different_ids() -> None:
 
 
 def test_highest_risk_wins_and_prompts_are_unique() -> None:
-    asked = replace(STEP, prompts=("Sure?",))
+    asked = replace(STEP, auto_confirmed_prompts=("Sure?",))
     plan = Plan("x", "lab", (asked, replace(asked, node="node2", risk=Risk.DESTRUCTIVE), asked))
     assert plan.risk is Risk.DESTRUCTIVE
     assert plan.nodes == ("node1", "node2")
-    assert plan.prompts == ("Sure?",)
+    assert plan.auto_confirmed_prompts == ("Sure?",)
     assert Plan("empty", "lab", ()).risk is Risk.SAFE
 
 

@@ -18,7 +18,7 @@ from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.core.recipe import Replanner, plan_time, replannable
 from nasclustergui.execution.executor import Executor
-from nasclustergui.execution.guard import NoLockHold
+from nasclustergui.execution.guard import NullLockHandle
 from nasclustergui.local.audit import AuditEntry
 from tests.recorded.plan_text import to_json
 
@@ -74,7 +74,7 @@ def test_plan_is_rebuilt_from_current_state() -> None:
     truth = FakeCluster(users=3)
     shown = with_more(plan_stop(Usage(), name="web")).with_author("mara")
     now = truth.replan(shown, Job("t"))
-    assert (shown.risk, now.risk, now.by) == (Risk.SAFE, Risk.DESTRUCTIVE, "mara")
+    assert (shown.risk, now.risk, now.author) == (Risk.SAFE, Risk.DESTRUCTIVE, "mara")
     assert [s.command.argv[1] for s in now.steps][::2] == ["stop", "more"]
     assert now.steps[1] == shown.steps[1], "a name with the time in it is the same each time"
     assert truth.reads == 1
@@ -82,16 +82,16 @@ def test_plan_is_rebuilt_from_current_state() -> None:
 
 def test_only_just_rebuilt_plan_is_fresh(monkeypatch: pytest.MonkeyPatch) -> None:
     shown = plan_stop(Usage())
-    assert shown.recipe is not None
-    assert not shown.recipe.fresh
+    assert shown.rebuild_recipe is not None
+    assert not shown.rebuild_recipe.inputs_just_read
     read = FakeCluster().replan(shown, Job("t"))
-    assert read.recipe is not None
-    assert read.recipe.fresh
+    assert read.rebuild_recipe is not None
+    assert read.rebuild_recipe.inputs_just_read
     later = time.monotonic() + 60
     monkeypatch.setattr(time, "monotonic", lambda: later)
-    assert not read.recipe.fresh
+    assert not read.rebuild_recipe.inputs_just_read
     stored = from_json(to_json(shown))
-    assert (stored, stored.recipe) == (shown, None)
+    assert (stored, stored.rebuild_recipe) == (shown, None)
     assert FakeCluster().replan(stored, Job("t")) is stored
 
 
@@ -117,8 +117,12 @@ def plan_of(*steps: Step, warnings: tuple[str, ...] = (), **more: object) -> Pla
         (plan_of(step(), step("heal")), plan_of(), "One step was removed: Do heal."),
         (plan_of(step(), step("heal")), plan_of(step("heal"), step()), "The order of the steps has changed."),
         (plan_of(), plan_of(replace(step(), node="node2")), ""),
-        (plan_of(), plan_of(replace(step(), args={"id": "another volume"})), "One step was added or changed"),
-        (plan_of(step(undo=Command(("a",)))), plan_of(step(undo=Command(("b",)))), "One step was added or changed"),
+        (plan_of(), plan_of(replace(step(), driver_args={"id": "another volume"})), "One step was added or changed"),
+        (
+            plan_of(step(undo_command=Command(("a",)))),
+            plan_of(step(undo_command=Command(("b",)))),
+            "One step was added or changed",
+        ),
     ],
 )
 def test_unconfirmed_differences_are_described(agreed: Plan, now: Plan, said: str) -> None:
@@ -139,13 +143,13 @@ class RecordingDriver:
 
     ran: list[str] = field(default_factory=list)
 
-    def check(self, step: Step, job: Job) -> None: ...
+    def check_precondition(self, step: Step, job: Job) -> None: ...
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         self.ran.append(command.argv[1])
         return Result(0, "ok")
 
-    def follow(self, step: Step, job: Job) -> None: ...
+    def wait_for_task(self, step: Step, job: Job) -> None: ...
 
 
 class NullAudit:
@@ -154,14 +158,14 @@ class NullAudit:
     def write(self, entry: AuditEntry) -> None: ...
 
 
-class WaitingGuard(NoLockHold):
+class WaitingGuard(NullLockHandle):
     """A guard that waits for another administrator's change, which `meanwhile` simulates."""
 
     def __init__(self, meanwhile: Callable[[], None]) -> None:
         self.meanwhile = meanwhile
         self.released = 0
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> WaitingGuard:
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> WaitingGuard:
         self.meanwhile()
         return self
 
@@ -179,7 +183,7 @@ def test_changed_plan_does_not_run() -> None:
         executor.run(shown, Job("t"))
     assert (driver.ran, guard.released) == ([], 1)
     assert caught.value.plan.risk is Risk.DESTRUCTIVE
-    executor.run(caught.value.plan, Job("t"), confirmed="data")  # Confirm the updated plan.
+    executor.run(caught.value.plan, Job("t"), typed_confirmation="data")  # Confirm the updated plan.
     assert driver.ran[0] == "stop"
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from nasclustergui.core.resource_paths import overlap, resource_path
+from nasclustergui.core.resource_paths import resource_path, resources_overlap
 from tests.support.source import PACKAGE, calls
 
 # Leases, and releasing the lock that other plans wait for
@@ -25,15 +25,15 @@ EXEMPT_FILES = ("coordination/plans.py", "cluster_lock/model.py")
     ],
 )
 def test_path_overlaps_with_its_ancestors(some: tuple[str, ...], others: tuple[str, ...], shared: bool) -> None:
-    assert overlap(some, others) is shared
-    assert overlap(others, some) is shared
+    assert resources_overlap(some, others) is shared
+    assert resources_overlap(others, some) is shared
 
 
-def test_every_plan_declares_what_it_touches() -> None:
+def test_every_plan_declares_its_affected_resources() -> None:
     missing = []
     for path, name, call in calls():
         if name != "Plan" or path.as_posix().endswith(EXEMPT_FILES):
             continue
-        if len(call.args) < 7 and "touches" not in {keyword.arg for keyword in call.keywords}:
+        if len(call.args) < 7 and "affected_resources" not in {keyword.arg for keyword in call.keywords}:
             missing.append(f"{path.relative_to(PACKAGE)}:{call.lineno}")
     assert not missing

@@ -56,7 +56,7 @@ PROFILE = Profile(
 
 
 def _plan(*steps: Step, confirmation_name: str = "scratch") -> Plan:
-    return Plan("Delete volume scratch", "lab", steps, confirmation_name=confirmation_name, created=1.0)
+    return Plan("Delete volume scratch", "lab", steps, confirmation_name=confirmation_name, created_at=1.0)
 
 
 def _step(*words: str, node: str = "node1", **more: object) -> Step:
@@ -116,10 +116,10 @@ def test_texts_cannot_break_out_of_their_comments(shell: Shell) -> None:
         "node1",
         Command(("gluster", "a")),
         "gluster",
-        prompts=(evil,),
-        undo=Command(("gluster", "undo\ntouch HARM")),
+        auto_confirmed_prompts=(evil,),
+        undo_command=Command(("gluster", "undo\ntouch HARM")),
     )
-    plan = Plan(evil, "lab", (step,), consequences=(Consequence(Severity.WARN, evil, evil),), undo=evil)
+    plan = Plan(evil, "lab", (step,), consequences=(Consequence(Severity.WARN, evil, evil),), undo_text=evil)
     assert shell.run(to_script(plan, PROFILE)).returncode == 0
     assert shell.ran == [["a"]]
     assert not (shell.folder / "HARM").exists()
@@ -132,7 +132,7 @@ def test_script_stops_at_first_failure(shell: Shell) -> None:
 
 
 def test_script_stops_at_rejection_with_status_0(shell: Shell) -> None:
-    script = to_script(_plan(_step("first", expect="<opRet>0</opRet>"), _step("second")), PROFILE)
+    script = to_script(_plan(_step("first", expected_output="<opRet>0</opRet>"), _step("second")), PROFILE)
     refused = shell.run(script, said="<opRet>-1</opRet><opErrstr>no</opErrstr>")
     assert refused.returncode == 1
     assert b"<opErrstr>no" in refused.stdout
@@ -155,7 +155,9 @@ def test_correct_name_runs_script(shell: Shell) -> None:
 
 
 def test_waits_for_user_after_background_work(shell: Shell) -> None:
-    script = to_script(_plan(_step("start", follow="remove-brick"), _step("commit", follow="x")), PROFILE)
+    script = to_script(
+        _plan(_step("start", background_task="remove-brick"), _step("commit", background_task="x")), PROFILE
+    )
     assert shell.run(script).returncode == 1  # Without Enter, the second step must not run.
     assert shell.ran == [["start"]]
     assert shell.run(script, answer="\n").returncode == 0
@@ -170,6 +172,16 @@ def test_uses_login_settings_from_profile(shell: Shell) -> None:
     assert shell.host == [*options, "-J", "gate.example:2200", "admin@10.0.0.1"]
     assert shell.ran == [["a b"]]  # Through the fake sudo.
     assert "sudo -n -- gluster 'a b'" in to_script(_plan(_step("a b")), profile).replace("'\"'\"'", "'")
+
+
+@pytest.mark.parametrize(("user_id", "uses_sudo"), [(0, False), (1000, True)])
+def test_user_that_ssh_chooses_gets_sudo_unless_it_is_root(shell: Shell, user_id: int, uses_sudo: bool) -> None:
+    for name, body in (("id", f"echo {user_id}"), ("sudo", 'touch sudo-ran; shift 2; exec "$@"')):
+        (shell.folder / "bin" / name).write_text(f"#!/bin/sh\n{body}\n")
+        (shell.folder / "bin" / name).chmod(0o755)
+    assert shell.run(to_script(_plan(_step("a b")), PROFILE)).returncode == 0
+    assert shell.ran == [["a b"]]
+    assert (shell.folder / "sudo-ran").exists() is uses_sudo
 
 
 def test_unknown_node_is_reported() -> None:
@@ -189,7 +201,7 @@ def test_shown_input_reaches_the_node_unchanged(shell: Shell) -> None:
     content = os.fsencode("\n".join(UNSAFE_ARGUMENTS))
     target = shell.folder / "written"
     command = Command(("dd", f"of={target}"), stdin=content)
-    step = Step("Write a file", "node1", command, "nodes", args=SHOW_STDIN)
+    step = Step("Write a file", "node1", command, "nodes", driver_args=SHOW_STDIN)
     assert shell.run(to_script(_plan(step), PROFILE)).returncode == 0
     assert target.read_bytes() == content
 
@@ -197,11 +209,11 @@ def test_shown_input_reaches_the_node_unchanged(shell: Shell) -> None:
 def test_shown_input_with_a_masked_password_is_refused() -> None:
     command = Command(("tee", "file"), stdin=b"password=hunter2\n")
     with pytest.raises(InvalidInput, match="cannot be written to a script"):
-        to_script(_plan(Step("Write a file", "node1", command, "nodes", args=SHOW_STDIN)), PROFILE)
+        to_script(_plan(Step("Write a file", "node1", command, "nodes", driver_args=SHOW_STDIN)), PROFILE)
 
 
 def test_profile_command_names_its_cluster() -> None:
-    command = Command(("nasclustergui", "profile", "node", "remove", "node1"), root=False)
+    command = Command(("nasclustergui", "profile", "node", "remove", "node1"), needs_root=False)
     script = to_script(_plan(Step("Remove node1 from the profile", "", command, "profile")), PROFILE)
     assert "\nnasclustergui profile node remove node1 --cluster lab </dev/null\n" in script
 
@@ -209,7 +221,9 @@ def test_profile_command_names_its_cluster() -> None:
 def _script_that_replaces(target: Path, old: bytes) -> str:
     write = Command(("dd", f"of={target}"), stdin=b"new")
     undo = Command(write.argv, stdin=old)
-    return to_script(_plan(Step("Write a file", "node1", write, "nodes", undo=undo, args=SHOW_STDIN)), PROFILE)
+    return to_script(
+        _plan(Step("Write a file", "node1", write, "nodes", undo_command=undo, driver_args=SHOW_STDIN)), PROFILE
+    )
 
 
 def test_undo_command_includes_its_input(shell: Shell) -> None:

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from nasclustergui.core.metrics import Sample
-from nasclustergui.core.series import METRICS, Series, SeriesStore, min_max
+from nasclustergui.core.metrics import NodeMetricsSample
+from nasclustergui.core.series import METRICS, Series, SeriesStore, min_max_per_bucket
 
 
 def filled_series(count: int, capacity: int = 3600) -> Series:
@@ -24,7 +24,7 @@ def test_keeps_newest_values_up_to_capacity(capacity: int, count: int) -> None:
     series = filled_series(count, capacity)
     kept = min(capacity, count)
     assert len(series) == kept
-    assert series.total == count
+    assert series.appended_count == count
     assert series.times.tolist() == [float(i) for i in range(count - kept, count)]
     assert series.values.tolist() == [2.0 * i for i in range(count - kept, count)]
 
@@ -36,18 +36,18 @@ def test_capacity_must_be_positive() -> None:
 
 def test_window_is_a_view_not_a_copy() -> None:
     series = filled_series(5000)
-    times, values = series.since(4990.0)
+    times, values = series.points_since(4990.0)
     assert times.tolist() == [float(t) for t in range(4990, 5000)]
     assert np.shares_memory(times, series.times)
     assert np.shares_memory(values, series.values)
-    assert np.shares_memory(series.newest(7)[1], series.values)
+    assert np.shares_memory(series.newest_points(7)[1], series.values)
 
 
 def test_newest_returns_last_values() -> None:
     series = filled_series(10)
-    assert series.newest(3)[0].tolist() == [7.0, 8.0, 9.0]
-    assert len(series.newest(0)[0]) == 0
-    assert len(series.newest(99)[0]) == 10
+    assert series.newest_points(3)[0].tolist() == [7.0, 8.0, 9.0]
+    assert len(series.newest_points(0)[0]) == 0
+    assert len(series.newest_points(99)[0]) == 10
 
 
 def test_short_series_uses_little_memory() -> None:
@@ -56,7 +56,7 @@ def test_short_series_uses_little_memory() -> None:
 
 def test_empty_series_has_no_last_value() -> None:
     series = Series()
-    assert math.isnan(series.last)
+    assert math.isnan(series.last_value)
     assert math.isnan(series.last_time)
     assert series.last_valid_time is None
 
@@ -64,7 +64,7 @@ def test_empty_series_has_no_last_value() -> None:
 def test_gap_updates_last_value_but_not_last_seen() -> None:
     series = filled_series(3)
     series.append(3.0, math.nan)
-    assert math.isnan(series.last)
+    assert math.isnan(series.last_value)
     assert series.last_time == 3.0
     assert series.last_valid_time == 2.0
 
@@ -73,7 +73,7 @@ def test_clock_set_back_drops_later_values() -> None:
     series = filled_series(10)
     series.append(4.5, -1.0)
     assert series.times.tolist() == [0.0, 1.0, 2.0, 3.0, 4.0, 4.5]
-    assert series.last == -1.0
+    assert series.last_value == -1.0
     assert series.generation == 1
 
 
@@ -89,7 +89,7 @@ def test_buckets_match_naive_implementation(values: list[float], count: int) -> 
     series = Series(200)
     for i, value in enumerate(values):
         series.append(float(i), value)
-    low, high = min_max(series.times, series.values, 0.0, 200.0, count)
+    low, high = min_max_per_bucket(series.times, series.values, 0.0, 200.0, count)
     edges = np.linspace(0.0, 200.0, count + 1)
     for k in range(count):
         part = [v for i, v in enumerate(values) if edges[k] <= i < edges[k + 1] and not math.isnan(v)]
@@ -102,19 +102,19 @@ def test_buckets_match_naive_implementation(values: list[float], count: int) -> 
 
 def test_buckets_ignore_values_outside_window() -> None:
     series = filled_series(100)
-    low, high = min_max(series.times, series.values, 10.0, 20.0, 2)
+    low, high = min_max_per_bucket(series.times, series.values, 10.0, 20.0, 2)
     assert low.tolist() == [20.0, 30.0]
     assert high.tolist() == [28.0, 38.0]
 
 
 def test_buckets_of_empty_series_are_nan() -> None:
-    low, high = min_max(np.empty(0), np.empty(0, np.float32), 0.0, 1.0, 3)
+    low, high = min_max_per_bucket(np.empty(0), np.empty(0, np.float32), 0.0, 1.0, 3)
     assert np.isnan(low).all()
     assert np.isnan(high).all()
 
 
-def sample(at: float) -> Sample:
-    return Sample(
+def sample(at: float) -> NodeMetricsSample:
+    return NodeMetricsSample(
         at=at,
         uptime=60.0,
         load=0.5,
@@ -132,8 +132,8 @@ def test_store_records_sample() -> None:
     store = SeriesStore()
     store.record("node1", sample(7.0))
     assert len(store) == len(METRICS)
-    assert store.series("node1", "memory_percent").last == 75.0
-    assert math.isnan(store.series("node1", "disk_percent").last)  # no file systems were sampled
+    assert store.series("node1", "memory_percent").last_value == 75.0
+    assert math.isnan(store.series("node1", "disk_percent").last_value)  # no file systems were sampled
     assert ("node1", "send_rate") in set(store)
 
 
@@ -142,8 +142,8 @@ def test_store_gap_affects_one_node() -> None:
     store.record("node1", sample(1.0))
     store.record("node2", sample(1.0))
     store.record_gap("node1", 2.0)
-    assert math.isnan(store.series("node1", "cpu_percent").last)
-    assert store.series("node2", "cpu_percent").last == 12.0
+    assert math.isnan(store.series("node1", "cpu_percent").last_value)
+    assert store.series("node2", "cpu_percent").last_value == 12.0
 
 
 def test_store_returns_same_series_before_and_after_append() -> None:

@@ -41,9 +41,9 @@ def test_deadline_expires() -> None:
 def test_deadline_can_be_extended() -> None:
     with Deadline(0.0) as deadline:
         with pytest.raises(DeadlineExceeded):
-            deadline.check()
+            deadline.raise_if_expired_or_cancelled()
         deadline.extend(60)
-        deadline.check()
+        deadline.raise_if_expired_or_cancelled()
 
 
 def test_cancel_wakes_waiter_and_unregisters() -> None:
@@ -70,9 +70,9 @@ def test_semaphore_shrinks_and_grows_back(monkeypatch: pytest.MonkeyPatch) -> No
     semaphore = AdaptiveSemaphore(3)
     with Deadline(0.01) as deadline:
         semaphore.acquire(deadline)
-        assert not semaphore.shrink()
+        assert not semaphore.try_lower_limit()
         semaphore.acquire(deadline)
-        assert semaphore.shrink()
+        assert semaphore.try_lower_limit()
         semaphore.release()
         with pytest.raises(DeadlineExceeded):
             semaphore.acquire(deadline)

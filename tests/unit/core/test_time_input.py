@@ -7,7 +7,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import set_language
 from nasclustergui.core.time_input import parse_time
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 
 
 def at(day: int, hour: int, minute: int, second: int = 0) -> float:
@@ -48,7 +48,7 @@ def test_german_and_english_month_names(text: str, request: pytest.FixtureReques
     request.addfinalizer(lambda: set_language("en"))
     set_language("de")
     assert parse_time(text, FIRST, LAST) == at(12, 3, 12)
-    assert day(FIRST).startswith("10. Mär")
+    assert format_date(FIRST).startswith("10. Mär")
 
 
 @pytest.mark.parametrize("text", ["", "x", "25:00", "03:60", "31 Feb 10:00", "12 Foo 10:00", "2026-13-01", "3"])

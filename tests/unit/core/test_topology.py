@@ -11,13 +11,17 @@ from nasclustergui.core.topology_grid import TopologyGrid
 def nodes(count: int, racks: str, unhealthy: int = -1) -> tuple[TopologyNode, ...]:
     """Return nodes "0", "1" and so on, dealt out to the racks in turn."""
     return tuple(
-        TopologyNode(str(n), str(n), group=racks[n % len(racks)].strip(), state="warn" if n == unhealthy else "ok")
+        TopologyNode(
+            str(n), str(n), failure_domain=racks[n % len(racks)].strip(), state="warn" if n == unhealthy else "ok"
+        )
         for n in range(count)
     )
 
 
 def volume_row(name: str, state: str = "ok", part: str = "") -> TopologyRow:
-    return TopologyRow(name + part, Layer.STORAGE, name, (TopologyMember("0"),), "replica 3", state=state, part=part)
+    return TopologyRow(
+        name + part, Layer.STORAGE, name, (TopologyMember("0"),), "replica 3", state=state, part_label=part
+    )
 
 
 def column_names(topology: Topology, max_columns: int, expanded: dict[str, bool] | None = None) -> list[str]:
@@ -60,7 +64,7 @@ def test_large_layer_shows_its_faults_and_a_summary() -> None:
     rows = [volume_row(f"v{n}") for n in range(20)]
     rows += [volume_row("old", "stale"), volume_row("down", "critical"), volume_row("off", "stopped")]
     assert row_names(rows) == ["Storage", "down", "old", "21 collapsed rows"]
-    assert TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[-1].content.kind == "20 healthy, 1 stopped"
+    assert TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[-1].content.type_label == "20 healthy, 1 stopped"
     assert len(row_names(rows, {"layer/storage": True})) == 24
 
 
@@ -77,7 +81,7 @@ def test_many_sets_of_a_volume_collapse_into_one_row() -> None:
     assert row_names(rows[:2]) == ["Storage", "data, set 0", "data, set 1"]
     assert row_names(rows) == ["Storage", "data", "data, set 7"]
     summary = TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[1]
-    assert (summary.content.kind, summary.content.state) == ("10 × replica 3", "warn")
+    assert (summary.content.type_label, summary.content.state) == ("10 × replica 3", "warn")
     assert len(row_names(rows, {summary.toggle_key: True})) == 12
 
 
@@ -87,22 +91,22 @@ def test_node_description() -> None:
         name="node1",
         address="10.20.0.11",
         role="manager",
-        group="Rack A",
+        failure_domain="Rack A",
         state="ok",
         status_text="Online",
         cpu_percent=34.0,
-        leader=True,
+        is_leader=True,
     )
     failed = TopologyNode(
         key="n3",
         name="node3",
         address="",
         role="",
-        group="",
+        failure_domain="",
         state="critical",
         status_text="Disk failed",
-        virtual_ip=True,
+        holds_virtual_ip=True,
     )
     assert leader.description() == "node1, manager, 10.20.0.11, Rack A, Online, Leader, CPU 34\u00a0%"
     assert failed.description() == "node3, Disk failed, holds the virtual IP"
-    assert Topology((leader, failed)).groups() == ("Rack A", "")
+    assert Topology((leader, failed)).failure_domains() == ("Rack A", "")

@@ -31,21 +31,21 @@ def german(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
 )
 def test_size(n: float | None, text: str) -> None:
-    assert units.size(n) == text.replace(" ", units.NBSP)
+    assert units.format_size(n) == text.replace(" ", units.NBSP)
 
 
 def test_rates_are_decimal_and_rounded_from_100() -> None:
-    assert units.rate(412e6) == f"412{units.NBSP}MB/s"
-    assert units.rate(4.12e6) == f"4.1{units.NBSP}MB/s"
+    assert units.format_byte_rate(412e6) == f"412{units.NBSP}MB/s"
+    assert units.format_byte_rate(4.12e6) == f"4.1{units.NBSP}MB/s"
 
 
 def test_german_numbers(german: None) -> None:
-    assert units.count(1284) == "1.284"
-    assert units.size(1536) == f"1,5{units.NBSP}KiB"
+    assert units.format_count(1284) == "1.284"
+    assert units.format_size(1536) == f"1,5{units.NBSP}KiB"
 
 
 def test_size_pair_uses_unit_of_larger_value() -> None:
-    assert units.size_parts(512 << 30, 96 << 40) == ("0.5", f"96.0{units.NBSP}TiB")
+    assert units.format_size_pair(512 << 30, 96 << 40) == ("0.5", f"96.0{units.NBSP}TiB")
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_size_pair_uses_unit_of_larger_value() -> None:
     ],
 )
 def test_durations_use_the_two_largest_units(seconds: float | None, text: str) -> None:
-    assert units.duration(seconds).replace(units.NBSP, " ") == text
+    assert units.format_duration(seconds).replace(units.NBSP, " ") == text
 
 
 def test_estimate_shows_range_only_if_wide() -> None:
@@ -102,7 +102,7 @@ def test_parse_size_rejects_invalid_input(text: str) -> None:
 
 @given(st.integers(0, 2**62))
 def test_size_round_trips_within_precision(n: int) -> None:
-    shown = units.size(n).replace(",", "")
+    shown = units.format_size(n).replace(",", "")
     assert units.parse_size(shown) == pytest.approx(n, rel=0.06, abs=0.5)
 
 
@@ -110,7 +110,7 @@ def test_days_in_german() -> None:
     at = time.mktime((2026, 3, 12, 3, 12, 40, 0, 0, -1))
     i18n.set_language("de")
     try:
-        assert units.day(at).startswith("12. M")
-        assert units.day_time(at).endswith(" 03:12:40")
+        assert units.format_date(at).startswith("12. M")
+        assert units.format_day_and_time(at).endswith(" 03:12:40")
     finally:
         i18n.set_language("en")

@@ -45,7 +45,7 @@ def executor(driver: FakeDriver, audit: FakeAudit) -> Executor:
     return Executor({"gluster": driver}, audit, PROFILE)
 
 
-THREE = (step("a"), step("b", follow="work"), step("c", node="node2"))
+THREE = (step("a"), step("b", background_task="work"), step("c", node="node2"))
 
 
 def test_steps_are_checked_run_followed_and_logged_in_order(
@@ -62,12 +62,12 @@ def test_steps_are_checked_run_followed_and_logged_in_order(
         (2, "node1", StepState.DONE, 0, "ok"),
         (3, "node2", StepState.DONE, 0, "ok"),
     ]
-    assert (job.step, job.step_number, job.step_count) == ("Do c", 3, 3)
+    assert (job.activity_text, job.step_number, job.step_count) == ("Do c", 3, 3)
     assert [(node, line) for _at, node, line in job.output][-2:] == [("node2", "$ gluster c"), ("node2", "ok")]
 
 
 def test_audit_entries_have_node_login_and_command(executor: Executor, audit: FakeAudit) -> None:
-    executor.run(plan(step("a b;c"), confirmation_name="x"), Job("x"), confirmed=" x ")
+    executor.run(plan(step("a b;c"), confirmation_name="x"), Job("x"), typed_confirmation=" x ")
     start, begin, result, _end = audit.entries
     assert (start.title, start.confirmed, len(start.plan)) == ("Change it", "x", 12)
     assert (begin.node, begin.login, begin.command, begin.step, begin.steps) == (
@@ -108,9 +108,9 @@ def test_destructive_plan_requires_typed_name(executor: Executor, driver: FakeDr
     delete = plan(step("a", risk=Risk.DESTRUCTIVE), confirmation_name="scratch")
     for typed in ("", "yes", "Scratch"):
         with pytest.raises(NotConfirmed, match="Nothing was done"):
-            executor.run(delete, Job("x"), confirmed=typed)
+            executor.run(delete, Job("x"), typed_confirmation=typed)
     assert (driver.seen, audit.entries) == ([], [])
-    executor.run(delete, Job("x"), confirmed="scratch")
+    executor.run(delete, Job("x"), typed_confirmation="scratch")
     assert driver.seen == ["check a", "run a"]
 
 
@@ -119,7 +119,7 @@ def test_prod_requires_typed_name_for_interruption(driver: FakeDriver, audit: Fa
     stop = plan(step("a", risk=Risk.CAUTION))
     with pytest.raises(NotConfirmed, match="not confirmed"):
         executor.run(stop, Job("x"))
-    executor.run(stop, Job("x"), confirmed="lab")
+    executor.run(stop, Job("x"), typed_confirmation="lab")
     executor.run(plan(step("a")), Job("x"))
 
 
@@ -160,7 +160,7 @@ def test_failure_rolls_back_if_plan_asks(executor: Executor, driver: FakeDriver,
     driver.behaviour["run c"] = fails(refused("c"))
     steps = (undoable("a"), step("x"), undoable("b"), undoable("c"))
     with pytest.raises(CommandFailed) as error:
-        executor.run(plan(*steps, rollback=True), Job("x"))
+        executor.run(plan(*steps, rollback_on_failure=True), Job("x"))
     assert driver.seen[-3:] == ["run c", "run unb", "run una"]  # The rejected step has nothing to undo.
     assert error.value.hint == "Done: 2 Do x. Rolled back: 1 Do a; 3 Do b. Failed: 4 Do c."
     assert audit.summary[-5:] == [
@@ -176,7 +176,7 @@ def test_rollback_failure_is_reported_with_original_error(executor: Executor, dr
     driver.behaviour["run b"] = fails(refused())
     driver.behaviour["run una"] = fails(CommandFailed("node1", "gluster una", 1, "still busy"))
     with pytest.raises(CommandFailed, match="no quorum") as error:
-        executor.run(plan(undoable("a"), step("b"), rollback=True), Job("x"))
+        executor.run(plan(undoable("a"), step("b"), rollback_on_failure=True), Job("x"))
     assert "still busy" in error.value.details
     assert error.value.hint == "Failed: 2 Do b. Outcome unknown: 1 Do a."
 
@@ -201,9 +201,9 @@ def test_cancel_during_command_undoes_step(executor: Executor, driver: FakeDrive
 
 def test_cancel_during_follow_undoes_step(executor: Executor, driver: FakeDriver) -> None:
     job = Job("x")
-    driver.behaviour["follow a"] = lambda: (job.cancel(), job.check())[1]
+    driver.behaviour["follow a"] = lambda: (job.cancel(), job.raise_if_cancelled())[1]
     with pytest.raises(Cancelled):
-        executor.run(plan(undoable("a", follow="work")), job)
+        executor.run(plan(undoable("a", background_task="work")), job)
     assert driver.seen[-2:] == ["follow a", "run una"]
 
 
@@ -220,7 +220,7 @@ def test_cancel_rolls_back_if_plan_asks(executor: Executor, driver: FakeDriver) 
     job = Job("x")
     driver.behaviour["check c"] = lambda: (job.cancel(), None)[1]
     with pytest.raises(Cancelled):
-        executor.run(plan(undoable("a"), undoable("b"), step("c"), rollback=True), job)
+        executor.run(plan(undoable("a"), undoable("b"), step("c"), rollback_on_failure=True), job)
     assert driver.seen[-2:] == ["run unb", "run una"]
 
 
@@ -257,7 +257,7 @@ def test_shutdown_leaves_work_running(executor: Executor, driver: FakeDriver, au
     driver.behaviour["follow a"] = fails(Cancelled())
     executor.begin_shutdown()
     with pytest.raises(Cancelled):
-        executor.run(plan(undoable("a", follow="work")), Job("x"))
+        executor.run(plan(undoable("a", background_task="work")), Job("x"))
     assert driver.seen[-1] == "follow a"
     assert audit.summary[-1] == "end left running"
 
@@ -268,7 +268,7 @@ def test_undo_always_has_timeout(executor: Executor, driver: FakeDriver, audit: 
     driver.run = lambda node, command, job: (seen.append(command.timeout), run(node, command, job))[1]  # type: ignore[method-assign]
     driver.behaviour["run a"] = fails(Cancelled())
     with pytest.raises(Cancelled):
-        executor.run(plan(step("a", undo=Command(("gluster", "una"), timeout=None))), Job("x"))
+        executor.run(plan(step("a", undo_command=Command(("gluster", "una"), timeout=None))), Job("x"))
     assert seen == [30.0, 120.0]
 
 
@@ -281,7 +281,7 @@ def test_lost_connection_gives_unknown_outcome(
     driver.behaviour["run b"] = fails(error)
     outcomes: list[StepOutcome] = []
     with pytest.raises(OutcomeUnknown, match="may or may not have taken effect") as raised:
-        executor.run(plan(undoable("a"), *THREE[1:], rollback=True), Job("x"), outcomes=outcomes)
+        executor.run(plan(undoable("a"), *THREE[1:], rollback_on_failure=True), Job("x"), outcomes=outcomes)
     assert states(outcomes) == [StepState.DONE, StepState.UNKNOWN, StepState.NOT_RUN]
     assert driver.seen[-1] == "run b"  # Nothing is rolled back while the outcome is unknown.
     assert raised.value.hint.startswith(
@@ -294,7 +294,7 @@ def test_lost_connection_gives_unknown_outcome(
 def test_connection_lost_during_follow(executor: Executor, driver: FakeDriver) -> None:
     driver.behaviour["follow a"] = fails(Unreachable("node1"))
     with pytest.raises(OutcomeUnknown, match="was started on node1, but then the connection was lost") as error:
-        executor.run(plan(step("a", follow="work")), Job("x"))
+        executor.run(plan(step("a", background_task="work")), Job("x"))
     assert "may still be running" in error.value.hint
 
 
@@ -306,7 +306,7 @@ def test_unparsable_output_gives_unknown_outcome(executor: Executor, driver: Fak
 
 def test_unsent_command_counts_as_not_run(executor: Executor, driver: FakeDriver) -> None:
     never_sent = Unreachable("node1")
-    never_sent.sent = False
+    never_sent.may_have_been_sent = False
     for error in (never_sent, LoginRefused("node1", "the password was not accepted")):
         outcomes: list[StepOutcome] = []
         driver.behaviour["run a"] = fails(error)
@@ -319,7 +319,7 @@ def test_unsent_command_counts_as_not_run(executor: Executor, driver: FakeDriver
 def test_failure_during_follow_fails_step(executor: Executor, driver: FakeDriver, audit: FakeAudit) -> None:
     driver.behaviour["follow a"] = fails(NasError("The rebalance failed on node2."))
     with pytest.raises(NasError, match="rebalance failed"):
-        executor.run(plan(undoable("a", follow="work")), Job("x"))
+        executor.run(plan(undoable("a", background_task="work")), Job("x"))
     assert driver.seen[-1] == "follow a"
     assert (audit.entries[-2].outcome, audit.entries[-2].exit_code) == ("failed", 0)
 
@@ -327,7 +327,7 @@ def test_failure_during_follow_fails_step(executor: Executor, driver: FakeDriver
 def test_rollback_includes_step_whose_follow_failed(executor: Executor, driver: FakeDriver) -> None:
     driver.behaviour["follow b"] = fails(NasError("A brick does not start."))
     with pytest.raises(NasError) as error:
-        executor.run(plan(undoable("a"), undoable("b", follow="work"), rollback=True), Job("x"))
+        executor.run(plan(undoable("a"), undoable("b", background_task="work"), rollback_on_failure=True), Job("x"))
     assert driver.seen[-3:] == ["follow b", "run unb", "run una"]
     assert error.value.hint == "Rolled back: 1 Do a; 2 Do b."
 

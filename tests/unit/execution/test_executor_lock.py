@@ -46,15 +46,15 @@ class FakeGuard:
     lost_before: str = ""
     remark: str = ""
 
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> FakeGuard:
+    def acquire(self, plan: Plan, job: Job, wait: float | None) -> FakeGuard:
         self.driver.seen.append(f"hold {wait}")
         if self.remark:
-            job.remark(self.remark)
+            job.add_notice(self.remark)
         if self.taken is not None:
             raise self.taken
         return self
 
-    def check(self, _job: Job) -> None:
+    def ensure_held(self, _job: Job) -> None:
         self.driver.seen.append("still ours?")
         if self.lost_before and self.driver.seen.count("still ours?") == int(self.lost_before):
             raise LockLost("The cluster lock was broken while this plan was running.", hint="Look.")
@@ -65,7 +65,7 @@ class FakeGuard:
 
 def test_lock_is_held_for_whole_plan(driver: FakeDriver, audit: FakeAudit) -> None:
     guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver))
-    guarded.run(plan(step("a"), step("b")), Job("x"), wait_lock=None)
+    guarded.run(plan(step("a"), step("b")), Job("x"), lock_timeout=None)
     assert driver.seen == ["hold None", "check a", "run a", "still ours?", "check b", "run b", "release"]
 
 
@@ -79,7 +79,7 @@ def test_plan_is_refused_while_someone_else_holds_lock(driver: FakeDriver, audit
 def test_lost_lock_stops_plan_without_rollback(driver: FakeDriver, audit: FakeAudit) -> None:
     guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, lost_before="1"))
     with pytest.raises(LockLost) as caught:
-        guarded.run(plan(undoable("a"), step("b"), rollback=True), Job("x"))
+        guarded.run(plan(undoable("a"), step("b"), rollback_on_failure=True), Job("x"))
     assert driver.seen[-2:] == ["still ours?", "release"]
     assert caught.value.hint.startswith("Done: 1 Do a. Not run: 2 Do b.")
     assert audit.summary[-1] == "end failed"
@@ -140,7 +140,7 @@ def test_cleanup_steps_run_however_plan_ends(driver: FakeDriver, audit: FakeAudi
     assert ran() == ["run drain", "run undrain"], "what was not begun is not ended"
     driver.seen.clear()
     job = Job("x")
-    driver.behaviour = {"run work": lambda: job.cancel() or job.check()}  # type: ignore[func-returns-value]
+    driver.behaviour = {"run work": lambda: job.cancel() or job.raise_if_cancelled()}  # type: ignore[func-returns-value]
     with pytest.raises(Cancelled):
         executor.run(plan(*steps), job)
     assert ran()[-2:] == ["run unquiet", "run undrain"]
@@ -149,7 +149,7 @@ def test_cleanup_steps_run_however_plan_ends(driver: FakeDriver, audit: FakeAudi
 def test_follow_up_plan_is_rebuilt_before_it_runs(driver: FakeDriver, audit: FakeAudit) -> None:
     def turn(words: tuple[str, ...]) -> Plan:
         then = Recipe(turn, (words[1:],), {}, 1.0) if words[1:] else None
-        return plan(step(words[0]), follow_up=then)
+        return plan(step(words[0]), follow_up_recipe=then)
 
     def anew(old: Plan, _job: Job) -> Plan:
         """Simulate that "b" has changed to "B"."""
@@ -185,7 +185,7 @@ def test_refused_follow_up_names_what_was_done(driver: FakeDriver, audit: FakeAu
         return plan(step("b"))
 
     driver.behaviour = {"check b": fails(PlanOutdated("node2 is offline."))}
-    first = plan(step("a"), follow_up=Recipe(plan_second, (), {}, at=1.0))
+    first = plan(step("a"), follow_up_recipe=Recipe(plan_second, (), {}, planned_at=1.0))
     with pytest.raises(PlanOutdated) as caught:
         Executor({"gluster": driver}, audit, PROFILE).run(first, Job("x"))
     assert caught.value.hint == "Done: 1 Do a."

@@ -79,7 +79,7 @@ def test_progress_is_printed_for_each_node(nodes, capsys):
 @pytest.mark.parametrize(("rollback", "finished"), [(False, StepState.DONE), (True, StepState.UNDONE)])
 def test_after_a_failure_running_steps_finish_and_no_other_starts(nodes, rollback, finished):
     with pytest.raises(CommandFailed):
-        nodes.run(plan(*GROUP, rollback=rollback), fails(refused("a1")), nodes.wait_until_node1_has_failed)
+        nodes.run(plan(*GROUP, rollback_on_failure=rollback), fails(refused("a1")), nodes.wait_until_node1_has_failed)
     assert states(nodes.outcomes) == [StepState.FAILED, StepState.NOT_RUN, finished, StepState.NOT_RUN]
 
 

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import CommandFailed, CommandTimeout, OutcomeUnkn
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepState
 from nasclustergui.core.plan_json import from_json, plan_data
-from nasclustergui.core.postcondition import NotInEffect, Postcondition, command_succeeds, unit_is_enabled
+from nasclustergui.core.postcondition import Postcondition, PostconditionFailed, command_succeeds, unit_is_enabled
 from nasclustergui.core.script import to_script
 from nasclustergui.core.undo import cleanup_steps, undo_plan
 from nasclustergui.execution.executor import Executor
@@ -51,14 +51,14 @@ class Run:
 
 def test_postcondition_is_checked_after_follow_and_before_next_step():
     run = Run()
-    run(plan(step("a", follow="work").verified_by(STARTED), step("b")))
+    run(plan(step("a", background_task="work").with_postconditions(STARTED), step("b")))
     assert run.driver.seen == ["check a", "run a", "follow a", "verify Volume data is started", "check b", "run b"]
 
 
 def test_unmet_postcondition_ends_plan_with_difference():
     run = Run("It is stopped.")
-    with pytest.raises(NotInEffect) as caught:
-        run(plan(step("a").verified_by(STARTED), step("b")))
+    with pytest.raises(PostconditionFailed) as caught:
+        run(plan(step("a").with_postconditions(STARTED), step("b")))
     assert str(caught.value) == (
         "“Do a” was applied, but is not in effect. Expected: Volume data is started. It is stopped."
     )
@@ -69,7 +69,7 @@ def test_unmet_postcondition_ends_plan_with_difference():
 
 def test_late_effect_and_failed_read_are_retried():
     run = Run("It is stopped.", CommandTimeout("node1", "timed out"))
-    run(plan(step("a").verified_by(Postcondition("Volume data is started", "status", timeout=3600))))
+    run(plan(step("a").with_postconditions(Postcondition("Volume data is started", "status", timeout=3600))))
     assert states(run.outcomes) == [StepState.DONE]
     assert run.driver.seen.count("verify Volume data is started") == 3
 
@@ -77,23 +77,23 @@ def test_late_effect_and_failed_read_are_retried():
 def test_unverifiable_step_is_unknown_and_not_rolled_back():
     run = Run(CommandTimeout("node1", "timed out"))
     with pytest.raises(OutcomeUnknown, match="could not be verified"):
-        run(plan(undoable("a").verified_by(STARTED), rollback=True))
+        run(plan(undoable("a").with_postconditions(STARTED), rollback_on_failure=True))
     assert states(run.outcomes) == [StepState.UNKNOWN]
     assert "run una" not in run.driver.seen
 
 
 def test_unmet_postcondition_triggers_verified_rollback():
     run = Run("It is stopped.")
-    with pytest.raises(NotInEffect):
-        run(plan(undoable("a").verified_by(STARTED, undo=[STOPPED]), rollback=True))
+    with pytest.raises(PostconditionFailed):
+        run(plan(undoable("a").with_postconditions(STARTED, after_undo=[STOPPED]), rollback_on_failure=True))
     assert run.driver.seen[-2:] == ["run una", "verify Volume data is stopped"]
     assert states(run.outcomes) == [StepState.UNDONE]
 
 
 def test_cleanup_step_is_verified():
-    opened = undoable("a").verified_by(undo=[STOPPED])
+    opened = undoable("a").with_postconditions(after_undo=[STOPPED])
     run = Run("It is started.")
-    with pytest.raises(NotInEffect):
+    with pytest.raises(PostconditionFailed):
         run(plan(opened, *cleanup_steps([opened])))
     assert states(run.outcomes) == [StepState.DONE, StepState.NOT_IN_EFFECT]
 
@@ -109,14 +109,18 @@ def test_cleanup_step_is_verified():
 def test_command_postcondition_checks_status_and_output(answer, difference):
     run = Run()
     run.nodes.behaviour["run is-enabled"] = answer
-    condition = command_succeeds("It starts at boot", Command(("systemctl", "is-enabled")), output="enabled", timeout=0)
-    with pytest.raises(NotInEffect) as caught:
-        run(plan(step("a").verified_by(condition)))
+    condition = command_succeeds(
+        "It starts at boot", Command(("systemctl", "is-enabled")), expected_output="enabled", timeout=0
+    )
+    with pytest.raises(PostconditionFailed) as caught:
+        run(plan(step("a").with_postconditions(condition)))
     assert str(caught.value).endswith(difference)
 
 
 def test_undo_plan_has_postconditions_that_survive_storage():
-    change = plan(undoable("a"), undoable("b")).verified_by(STARTED, undo=[STOPPED, unit_is_enabled("glusterd")])
+    change = plan(undoable("a"), undoable("b")).with_postconditions(
+        STARTED, after_undo=[STOPPED, unit_is_enabled("glusterd")]
+    )
     back = undo_plan(change)
     assert back.steps[-1].postconditions[0] == STOPPED
     assert back.steps[0].undo_postconditions == (STARTED,)
@@ -124,7 +128,7 @@ def test_undo_plan_has_postconditions_that_survive_storage():
 
 
 def test_exported_script_lists_unverified_results():
-    script = to_script(plan(step("a").verified_by(STARTED)), PROFILE)
+    script = to_script(plan(step("a").with_postconditions(STARTED)), PROFILE)
     assert "Check the following yourself:\n# - Volume data is started\n" in script
 
 

@@ -24,7 +24,7 @@ class SummarizingDriver:
 
     summary: tuple[str, ...] = ("done",)
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         return
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -32,7 +32,7 @@ class SummarizingDriver:
             raise CommandFailed(node, str(command), 0, "", message="no quorum", stdout="<opRet>-1</opRet>")
         return Result(0, XML)
 
-    def follow(self, step: Step, job: Job) -> None:
+    def wait_for_task(self, step: Step, job: Job) -> None:
         return
 
     def describe_result(self, command: Command, result: Result) -> tuple[str, ...]:
@@ -52,11 +52,11 @@ class MemoryAudit:
 def run(driver: SummarizingDriver, *words: str, undo: bool = False) -> tuple[list[str], list[str]]:
     """Run a plan and return the job's output lines and the outputs in the audit log."""
     take_back = Command(("gluster", "undo")) if undo else None
-    steps = [Step(w, "node1", Command(("gluster", w)), "gluster", undo=take_back) for w in words]
+    steps = [Step(w, "node1", Command(("gluster", w)), "gluster", undo_command=take_back) for w in words]
     audit = MemoryAudit()
     job = Job("Change")
     executor = Executor({"gluster": driver}, audit, PROFILE)
-    plan = Plan("Change", "lab", tuple(steps), rollback=undo)
+    plan = Plan("Change", "lab", tuple(steps), rollback_on_failure=undo)
     if "refuse" in words:
         with pytest.raises(CommandFailed):
             executor.run(plan, job)

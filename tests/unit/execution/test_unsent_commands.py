@@ -22,7 +22,7 @@ def test_refused_connection_is_marked_as_not_sent() -> None:
                 nodes["node1"].run(Command(("true",)))
         finally:
             nodes.close()
-    assert not error.value.sent
+    assert not error.value.may_have_been_sent
 
 
 def test_unresponsive_host_is_marked_as_not_sent() -> None:
@@ -34,4 +34,4 @@ def test_unresponsive_host_is_marked_as_not_sent() -> None:
                 nodes["node1"].run(Command(("true",), timeout=0.2))
         finally:
             nodes.close()
-    assert not error.value.sent
+    assert not error.value.may_have_been_sent

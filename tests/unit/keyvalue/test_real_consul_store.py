@@ -17,14 +17,14 @@ from nasclustergui.core.errors import InvalidInput, LockLost, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import ConsulProfile, EtcdProfile, NodeProfile, Profile
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock
 from nasclustergui.keyvalue.cluster_lock.model import LAST_HOLDER_KEY, LOCK_KEY
 from nasclustergui.remote.consul.agent import ConsulResponse
 from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.consul.kv_access import KeyVisibility
 from nasclustergui.remote.consul.kv_folders import FolderReader
-from nasclustergui.remote.consul.kv_format import session_id
+from nasclustergui.remote.consul.kv_format import lease_to_session_id
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.keyvalue.types import Get, Put
 from nasclustergui.session import shared_settings
@@ -38,7 +38,7 @@ from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, ConsulServers
 
 PROFILE = Profile("lab", (NodeProfile("node1", "127.0.0.1"),), consul=ConsulProfile(nodes=("node1",)), gluster=False)
-PLAN = Plan("Heal volume data", "lab", (), touches=("gluster",))
+PLAN = Plan("Heal volume data", "lab", (), affected_resources=("gluster",))
 
 
 @pytest.fixture(scope="module")
@@ -63,10 +63,10 @@ def session(servers: ConsulServers, monkeypatch: pytest.MonkeyPatch, tmp_path: P
 
 def test_etcd_stays_the_store_unless_the_profile_selects_consul() -> None:
     both = replace(PROFILE, etcd=EtcdProfile(("127.0.0.1:2379",)))
-    assert cluster_store(replace(PROFILE, consul=ConsulProfile(cluster_store=True))) is None
-    assert cluster_store(PROFILE) is StoreKind.CONSUL
-    assert cluster_store(both) is StoreKind.ETCD
-    assert cluster_store(replace(both, consul=replace(both.consul, cluster_store=True))) is StoreKind.CONSUL
+    assert cluster_store_kind(replace(PROFILE, consul=ConsulProfile(cluster_store=True))) is None
+    assert cluster_store_kind(PROFILE) is StoreKind.CONSUL
+    assert cluster_store_kind(both) is StoreKind.ETCD
+    assert cluster_store_kind(replace(both, consul=replace(both.consul, cluster_store=True))) is StoreKind.CONSUL
 
 
 @pytest.mark.parametrize("key", ["", "/", "relative", "//a", "/a/../b", "/a/.", b"/a\xff"])
@@ -91,10 +91,10 @@ def test_missing_rights_never_look_like_missing_keys(servers: ConsulServers, sto
         lambda: narrow.get("/private/key"),
         lambda: narrow.get_prefix("/private/"),
         lambda: narrow.get_prefix(""),
-        lambda: narrow.count("/private/"),
+        lambda: narrow.count_and_revision("/private/"),
         lambda: narrow.put("/private/key", "y"),
         lambda: narrow.txn([], [Get("/private/key"), Get("/private/other")]),
-        lambda: narrow.lease(10),
+        lambda: narrow.grant_lease(10),
     ):
         with pytest.raises(StoreError) as refusal:
             request()
@@ -104,24 +104,24 @@ def test_missing_rights_never_look_like_missing_keys(servers: ConsulServers, sto
 def test_the_documented_policy_suffices_for_the_lock(servers: ConsulServers, store: ConsulStore) -> None:
     rules = 'key_prefix "cluster/" { policy = "write" }\nsession_prefix "" { policy = "write" }'
     narrow = servers.connect(servers.cluster.api().create_token(rules))
-    hold = ClusterLock(lambda: narrow, "anna@desk").hold(PLAN, Job("plan"), wait=None)
-    (info,) = servers.cluster.api().get(f"/session/info/{session_id(store.get(LOCK_KEY).lease)}")
+    hold = ClusterLock(lambda: narrow, "anna@desk").acquire(PLAN, Job("plan"), wait=None)
+    (info,) = servers.cluster.api().get(f"/session/info/{lease_to_session_id(store.get(LOCK_KEY).lease)}")
     hold.release()
     assert not any(info.get(name) for name in ("Checks", "NodeChecks", "LockDelay"))
 
 
 def test_a_lost_session_is_replaced_only_if_nobody_else_had_the_lock(store: ConsulStore) -> None:
     job = Job("plan")
-    hold = ClusterLock(lambda: store, "anna@desk").hold(PLAN, job, wait=None)
+    hold = ClusterLock(lambda: store, "anna@desk").acquire(PLAN, job, wait=None)
     store.revoke(store.get(LOCK_KEY).lease)
     replaced = wait_for(lambda: store.get(LOCK_KEY), PATIENCE, 0.2)
-    hold.check(job)
+    hold.ensure_held(job)
     store.put(LAST_HOLDER_KEY, '{"who": "bert@desk", "instance": "other"}')
     store.revoke(replaced.lease)
     hold.tenure.replace_lost_lease(store)
     assert store.get(LOCK_KEY) is None
     with pytest.raises(LockLost, match="bert@desk"):
-        hold.check(job)
+        hold.ensure_held(job)
     hold.release()
 
 
@@ -135,7 +135,7 @@ def test_a_named_lock_excludes_consuls_own_command(servers: ConsulServers, sessi
 
     session.executor.run(plan_lock("lab", "jobs/backup", ttl=60), Job("lock"))
     assert "timeout during lock acquisition" in consul_lock().stderr
-    session.require_manager(CONSUL).stores.named_locks["/jobs/backup/.lock"].close(seconds=PATIENCE)
+    session.require_manager(CONSUL).stores.lease_keepers_by_key["/jobs/backup/.lock"].close(timeout_seconds=PATIENCE)
     assert consul_lock().stdout == "ran\n"
 
 
@@ -143,18 +143,18 @@ def test_local_settings_are_moved_without_overwriting_shared_ones(session: Sessi
     job = Job("settings")
     prefix = "/cluster/monitoring/"
     steps = (
-        shared_settings.put("Save", f"{prefix}seen/disk//dev/sda", "mine", store=None, cluster="lab"),
-        shared_settings.put("Save", f"{prefix}rules/full", "mine", store=None, cluster="lab"),
-        shared_settings.put("Save", f"{prefix}rules/full", "theirs", store=StoreKind.CONSUL),
+        shared_settings.put_step("Save", f"{prefix}seen/disk//dev/sda", "mine", store=None, cluster="lab"),
+        shared_settings.put_step("Save", f"{prefix}rules/full", "mine", store=None, cluster="lab"),
+        shared_settings.put_step("Save", f"{prefix}rules/full", "theirs", store=StoreKind.CONSUL),
     )
     session.executor.run(Plan("Save", "lab", steps), job)
     (drift,) = read_local_settings_drift(session, job)
-    plan = drift.adopt("lab")
+    plan = drift.adopt_plan_factory("lab")
     assert plan.consequences[-1].text == f"{prefix}rules/full"
-    session.executor.run(plan, job, confirmed="lab")
+    session.executor.run(plan, job, typed_confirmation="lab")
     assert shared_settings.read(session, prefix, job) == {"rules/full": '"theirs"', "seen/disk//dev/sda": '"mine"'}
     assert read_local_settings_drift(session, job) == ()
-    assert not job.remarks
+    assert not job.notices
 
 
 @pytest.mark.parametrize(
@@ -202,14 +202,14 @@ def test_a_large_listing_stays_exact_while_only_changed_folders_are_read(
     servers: ConsulServers, store: ConsulStore
 ) -> None:
     fill_folders(store, "/big/a/one/", "/big/a/two/", "/big/b/")
-    reader = FolderReader(KeyRequests(servers.client(), datacenter="", seconds=PATIENCE, job=None), b"/big/")
+    reader = FolderReader(KeyRequests(servers.client(), datacenter="", timeout_seconds=PATIENCE, job=None), b"/big/")
     listing = store.get_prefix("/big/")
 
     def catch_up() -> int:
         nonlocal listing
         listing = reader.wait_for_change(listing, wait=0.01)
         assert listing == store.get_prefix("/big/")
-        return reader.transferred
+        return reader.transferred_key_count
 
     store.put("/big/heartbeat", "first")
     catch_up()
@@ -236,7 +236,7 @@ def test_a_large_listing_keeps_readable_folders_inside_unreadable_ones(
     fill_folders(store, "/teams/closed/open/", "/teams/ours/")
     rules = (f'key_prefix "teams/{name}/" {{ policy = "read" }}' for name in ("closed/open", "ours"))
     client = servers.client(servers.cluster.api().create_token("\n".join(rules)))
-    requests = KeyRequests(client, datacenter="", seconds=PATIENCE, job=None)
+    requests = KeyRequests(client, datacenter="", timeout_seconds=PATIENCE, job=None)
     before = requests.read_prefix(b"/teams/")
     store.put("/teams/ours/new", "y")
     assert FolderReader(requests, b"/teams/").wait_for_change(before, wait=0.01) == store.get_prefix("/teams/")

@@ -16,9 +16,9 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, parse_holder, plan_break_lock
 from nasclustergui.keyvalue.transactions import run_txn, verify_txn
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.store import KeyValueStore
-from nasclustergui.remote.keyvalue.txn import Txn, unchanged
+from nasclustergui.remote.keyvalue.txn import Txn, compare_mod_revision
 from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
@@ -33,7 +33,7 @@ from nasclustergui.remote.keyvalue.types import (
 from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, Servers, put_patiently, running_servers
 
-PLAN = Plan("Heal volume data", "lab", (), touches=("gluster",))
+PLAN = Plan("Heal volume data", "lab", (), affected_resources=("gluster",))
 
 
 @pytest.fixture(scope="module", params=list(StoreKind))
@@ -74,7 +74,7 @@ class Mirror:
 
     def start(self) -> None:
         start = self._listing.revision + 1
-        self.watch = self._store.watch_prefix(self._prefix, self._apply, self._on_state, start, prev=True)
+        self.watch = self._store.watch_prefix(self._prefix, self._apply, self._on_state, start, with_previous=True)
         wait_for(lambda: WatchKind.CONNECTED in self.states, PATIENCE)
 
     def _apply(self, events: tuple[WatchEvent, ...]) -> None:
@@ -116,7 +116,7 @@ def test_listings_are_ordered_and_bounded(store: KeyValueStore) -> None:
     assert "/list-old/a" in values(store, "")
     assert values(store, "/list//") == values(store, "list/") == {}
     first = store.get_prefix("/list/", limit=1)
-    assert (len(first.items), first.more, store.count("/list/")[0]) == (1, True, 3)
+    assert (len(first.items), first.more, store.count_and_revision("/list/")[0]) == (1, True, 3)
     store.txn([], [Delete("/list/", prefix=True)])
     assert list(values(store, "/list")) == ["/list-old/a"]
 
@@ -124,7 +124,7 @@ def test_listings_are_ordered_and_bounded(store: KeyValueStore) -> None:
 @pytest.mark.parametrize("target", list(CompareTarget))
 def test_a_failed_comparison_writes_nothing(store: KeyValueStore, target: CompareTarget) -> None:
     key = f"/compare/{target}"
-    lease = store.lease(600)
+    lease = store.grant_lease(600)
     created = store.put(key, "first", lease=lease)
     modified = store.put(key, "second", lease=lease)
     right, wrong = {
@@ -148,7 +148,7 @@ def test_compare_and_set_loses_no_update(store: KeyValueStore, other: KeyValueSt
         while True:
             item = client.get("/counter")
             number = int(item.text) if item else 0
-            condition = unchanged("/counter", item.mod_revision if item else 0)
+            condition = compare_mod_revision("/counter", item.mod_revision if item else 0)
             if client.txn([condition], [Put("/counter", str(number + 1))]).succeeded:
                 return
 
@@ -160,21 +160,21 @@ def test_compare_and_set_loses_no_update(store: KeyValueStore, other: KeyValueSt
 def test_a_step_is_run_verified_and_undone(store: KeyValueStore) -> None:
     job = Job("save")
     change = Txn.if_unchanged(Put("/step/password", "hunter2"), 0)
-    step = write_step(store.kind, "Save", change, undo=Txn.unconditional(Delete("/step/password")))
-    assert 'put -- "/step/password" "***"' in step.line
+    step = store_write_step(store.kind, "Save", change, undo=Txn.unconditional(Delete("/step/password")))
+    assert 'put -- "/step/password" "***"' in step.command_text
     assert store.kind.label in verify_txn(store, step, job)
     run_txn(store, step.command, job)
     assert verify_txn(store, step, job) == ""
     with pytest.raises(PlanOutdated, match="Changed by another client"):
         run_txn(store, step.command, job)
-    run_txn(store, step.undo, job)
-    assert verify_txn(store, replace(step, command=step.undo), job) == ""
+    run_txn(store, step.undo_command, job)
+    assert verify_txn(store, replace(step, command=step.undo_command), job) == ""
 
 
 def test_the_stated_transaction_limits_fit_and_more_is_refused_whole(store: KeyValueStore) -> None:
     def create(prefix: str, count: int, value: bytes) -> bool:
         keys = [f"{prefix}{n}" for n in range(count)]
-        return store.txn([unchanged(key, 0) for key in keys], [Put(key, value) for key in keys]).succeeded
+        return store.txn([compare_mod_revision(key, 0) for key in keys], [Put(key, value) for key in keys]).succeeded
 
     kind = store.kind
     assert create("/fits/", kind.max_txn_edits, bytes(kind.max_txn_bytes // kind.max_txn_edits))
@@ -189,7 +189,7 @@ def test_the_stated_transaction_limits_fit_and_more_is_refused_whole(store: KeyV
     ):
         with pytest.raises((InvalidInput, StoreError), match=r"at most|too large|larger than max|size limit|too many"):
             create("/refused/", count, value)
-    assert store.count("/refused/")[0] == 0
+    assert store.count_and_revision("/refused/")[0] == 0
     store.txn([], [Delete("/fits/", prefix=True)])
 
 
@@ -221,7 +221,7 @@ def test_two_contenders_never_hold_the_lock_together(store: KeyValueStore, other
 
     def try_lock(lock: ClusterLock) -> object:
         try:
-            return lock.hold(PLAN, Job("plan"), wait=0)
+            return lock.acquire(PLAN, Job("plan"), wait=0)
         except LockHeld:
             return None
 
@@ -235,22 +235,22 @@ def test_two_contenders_never_hold_the_lock_together(store: KeyValueStore, other
 
 def test_a_broken_lock_stops_its_holder(store: KeyValueStore, other: KeyValueStore) -> None:
     job = Job("plan")
-    first = ClusterLock(lambda: store, "anna@desk").hold(PLAN, job, wait=0)
+    first = ClusterLock(lambda: store, "anna@desk").acquire(PLAN, job, wait=0)
     breaking = plan_break_lock(parse_holder(other.get(LOCK_KEY)), "lab", other.kind).steps[0]
     run_txn(other, breaking.command, job)
-    second = ClusterLock(lambda: other, "bert@desk").hold(PLAN, job, wait=0)
+    second = ClusterLock(lambda: other, "bert@desk").acquire(PLAN, job, wait=0)
     with pytest.raises(PlanOutdated):
         run_txn(other, breaking.command, job)
     with pytest.raises(LockLost, match="bert@desk"):
-        first.check(job)
+        first.ensure_held(job)
     first.release()
     assert parse_holder(other.get(LOCK_KEY)).user == "bert@desk"
     second.release()
 
 
 def test_keys_end_with_their_lease_unless_it_is_renewed(store: KeyValueStore) -> None:
-    keeper = store.keep_lease(10)
-    abandoned = store.lease(10)
+    keeper = store.grant_renewing_lease(10)
+    abandoned = store.grant_lease(10)
     store.txn([], [Put("/lease/kept", "x", abandoned), Put("/lease/abandoned", "x", abandoned)])
     store.put("/lease/kept", "moved", lease=keeper.id)
     mirror = Mirror(store, "/lease/")
@@ -259,7 +259,7 @@ def test_keys_end_with_their_lease_unless_it_is_renewed(store: KeyValueStore) ->
     assert (store.keep_alive(abandoned), store.keep_alive(keeper.id)) == (0, 10)
     with pytest.raises(StoreError):
         store.put("/lease/late", "x", lease=abandoned)
-    keeper.close(seconds=PATIENCE)
+    keeper.close(timeout_seconds=PATIENCE)
     mirror.wait_for({})
 
 
@@ -268,14 +268,14 @@ def test_a_watch_and_the_lock_survive_a_leader_change(
 ) -> None:
     mirror = Mirror(store, "/election/")
     mirror.start()
-    hold = ClusterLock(lambda: store, "anna@desk").hold(PLAN, Job("plan"), wait=0)
+    hold = ClusterLock(lambda: store, "anna@desk").acquire(PLAN, Job("plan"), wait=0)
     expected = {f"/election/{n}": "x" for n in range(20)}
     with servers.without_leader():
         for key, value in expected.items():
             put_patiently(other, key, value)
         mirror.wait_for(expected)
         assert parse_holder(wait_for(lambda: other.get(LOCK_KEY), PATIENCE, 0.2)).user == "anna@desk"
-        hold.check(Job("plan"))
+        hold.ensure_held(Job("plan"))
         hold.release()
     assert [event.kv.name for event in mirror.events if event.prev is None] == list(expected)
 

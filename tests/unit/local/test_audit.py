@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 from nasclustergui.core.errors import AuditFailed
 from nasclustergui.local import audit as audit_module
 from nasclustergui.local.audit import GENESIS_HASH, AuditEntry, AuditLog
-from nasclustergui.local.audit_reader import latest_entries, verify_log
+from nasclustergui.local.audit_reader import read_latest_entries, verify_log
 from nasclustergui.local.files import file_lock
 
 FIELDS = {
@@ -67,7 +67,7 @@ def test_each_line_has_hash_of_previous_line(log: AuditLog) -> None:
     lines = read(log)
     assert [line["prev"] for line in lines[1:]] == [line["hash"] for line in lines[:-1]]
     assert verify_log(log.path).intact
-    assert verify_log(log.path).entries == 4
+    assert verify_log(log.path).entry_count == 4
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows has no permission bits")
@@ -82,7 +82,7 @@ def test_file_is_readable_by_owner_only(log: AuditLog) -> None:
 def test_chain_continues_after_long_lines(log: AuditLog) -> None:
     for size in (10, 200_000, 70_000, 10):
         log.write(entry(output="x" * size))
-    assert verify_log(log.path).entries == 4
+    assert verify_log(log.path).entry_count == 4
     assert verify_log(log.path).intact
 
 
@@ -124,8 +124,10 @@ def test_log_continues_after_crash_mid_line(log: AuditLog, cut: int) -> None:
     result = verify_log(log.path)
     assert result.intact, result.reason
     whole = cut == 1  # Only the newline was lost.
-    assert (result.entries, result.repaired_count) == ((4, 0) if whole else (4, 1))
-    assert [e["kind"] for e in latest_entries(log.path, 2)] == (["begin", "begin"] if whole else ["segment", "begin"])
+    assert (result.entry_count, result.repaired_count) == ((4, 0) if whole else (4, 1))
+    assert [e["kind"] for e in read_latest_entries(log.path, 2)] == (
+        ["begin", "begin"] if whole else ["segment", "begin"]
+    )
 
 
 def test_two_crashes_in_a_row(log: AuditLog) -> None:
@@ -160,7 +162,7 @@ def test_any_end_of_file_can_be_followed(tmp_path: Path, rubbish: bytes, good: i
     with path.open("ab") as file:
         file.write(rubbish)
     log.write(entry(9))
-    assert latest_entries(path, 1)[0]["step"] == 9
+    assert read_latest_entries(path, 1)[0]["step"] == 9
     assert verify_log(path).intact or b"{" in rubbish
 
 
@@ -172,7 +174,7 @@ def test_threads_do_not_break_the_chain(log: AuditLog) -> None:
     for thread in threads:
         thread.join()
     assert verify_log(log.path).intact
-    assert verify_log(log.path).entries == 32
+    assert verify_log(log.path).entry_count == 32
 
 
 def test_concurrent_processes_do_not_break_chain(log: AuditLog) -> None:
@@ -186,7 +188,7 @@ def test_concurrent_processes_do_not_break_chain(log: AuditLog) -> None:
         log.write(entry(n))
     assert [other.wait() for other in others] == [0, 0]
     assert verify_log(log.path).intact
-    assert verify_log(log.path).entries == 45
+    assert verify_log(log.path).entry_count == 45
 
 
 def test_uncreatable_directory_is_reported(tmp_path: Path) -> None:
@@ -225,12 +227,12 @@ def test_lock_timeout_is_reported(log: AuditLog) -> None:
     ):
         AuditLog(log.path, lock_seconds=0.0).write(entry())
     log.write(entry())
-    assert verify_log(log.path).entries == 2
+    assert verify_log(log.path).entry_count == 2
 
 
 def test_missing_and_unreadable_logs(tmp_path: Path) -> None:
-    assert verify_log(tmp_path / "none").entries == 0
-    assert latest_entries(tmp_path / "none", 5) == ()
+    assert verify_log(tmp_path / "none").entry_count == 0
+    assert read_latest_entries(tmp_path / "none", 5) == ()
     with pytest.raises(AuditFailed, match="cannot be read"):
         verify_log(tmp_path)
 

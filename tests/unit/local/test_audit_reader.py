@@ -9,7 +9,7 @@ import pytest
 from nasclustergui.core.errors import AuditFailed
 from nasclustergui.core.job import Job
 from nasclustergui.local.audit import AuditEntry, AuditLog
-from nasclustergui.local.audit_reader import ChangeReader, entries_at
+from nasclustergui.local.audit_reader import AuditChangeReader, read_entries_at
 
 
 def log_run(log: AuditLog, plan: str, title: str, outcome: str = "done", cluster: str = "lab") -> None:
@@ -55,31 +55,36 @@ def test_each_run_is_one_change_newest_first_per_cluster(log: AuditLog) -> None:
     log_run(log, "c", "Set b", "failed")
     log.write(AuditEntry("terminal", "lab", title="Terminal opened", node="node2", outcome="opened"))
     log.write(AuditEntry("dry run", "lab", "d", "Only shown", dry_run=True))
-    found = ChangeReader(log.path, "lab").read(Job("read"))
+    found = AuditChangeReader(log.path, "lab").read(Job("read"))
     assert [(each.title, each.outcome) for each in found] == [
         ("Terminal opened", "opened"),
         ("Set b", "failed"),
         ("Set a", "done"),
     ]
-    assert (found[2].nodes, found[2].touches) == (("node1",), ("gluster/data/settings",))
+    assert (found[2].nodes, found[2].affected_resources) == (("node1",), ("gluster/data/settings",))
     assert "volume set data" in found[2].search_text
-    assert [entry["kind"] for entry in entries_at(log.path, found[2].offsets)] == ["start", "begin", "result", "end"]
+    assert [entry["kind"] for entry in read_entries_at(log.path, found[2].offsets)] == [
+        "start",
+        "begin",
+        "result",
+        "end",
+    ]
 
 
 def test_next_read_completes_running_change(log: AuditLog) -> None:
     log_run(log, "a", "Set a", "")
-    changes = ChangeReader(log.path, "lab")
-    assert [(each.outcome, each.ended) for each in changes.read(Job("read"))] == [("", None)]
+    changes = AuditChangeReader(log.path, "lab")
+    assert [(each.outcome, each.ended_at) for each in changes.read(Job("read"))] == [("", None)]
     log.write(AuditEntry("end", "lab", "a", "Set a", outcome="cancelled"))
     log_run(log, "a", "Set a")  # The same plan again.
     found = changes.read(Job("read"))
     assert [each.outcome for each in found] == ["done", "cancelled"]
     assert len({each.key for each in found}) == 2
-    assert found == ChangeReader(log.path, "lab").read(Job("read"))
+    assert found == AuditChangeReader(log.path, "lab").read(Job("read"))
 
 
 def test_missing_damaged_and_replaced_file(log: AuditLog) -> None:
-    changes = ChangeReader(log.path, "lab")
+    changes = AuditChangeReader(log.path, "lab")
     assert changes.read(Job("read")) == ()
     log_run(log, "a", "Set a")
     with log.path.open("ab") as file:
@@ -91,18 +96,18 @@ def test_missing_damaged_and_replaced_file(log: AuditLog) -> None:
     assert [each.title for each in found] == ["Set b"]
     log.path.write_text("short\n")
     with pytest.raises(AuditFailed):
-        entries_at(log.path, found[0].offsets)
+        read_entries_at(log.path, found[0].offsets)
 
 
 def test_unreadable_log_raises(tmp_path: Path) -> None:
     with pytest.raises(AuditFailed):
-        ChangeReader(tmp_path, "lab").read(Job("read"))
+        AuditChangeReader(tmp_path, "lab").read(Job("read"))
 
 
 def test_tail_read_matches_full_read(log: AuditLog) -> None:
     for n in range(20):
         log_run(log, f"p{n}", f"Set {n}")
-    every = ChangeReader(log.path, "lab").read(Job("read"))
-    newest = ChangeReader(log.path, "lab", tail_bytes=4000).read(Job("read"))
+    every = AuditChangeReader(log.path, "lab").read(Job("read"))
+    newest = AuditChangeReader(log.path, "lab", tail_bytes=4000).read(Job("read"))
     assert 0 < len(newest) < 20
     assert newest == every[: len(newest)]

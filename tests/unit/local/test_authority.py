@@ -9,7 +9,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.prompts import PromptAnswer
 from nasclustergui.local import certificates
-from nasclustergui.local.authority import PASSPHRASE_VARIABLE, StoredAuthority, with_client_files, workstation_folder
+from nasclustergui.local.authority import PASSPHRASE_VARIABLE, StoredAuthority, local_certificate_dir, with_client_files
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from tests.support.authority import DAY, PASSPHRASE, example_authority, with_expiry
 
@@ -29,7 +29,7 @@ def test_new_passphrase_is_long_enough_and_typed_twice(stored: StoredAuthority) 
     stored.create("ü" * 80, typing("short", "first attempt", "frist attempt", PASSPHRASE, PASSPHRASE))
     assert certificates.is_encrypted(stored.key_file.read_bytes())
     issued = stored.unlock(typing("wrong", PASSPHRASE)).issue("Jürgen")
-    assert certificates.is_signed_by(issued.certificate, stored.certificate().pem)
+    assert certificates.is_signed_by(issued.certificate, stored.load_certificate().pem)
 
 
 def test_nothing_is_written_without_a_passphrase(stored: StoredAuthority) -> None:
@@ -49,7 +49,7 @@ def test_interrupted_creation_keeps_the_key(stored: StoredAuthority, monkeypatch
         stored.create("lab", typing())
     monkeypatch.setenv(PASSPHRASE_VARIABLE, PASSPHRASE)
     stored.create("lab", typing())
-    assert certificates.is_signed_by(issued.certificate, stored.certificate().pem)
+    assert certificates.is_signed_by(issued.certificate, stored.load_certificate().pem)
 
 
 def test_import_never_replaces_another_ca(stored: StoredAuthority, tmp_path: Path) -> None:
@@ -59,14 +59,14 @@ def test_import_never_replaces_another_ca(stored: StoredAuthority, tmp_path: Pat
     backup.write_bytes(example_authority("other").certificate + example_authority("other").key)
     with pytest.raises(InvalidInput, match="another CA"):
         stored.import_files(backup, backup, typing(PASSPHRASE))
-    assert stored.certificate().pem == example_authority().certificate
+    assert stored.load_certificate().pem == example_authority().certificate
 
 
 def test_renewal_keeps_key_and_names_and_signs_nothing_foreign() -> None:
     authority = example_authority()
-    old = certificates.read_certificate(with_expiry(authority.issue("a", ["a", "::1"]).certificate, authority, -DAY))
-    new = certificates.read_certificate(authority.renew(old.pem))
-    assert (new.public_key, new.subject, new.names, new.usages) == (old.public_key, "a", old.names, old.usages)
+    old = certificates.parse_certificate(with_expiry(authority.issue("a", ["a", "::1"]).certificate, authority, -DAY))
+    new = certificates.parse_certificate(authority.renew(old.pem))
+    assert (new.public_key, new.subject, new.alt_names, new.usages) == (old.public_key, "a", old.alt_names, old.usages)
     assert new.not_after > old.not_after + 700 * DAY
     with pytest.raises(InvalidInput, match="not issued by the stored CA"):
         example_authority("other").renew(old.pem)
@@ -80,8 +80,8 @@ def test_other_cas_stay_in_a_bundle() -> None:
 
 
 def test_renamed_profile_keeps_its_folder() -> None:
-    folder = workstation_folder(Profile("old", ()))
-    assert workstation_folder(Profile("new", (), etcd=with_client_files(EtcdProfile(), folder))) == folder
+    folder = local_certificate_dir(Profile("old", ()))
+    assert local_certificate_dir(Profile("new", (), etcd=with_client_files(EtcdProfile(), folder))) == folder
 
 
 def test_import_never_replaces_a_key_whose_certificate_is_missing(stored: StoredAuthority, tmp_path: Path) -> None:
@@ -96,4 +96,4 @@ def test_import_never_replaces_a_key_whose_certificate_is_missing(stored: Stored
         stored.import_files(other, other, typing(PASSPHRASE, PASSPHRASE))
     assert stored.key_file.read_bytes() == key
     stored.import_files(backup, backup, typing(PASSPHRASE, PASSPHRASE))
-    assert stored.certificate().pem == example_authority().certificate
+    assert stored.load_certificate().pem == example_authority().certificate

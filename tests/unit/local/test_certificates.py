@@ -14,8 +14,8 @@ from nasclustergui.local.certificates import (
     is_encrypted,
     is_signed_by,
     issue_certificate,
+    parse_certificate,
     public_key,
-    read_certificate,
 )
 
 DAY = 86400.0
@@ -43,7 +43,7 @@ def ca(folder: Path) -> tuple[bytes, bytes]:
 
 
 def issue_for(ca: tuple[bytes, bytes], *hosts: str, days: float = 30) -> IssuedCertificate:
-    return issue_certificate(*ca, "node4", hosts or HOSTS, seconds=days * DAY)
+    return issue_certificate(*ca, "node4", hosts or HOSTS, lifetime_seconds=days * DAY)
 
 
 def test_openssl_accepts_issued_certificate(ca: tuple[bytes, bytes], folder: Path) -> None:
@@ -53,18 +53,18 @@ def test_openssl_accepts_issued_certificate(ca: tuple[bytes, bytes], folder: Pat
     for purpose in ("sslserver", "sslclient"):
         done = subprocess.run([*words, purpose, str(folder / "node4.crt")], capture_output=True, text=True)
         assert done.returncode == 0, done.stdout + done.stderr
-    certificate = read_certificate(issued.certificate)
-    assert (certificate.subject, certificate.issuer, set(certificate.names)) == ("node4", "authority", set(HOSTS))
+    certificate = parse_certificate(issued.certificate)
+    assert (certificate.subject, certificate.issuer, set(certificate.alt_names)) == ("node4", "authority", set(HOSTS))
     assert certificate.usages == ("serverAuth", "clientAuth")
     assert certificate.not_after - time.time() == pytest.approx(30 * DAY, abs=60)
-    assert read_certificate(ca[0]).not_before <= certificate.not_before <= time.time()
+    assert parse_certificate(ca[0]).not_before <= certificate.not_before <= time.time()
     assert public_key(issued.key) == certificate.public_key
     assert b"PRIVATE KEY" not in repr(issued).encode()
 
 
 def test_certificate_does_not_outlive_its_ca(ca: tuple[bytes, bytes]) -> None:
-    root = read_certificate(ca[0])
-    assert read_certificate(issue_for(ca, days=5000).certificate).not_after == root.not_after
+    root = parse_certificate(ca[0])
+    assert parse_certificate(issue_for(ca, days=5000).certificate).not_after == root.not_after
 
 
 def test_signer_is_recognized_through_intermediate(ca: tuple[bytes, bytes], folder: Path) -> None:
@@ -81,7 +81,7 @@ def test_signer_is_recognized_through_intermediate(ca: tuple[bytes, bytes], fold
 
 
 def test_names_and_addresses_match_as_in_tls(ca: tuple[bytes, bytes]) -> None:
-    certificate = read_certificate(issue_for(ca, "10.0.0.1", "*.lab.example", "fd00::1").certificate)
+    certificate = parse_certificate(issue_for(ca, "10.0.0.1", "*.lab.example", "fd00::1").certificate)
     assert covers_host(certificate, "10.0.0.1")
     assert covers_host(certificate, "FD00:0:0:0:0:0:0:1")
     assert covers_host(certificate, "Node4.lab.example.")
@@ -96,23 +96,23 @@ def test_encrypted_key_requires_passphrase(ca: tuple[bytes, bytes], folder: Path
     key = locked.read_bytes()
     assert is_encrypted(key)
     with pytest.raises(InvalidInput) as caught:
-        issue_certificate(ca[0], key, "node4", HOSTS, seconds=DAY)
+        issue_certificate(ca[0], key, "node4", HOSTS, lifetime_seconds=DAY)
     assert caught.value.field == "passphrase"
     with pytest.raises(InvalidInput, match="passphrase for the key is incorrect"):
-        issue_certificate(ca[0], key, "node4", HOSTS, seconds=DAY, passphrase=Secret("wrong"))
-    assert issue_certificate(ca[0], key, "node4", HOSTS, seconds=DAY, passphrase=Secret("sesame")).certificate
+        issue_certificate(ca[0], key, "node4", HOSTS, lifetime_seconds=DAY, passphrase=Secret("wrong"))
+    assert issue_certificate(ca[0], key, "node4", HOSTS, lifetime_seconds=DAY, passphrase=Secret("sesame")).certificate
 
 
 def test_invalid_ca_is_rejected(ca: tuple[bytes, bytes], folder: Path) -> None:
     other = make_ca(folder, "stranger")
     with pytest.raises(InvalidInput, match="does not match"):
-        issue_certificate(ca[0], other[1], "node4", HOSTS, seconds=DAY)
+        issue_certificate(ca[0], other[1], "node4", HOSTS, lifetime_seconds=DAY)
     leaf = issue_for(ca)
     with pytest.raises(InvalidInput, match="not a CA certificate"):
-        issue_certificate(leaf.certificate, leaf.key, "node4", HOSTS, seconds=DAY)
+        issue_certificate(leaf.certificate, leaf.key, "node4", HOSTS, lifetime_seconds=DAY)
     for junk in (b"", b"hello", ca[1]):
         with pytest.raises(InvalidInput):
-            read_certificate(junk)
+            parse_certificate(junk)
     with pytest.raises(InvalidInput):
         public_key(ca[0])
 
@@ -120,4 +120,4 @@ def test_invalid_ca_is_rejected(ca: tuple[bytes, bytes], folder: Path) -> None:
 def test_public_key_in_openssl_format(ca: tuple[bytes, bytes], folder: Path) -> None:
     words = ["openssl", "pkey", "-in", str(folder / "authority.key"), "-pubout"]
     printed = subprocess.run(words, check=True, capture_output=True).stdout
-    assert public_key(printed) == read_certificate(ca[0]).public_key
+    assert public_key(printed) == parse_certificate(ca[0]).public_key

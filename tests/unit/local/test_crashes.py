@@ -18,7 +18,7 @@ import faulthandler, os, sys
 from pathlib import Path
 from nasclustergui.local.crashes import CrashFile
 file = CrashFile(Path(sys.argv[1]))
-file.begin()
+file.start_capture()
 def paint(): faulthandler._sigsegv()
 """
 
@@ -46,7 +46,7 @@ def test_crash_is_reported_once_and_logged(tmp_path: Path) -> None:
     assert list((tmp_path / "running").iterdir()) == []
 
 
-@pytest.mark.parametrize("then", ["file.end()", "os._exit(1)", "file.end(); paint()"])
+@pytest.mark.parametrize("then", ["file.stop_capture()", "os._exit(1)", "file.stop_capture(); paint()"])
 def test_other_exits_are_not_crashes(tmp_path: Path, then: str) -> None:
     run(tmp_path / "running", then)
     assert collect(tmp_path) is None
@@ -63,12 +63,12 @@ def test_file_of_running_process_is_ignored(tmp_path: Path) -> None:
 
 def test_unwritable_directory_does_not_prevent_start(tmp_path: Path) -> None:
     (tmp_path / "running").write_text("a file where the folder should be")
-    assert run(tmp_path / "running", "file.end()") == 0
+    assert run(tmp_path / "running", "file.stop_capture()") == 0
     assert collect(tmp_path) is None
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no device that is always full")
 def test_full_disk_does_not_prevent_exit(tmp_path: Path) -> None:
     (tmp_path / "running").mkdir()
-    full = "Path(sys.argv[1], f'{os.getpid()}.txt').symlink_to('/dev/full'); file.begin(); file.end()"
-    assert run(tmp_path / "running", f"file.end(); {full}") == 0
+    full = "Path(sys.argv[1], f'{os.getpid()}.txt').symlink_to('/dev/full'); file.start_capture(); file.stop_capture()"
+    assert run(tmp_path / "running", f"file.stop_capture(); {full}") == 0

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui import __version__
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.local import licences
-from nasclustergui.local.licences import LicensedComponent, components
+from nasclustergui.local.licences import LicensedComponent, read_licensed_components
 
 
 @pytest.fixture(scope="module")
 def found() -> dict[str, LicensedComponent]:
-    return {part.name: part for part in components()}
+    return {part.name: part for part in read_licensed_components()}
 
 
 def test_every_component_has_licence_and_text(found: dict[str, LicensedComponent]) -> None:
@@ -35,10 +35,10 @@ def test_application_is_first_and_qt_has_required_texts(found: dict[str, License
 
 def test_frozen_build_lists_all_bundled_packages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sys.frozen", True, raising=False)
-    assert "pytest" in {part.name for part in components()}  # Here that is the whole environment.
+    assert "pytest" in {part.name for part in read_licensed_components()}  # Here that is the whole environment.
 
 
 def test_standard_licence_texts_are_bundled() -> None:
-    assert {file.stem for file in resource("licences").iterdir()} == {"GPL-3.0-only", "LGPL-3.0-only", "PSF-2.0"}
+    assert {file.stem for file in bundled_path("licences").iterdir()} == {"GPL-3.0-only", "LGPL-3.0-only", "PSF-2.0"}
     assert len(licences._standard_texts("LGPL-3.0-only OR GPL-3.0-only")) == 2
     assert licences._standard_texts("MIT") == []

@@ -16,7 +16,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
 from nasclustergui.core.settings import THEMES, Settings, settings_from
-from nasclustergui.local.secret_store import SERVICE, SecretStore, StoredCredentials, secret_key, system_keyring
+from nasclustergui.local.secret_store import SERVICE, SecretStore, StoredCredentials, keyring_entry_name, system_keyring
 from nasclustergui.local.settings_store import load_settings, save_settings
 
 
@@ -172,7 +172,7 @@ def test_each_secret_kind_has_own_keyring_key(store: SecretStore) -> None:
         (PromptKind.SUDO_PASSWORD, ("a", "h")),
         (PromptKind.ETCD_PASSWORD, ("root", "lab")),
     ):
-        store.put(secret_key(kind, *who), Secret(kind), remember=False)
+        store.put(keyring_entry_name(kind, *who), Secret(kind), remember=False)
     credentials = StoredCredentials(store)
     assert revealed(credentials.passphrase("/home/a/.ssh/id")) == "passphrase"
     assert revealed(credentials.password("a", "h")) == "password"

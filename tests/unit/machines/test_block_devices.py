@@ -39,7 +39,7 @@ RECORD = f"@record {UUID} /bricks/sdb"
 )
 def test_any_finding_prevents_formatting(evidence: str, state: DeviceState, reason: str) -> None:
     survey = survey_of(disk_output("sdb", evidence))
-    assert survey.find("sdb").state is state
+    assert survey.require_device("sdb").state is state
     with pytest.raises(InvalidInput, match=reason):
         brick_disk_steps(survey, [SPEC])
     if state is DeviceState.HAS_DATA:
@@ -53,7 +53,7 @@ def test_any_finding_prevents_formatting(evidence: str, state: DeviceState, reas
 def test_disk_whose_checks_did_not_finish_is_unknown() -> None:
     lines = disk_output("sdb").splitlines()
     for length in range(1, len(lines)):
-        assert survey_of(*lines[:length]).find("sdb").state is DeviceState.UNKNOWN
+        assert survey_of(*lines[:length]).require_device("sdb").state is DeviceState.UNKNOWN
 
 
 @pytest.mark.parametrize("text", ["", disk_output("sdb"), "@device x\n@end", disk_output("sdb", "new") + "@end"])
@@ -72,9 +72,9 @@ def test_two_paths_to_one_disk_are_usable_only_as_a_multipath_device() -> None:
 def test_wwn_tells_disks_with_the_same_serial_number_apart() -> None:
     survey = survey_of(disk_output("sdb", serial="A", wwn="0x1"), disk_output("sdc", serial="A", wwn="0x2"))
     assert len(survey.blank_devices) == 2
-    assert [survey.find(device.stable_name) for device in survey.devices] == list(survey.devices)
+    assert [survey.require_device(device.stable_name) for device in survey.devices] == list(survey.devices)
     with pytest.raises(InvalidInput, match="matches several"):
-        survey.find("a")
+        survey.require_device("a")
 
 
 def test_disk_without_serial_number_is_identified_by_its_attachment() -> None:
@@ -85,7 +85,7 @@ def test_disk_without_serial_number_is_identified_by_its_attachment() -> None:
 def test_prepared_disk_needs_nothing_and_keeps_its_mount_point() -> None:
     disk = disk_output("sdb", "mounted /bricks/sdb", f"signature xfs {UUID}")
     survey = survey_of(disk, RECORD, f"@fstab /bricks/sdb UUID={UUID}", "@mount /bricks/sdb")
-    assert survey.default_mount_point(survey.find("sdb")) == "/bricks/sdb"
+    assert survey.default_mount_point(survey.require_device("sdb")) == "/bricks/sdb"
     with pytest.raises(AlreadyInEffect):
         plan_prepare_disks(survey, [SPEC], "lab")
     with pytest.raises(NameTaken):
@@ -102,7 +102,7 @@ def test_invalid_mount_point_is_refused(path: str) -> None:
 @pytest.mark.parametrize("line", ["@mount /bricks/sdb", "@fstab /bricks/sdb/ UUID=old"])
 def test_taken_mount_point_is_refused_and_not_suggested(line: str) -> None:
     survey = survey_of(disk_output("sdb"), line)
-    assert survey.default_mount_point(survey.find("sdb")) == "/bricks/sdb-2"
+    assert survey.default_mount_point(survey.require_device("sdb")) == "/bricks/sdb-2"
     with pytest.raises(InvalidInput, match="already"):
         brick_disk_steps(survey, [SPEC])
 
@@ -138,6 +138,6 @@ def test_polling_repeats_the_survey_only_after_a_change() -> None:
     assert len(surveys) == 1
     listing.append({"path": "/dev/sdc", "type": "disk"})
     reader.read(node, "", Job(""))
-    reader.expire()
+    reader.clear_cache()
     reader.read(node, "", Job(""))
     assert len(surveys) == 3

@@ -11,10 +11,11 @@ from hypothesis import strategies as st
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.events import Action, Severity
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.machines.disks import has_unmounted_disk, parse_filesystems
-from nasclustergui.machines.health import changes, problems
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.health import change_events, problems
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 
 GIB = 1 << 30
 
@@ -89,7 +90,7 @@ def test_malformed_output_raises_instead_of_empty_list(text: str) -> None:
             parse(Result(0, text), "node1")
 
 
-SAMPLE = Sample(
+SAMPLE = NodeMetricsSample(
     at=1000.0,
     uptime=500.0,
     load=0.1,
@@ -101,7 +102,7 @@ SAMPLE = Sample(
     receive_rate=0.0,
     send_rate=0.0,
 )
-ONLINE = NodeState("node1", "10.0.0.1", link=Link.ONLINE, seen_at=1000.0, sample=SAMPLE)
+ONLINE = NodeState("node1", "10.0.0.1", connection_state=LinkState.ONLINE, last_seen_at=1000.0, last_sample=SAMPLE)
 
 
 def state(*nodes: NodeState, at: float = 1000.0) -> NodesState:
@@ -113,15 +114,19 @@ def test_healthy_node_has_no_problems() -> None:
 
 
 def test_lost_node_is_critical_and_keeps_last_seen_time() -> None:
-    (problem,) = problems(state(replace(ONLINE, link=Link.LOST, error="node1: unreachable", hint="Check it.")))
+    (problem,) = problems(
+        state(replace(ONLINE, connection_state=LinkState.LOST, error="node1: unreachable", hint="Check it."))
+    )
     assert problem.severity is Severity.CRITICAL
     assert problem.title == "node1 is not responding"
     assert problem.since == 1000.0
-    assert "Check it." in problem.todo
+    assert "Check it." in problem.advice
 
 
 def test_refused_login_reports_reason() -> None:
-    (problem,) = problems(state(replace(ONLINE, link=Link.REFUSED, error="node1: wrong password", hint="Enter it.")))
+    (problem,) = problems(
+        state(replace(ONLINE, connection_state=LinkState.REFUSED, error="node1: wrong password", hint="Enter it."))
+    )
     assert problem.text == "Wrong password."
     assert problem.action == Action("nodes.connect", "node1", "Connect…")
 
@@ -129,20 +134,20 @@ def test_refused_login_reports_reason() -> None:
 def test_full_disk_and_low_memory_are_reported_only_while_online() -> None:
     full = replace(
         ONLINE,
-        sample=replace(
+        last_sample=replace(
             SAMPLE,
             memory_available=GIB // 10,
             filesystems=(FileSystem("/dev/sdb1", "xfs", "/bricks/d1", GIB, GIB // 20),),
         ),
     )
     assert [p.severity for p in problems(state(full))] == [Severity.WARN, Severity.WARN]
-    assert len(problems(state(replace(full, link=Link.LOST)))) == 1
+    assert len(problems(state(replace(full, connection_state=LinkState.LOST)))) == 1
 
 
 def test_events_report_loss_return_and_reboot() -> None:
-    lost = replace(ONLINE, link=Link.LOST)
-    restarted = replace(ONLINE, sample=replace(SAMPLE, uptime=3.0))
-    assert [e.title for e in changes(state(ONLINE), state(lost))] == ["node1 became unreachable"]
-    assert [e.title for e in changes(state(lost), state(ONLINE))] == ["node1 is back online"]
-    assert [e.title for e in changes(state(ONLINE), state(restarted))] == ["node1 was rebooted"]
-    assert changes(state(ONLINE), state(ONLINE)) == ()
+    lost = replace(ONLINE, connection_state=LinkState.LOST)
+    restarted = replace(ONLINE, last_sample=replace(SAMPLE, uptime=3.0))
+    assert [e.title for e in change_events(state(ONLINE), state(lost))] == ["node1 became unreachable"]
+    assert [e.title for e in change_events(state(lost), state(ONLINE))] == ["node1 is back online"]
+    assert [e.title for e in change_events(state(ONLINE), state(restarted))] == ["node1 was rebooted"]
+    assert change_events(state(ONLINE), state(ONLINE)) == ()

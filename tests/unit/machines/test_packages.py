@@ -37,7 +37,7 @@ def test_install_runs_after_update_even_if_update_fails(update_status: int, tmp_
 def test_monitoring_and_logs_use_the_package_helper() -> None:
     machines = (NodeLogSetup("a", ("10.0.0.1",), missing_packages=("rsyslog",)), NodeLogSetup("b", ("10.0.0.2",)))
     logs = plan_collect(LogCollectionState(machines), "a", "10.0.0.1", 30, "lab").steps[0].command
-    for command in (logs, commands.install([PROMETHEUS_SERVER])):
+    for command in (logs, commands.install_command([PROMETHEUS_SERVER])):
         assert is_package_command(command)
         assert str(command).count("apt-get") == str(packages.package_command("")).count("apt-get")
 

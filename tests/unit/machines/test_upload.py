@@ -40,6 +40,6 @@ def test_wrong_file_is_not_sent(tmp_path: Path, name: str, cause: str) -> None:
 
 def test_plan_and_script_name_the_file() -> None:
     step = upload_step("node1", LocalFile("/a b", CHECKSUM), "/b")
-    assert step.line.endswith(" < '/a b'")
+    assert step.command_text.endswith(" < '/a b'")
     profile = Profile("lab", (NodeProfile("node1", "10.0.0.1"),))
     assert command_line(step.command, profile, "node1").startswith("cat '/a b' | ssh ")

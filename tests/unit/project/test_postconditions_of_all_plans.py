@@ -14,7 +14,7 @@ import pytest
 import tests.plans
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_json import plan_data
-from nasclustergui.core.postcondition import BY_COMMAND, BY_FOLLOW
+from nasclustergui.core.postcondition import COMMAND_VERIFIER, TASK_WAITER_VERIFIER
 from tests.support.source import PACKAGE, trees
 
 AREAS = sorted(module.name for module in pkgutil.iter_modules(tests.plans.__path__))
@@ -70,12 +70,14 @@ def test_postconditions_can_be_evaluated_and_stored(area):
         assert plan_data(plan)
         for step in plan.steps:
             for condition in step.postconditions:
-                assert condition.verifier != BY_FOLLOW or step.follow, f"{step.title} is not followed"
+                assert condition.verifier != TASK_WAITER_VERIFIER or step.background_task, (
+                    f"{step.title} is not followed"
+                )
             for condition in step.undo_postconditions:
-                assert condition.verifier != BY_FOLLOW, f"the undo of {step.title} is not followed"
+                assert condition.verifier != TASK_WAITER_VERIFIER, f"the undo of {step.title} is not followed"
             for condition in (*step.postconditions, *step.undo_postconditions):
                 assert condition.description, step.title
-                assert condition.verifier != BY_COMMAND or condition.args.get("node", step.node), step.title
+                assert condition.verifier != COMMAND_VERIFIER or condition.args.get("node", step.node), step.title
 
 
 def test_every_plan_function_has_an_example():

@@ -10,7 +10,7 @@ from nasclustergui.cluster.maintenance.status import RunningMaintenance, with_ma
 from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.events import Problem
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.readiness import notification_gap
+from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
 from tests.recorded.troubles import troubles
 from tests.support.monitoring_states import no_monitoring
 from tests.support.source import PACKAGE, calls
@@ -27,7 +27,7 @@ def test_every_problem_has_a_button(what: str, state: ClusterState) -> None:
         else:
             assert problem.action is not None, f"{what}: {problem.title}"
             assert problem.action.label
-            assert problem.todo or problem.text
+            assert problem.advice or problem.text
 
 
 def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -48,7 +48,7 @@ def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.Monke
                 subsystem.lifecycle_steps(now, node.name, "leave")
     # These two are no faults and have no button: the running maintenance, and the banner of the Alerts page.
     with_maintenance((), RunningMaintenance("node3", "node3 is rebooting", "", started_at=None, may_be_down=True))
-    notification_gap(no_monitoring(), None)
+    notification_problem(no_monitoring(), None)
     missing = []
     for path, name, call in calls():
         lines = range(call.lineno, (call.end_lineno or call.lineno) + 1)

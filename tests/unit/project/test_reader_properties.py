@@ -25,7 +25,7 @@ from nasclustergui.__main__ import main
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.json_limits import MAX_DEPTH, LimitExceeded, check_json_limits
-from nasclustergui.core.yaml_lines import YamlLines
+from nasclustergui.core.yaml_lines import YamlDocument
 from nasclustergui.keyvalue.keys.values import json_error, yaml_error
 from nasclustergui.local.toml_files import format_toml, parse_toml
 from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, RecordingFile, StreamEntry
@@ -52,16 +52,16 @@ def depth(tree: Any) -> int:
 def test_yaml_value_limit_counts_aliases(tree: Any) -> None:
     data = {"first": tree, "again": [tree, tree]}  # PyYAML writes these as aliases.
     document = yaml.safe_dump(data)
-    assert YamlLines(document, count_values(data)).data == data
+    assert YamlDocument(document, count_values(data)).data == data
     with pytest.raises(InvalidInput, match=r"Line \d+: .* values"):
-        YamlLines(document, count_values(data) - 1)
+        YamlDocument(document, count_values(data) - 1)
 
 
 @given(st.lists(st.dictionaries(st.sampled_from("abcd"), st.sampled_from("uvw")), min_size=3, max_size=3))
 def test_merge_keys_match_pyyaml(mappings: list[dict[str, str]]) -> None:
     first, second, own = (", ".join(f"{key}: {value}" for key, value in each.items()) for each in mappings)
     document = f"one: &one {{{first}}}\ntwo: &two {{{second}}}\nboth: {{<<: [*one, *two], {own}}}\n"
-    assert YamlLines(document).data == yaml.safe_load(document)
+    assert YamlDocument(document).data == yaml.safe_load(document)
 
 
 def test_any_yaml_is_read_or_rejected() -> None:
@@ -71,7 +71,7 @@ def test_any_yaml_is_read_or_rejected() -> None:
         document = "".join(rng.choices(YAML_PARTS, k=rng.randint(1, 10)))
         assert isinstance(yaml_error(document), str)
         try:
-            json.dumps(YamlLines(document).data)
+            json.dumps(YamlDocument(document).data)
         except InvalidInput:
             refused += 1
     assert 0 < refused < 3000
@@ -114,7 +114,7 @@ def test_recording_round_trip(tmp_path: Path) -> None:
     with closing(RecordingFile.create(tmp_path / "file", {})) as file:
         file.add(answers, {"stream": pieces})
     with closing(RecordingFile(tmp_path / "file")) as file:
-        assert list(file.stream("stream", 0, math.inf)) == pieces
+        assert list(file.read_stream("stream", 0, math.inf)) == pieces
         assert list(file.answers_between(0, math.inf)) == answers
 
 
@@ -133,9 +133,9 @@ def test_corrupted_recording_is_read_or_rejected(tmp_path: Path) -> None:
         path.write_bytes(damaged)
         try:
             with closing(RecordingFile(path)) as file:
-                file.span()
+                file.time_span()
                 assert all(said.body.startswith(b'{"n"') for said in file.answers_between(0, math.inf))
-                list(file.stream("stream", 0, math.inf))
+                list(file.read_stream("stream", 0, math.inf))
         except InvalidRecording:
             refused += 1
     assert 0 < refused < 200
@@ -157,9 +157,9 @@ def mutate_recording(path: Path, rng: random.Random) -> None:
     """Corrupt a quarter of the latest responses that `status` reads, and one stream."""
     with closing(RecordingFile(path)) as file:
         asked = [(source, text) for source, text in file.requests() if text in ("state", "error", "link")]
-        answers = [file.answer(*question, math.inf) for question in asked if rng.random() < 0.25]
-        name = rng.choice(file.streams())
-        first = next(file.stream(name, 0, math.inf))
+        answers = [file.answer_at(*question, math.inf) for question in asked if rng.random() < 0.25]
+        name = rng.choice(file.stream_names())
+        first = next(file.read_stream(name, 0, math.inf))
     with closing(sqlite3.connect(path)) as database, database:
         for said in filter(None, answers):
             body = zlib.compress(json.dumps(mutated(json.loads(said.body), rng)).encode())

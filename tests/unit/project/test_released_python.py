@@ -48,6 +48,12 @@ def test_every_released_name_exists() -> None:
     assert {line: part for line in RELEASED if (part := missing_part(line))} == {}
 
 
+def test_every_renamed_module_level_name_resolves() -> None:
+    for module, names in _table()["names"].items():
+        for name in names:
+            assert hasattr(import_module(f"nasclustergui.{module}"), name), f"{module}:{name}"
+
+
 def test_earlier_fields_and_keywords_work() -> None:
     from nasclustergui.core.events import Severity
     from nasclustergui.core.plan import Consequence, Meaning, Plan
@@ -129,3 +135,22 @@ def test_page_overrides_under_earlier_names_are_called() -> None:
             return "jumped"
 
     assert BellPage.on_playback_seek(None) == "jumped"
+
+
+def test_objects_that_a_session_offers_keep_their_earlier_names() -> None:
+    from nasclustergui.core.errors import InvalidInput
+    from nasclustergui.core.job import Job
+    from nasclustergui.core.plan import Plan
+    from nasclustergui.execution.executor import Executor
+    from nasclustergui.execution.guard import NullLockGuard
+    from nasclustergui.recording.playback import Playback
+
+    job = Job("Ring")
+    guard = NullLockGuard("There is no store.")
+    guard.hold(Plan("Ring", "lab", ()), job, 0.0).check(job)
+    with pytest.raises(InvalidInput):
+        guard.plan_break("lab")
+    assert Executor.check is Executor.require_runnable
+    assert Playback.answer is Playback.latest_answer
+    renamed = _table()["keywords"]["execution.executor:Executor.run"]
+    assert {renamed["confirmed"], renamed["wait_lock"]} <= inspect.signature(Executor.run).parameters.keys()

@@ -23,3 +23,9 @@ def test_status_needs_neither_numpy_nor_docker_py() -> None:
     )
     done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
     assert done.stdout.splitlines()[-1] == "[]"
+
+
+def test_first_paint_does_not_load_openssl() -> None:
+    program = "import sys, nasclustergui.app; print([name for name in ('_hashlib', '_ssl') if name in sys.modules])"
+    done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
+    assert done.stdout.strip() == "[]"

@@ -17,17 +17,17 @@ import pytest
 
 from nasclustergui.cluster.services.model import EtcdRegistration
 from nasclustergui.core import errors
-from nasclustergui.core.codec import from_plain, to_plain, type_hints
-from nasclustergui.core.drift import Drift, Ignored
+from nasclustergui.core.codec import from_json_data, to_json_data, type_hints
+from nasclustergui.core.drift import Drift, DriftIgnoreEntry
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan_json import from_json, plan_data
 from nasclustergui.core.settings import Settings
 from nasclustergui.core.stored import stored_fields
 from nasclustergui.keyvalue.nodes.drain import parse_drains
 from nasclustergui.keyvalue.prefixes.archive import load_archive
-from nasclustergui.local.audit_reader import ChangeReader, latest_entries, verify_log
+from nasclustergui.local.audit_reader import AuditChangeReader, read_latest_entries, verify_log
 from nasclustergui.local.settings_store import load_settings
-from nasclustergui.recording.answers import read_error, write_error
+from nasclustergui.recording.answers import deserialize_error, serialize_error
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.remote.etcd import certs, leases, types, users
 from nasclustergui.session.discovery import DiscoveryState, Dismissal
@@ -76,7 +76,7 @@ STORED_TYPES = {
     "dismissed_service": Dismissal,
     "drift": Drift,
     "grafana_settings": GrafanaSpec,
-    "ignored_drift": Ignored,
+    "ignored_drift": DriftIgnoreEntry,
     "loki_settings": LokiSpec,
     "receivers": Receivers,
     "scaling_policy": ScalingPolicy,
@@ -121,10 +121,12 @@ def test_stored_names_never_change() -> None:
 def test_every_recorded_state_is_read_without_loss() -> None:
     subsystems = set()
     with closing(RecordingFile(RELEASE / "office.nasrec")) as recording:
-        for answer in recording.answers_between(*recording.span()):
+        for answer in recording.answers_between(*recording.time_span()):
             if answer.request == "state":
                 stored = json.loads(answer.body)
-                assert_contains(to_plain(from_plain(STORED_TYPES[answer.source], stored)), stored, answer.source)
+                assert_contains(
+                    to_json_data(from_json_data(STORED_TYPES[answer.source], stored)), stored, answer.source
+                )
                 subsystems.add(answer.source)
     assert subsystems >= {"balancer", "docker", "etcd", "gluster"}
 
@@ -141,25 +143,29 @@ def test_every_recorded_state_is_read_without_loss() -> None:
     ],
 )
 def test_recorded_errors_keep_their_stored_names(stored_name: str, error_class: type) -> None:
-    error = read_error({"class": stored_name, "said": "node1 does not answer", "with": {"node": "node1"}})
+    error = deserialize_error({"class": stored_name, "said": "node1 does not answer", "with": {"node": "node1"}})
     assert type(error) is error_class
-    assert write_error(error)["class"] == stored_name
+    assert serialize_error(error)["class"] == stored_name
 
 
 def test_audit_log_is_intact_and_lists_every_change() -> None:
     assert verify_log(RELEASE / "audit.jsonl").intact
-    changes = ChangeReader(RELEASE / "audit.jsonl", "fixture").read(Job("read", quiet=True))
+    changes = AuditChangeReader(RELEASE / "audit.jsonl", "fixture").read(Job("read", unlisted=True))
     assert [change.outcome for change in changes] == ["done"] * 11
 
 
 def test_undo_plans_in_the_audit_log_can_still_run() -> None:
-    stored_plans = [entry["back"] for entry in latest_entries(RELEASE / "audit.jsonl", 100) if entry.get("back")]
+    stored_plans = [entry["back"] for entry in read_latest_entries(RELEASE / "audit.jsonl", 100) if entry.get("back")]
     assert len(stored_plans) >= 3
     for text in stored_plans:
         plan = from_json(text)
         assert_contains(plan_data(plan), json.loads(text))
         for step in plan.steps:
-            assert not step.follow or step.driver != "gluster" or step.follow in drivers.follows()
+            assert (
+                not step.background_task
+                or step.driver != "gluster"
+                or step.background_task in drivers.task_waiters_by_name()
+            )
 
 
 @pytest.mark.parametrize(
@@ -174,13 +180,15 @@ def test_undo_plans_in_the_audit_log_can_still_run() -> None:
     ],
 )
 def test_shared_settings_are_read_without_loss(prefix: str, root: str) -> None:
-    (item,) = (item for item in load_archive(RELEASE / "keys.json").keys if item.key.startswith(prefix.encode()))
+    (item,) = (
+        item for item in load_archive(RELEASE / "keys.json").unleased_keys if item.key.startswith(prefix.encode())
+    )
     stored = json.loads(item.text)
-    assert_contains(to_plain(from_plain(STORED_TYPES[root], stored)), stored)
+    assert_contains(to_json_data(from_json_data(STORED_TYPES[root], stored)), stored)
 
 
 def test_drained_node_is_still_drained() -> None:
-    assert list(parse_drains(load_archive(RELEASE / "keys.json").keys)) == ["node3"]
+    assert list(parse_drains(load_archive(RELEASE / "keys.json").unleased_keys)) == ["node3"]
 
 
 def test_settings_are_read_without_loss() -> None:

@@ -6,10 +6,10 @@ import ast
 from collections.abc import Iterator
 from pathlib import Path
 
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from tests.support.source import calls
 
-ICONS = {path.stem for path in resource("icons").glob("*.svg")}
+ICONS = {path.stem for path in bundled_path("icons").glob("*.svg")}
 # function name -> position of the icon name argument
 ICON_ARGUMENT_POSITIONS = {"Icon": 0, "icon": 0, "draw_icon": 1, "button": 2, "Button": 2, "Empty": 0, "PageEntry": 1}
 
@@ -38,8 +38,8 @@ def test_no_style_sheets_are_used() -> None:
 
 
 def test_fonts_and_icons_have_licences() -> None:
-    fonts = resource("fonts")
-    icons = resource("icons")
+    fonts = bundled_path("fonts")
+    icons = bundled_path("icons")
     families = {path.name.split("_")[0] for path in fonts.glob("*.ttf")}
     assert families == {path.name.removesuffix("-OFL.txt") for path in fonts.glob("*-OFL.txt")}
     assert "ISC License" in (icons / "LICENSE").read_text(encoding="utf-8")

@@ -7,10 +7,10 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.profile import NodeProfile, Profile, ServerProfile
 from nasclustergui.local.paths import certificates_dir
-from nasclustergui.recording.anonymize import Anonymizer, replacer
+from nasclustergui.recording.anonymize import Anonymizer, word_replacer
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.text_transform import transform_body, transform_text
 from nasclustergui.recording.workstation_filter import WorkstationFilter
@@ -74,14 +74,14 @@ def test_reserved_words_are_kept() -> None:
 def test_swarm_state_is_readable_for_any_cluster_name(name: str) -> None:
     state = busy()
     aliases = Anonymizer(Profile(name, PROFILE.nodes))
-    read = from_plain(DockerState, json.loads(transform_body(dump_masked(state), aliases)))
+    read = from_json_data(DockerState, json.loads(transform_body(dump_masked(state), aliases)))
     assert (read.swarm_id, read.services, read.objects) == (state.swarm_id, state.services, state.objects)
 
 
 def test_reserved_extra_words_are_reported_as_kept() -> None:
     aliases = Anonymizer(PROFILE, ["Volumes", "Blue", "tank"])
     assert aliases("Blue volumes in tank") == "word1 volumes in tank"
-    assert aliases.kept_words == ("Volumes", "tank")
+    assert aliases.unreplaceable_words == ("Volumes", "tank")
 
 
 def test_certificates_are_removed(aliases: Anonymizer) -> None:
@@ -92,27 +92,27 @@ def test_certificates_are_removed(aliases: Anonymizer) -> None:
 
 def test_names_can_be_swapped() -> None:
     """A replacement is not itself replaced again."""
-    swapped = replacer({"node1": "node2", "node2": "node1"})
+    swapped = word_replacer({"node1": "node2", "node2": "node1"})
     assert swapped("node1 node2") == "node2 node1"
 
 
 def test_tagged_number_is_not_taken_for_a_length_prefix() -> None:
     for size in (0, 3, 67108864):
         text = f"@size {size}\n@host fra-ab\n@end\n"
-        assert transform_text(text, replacer({"fra-ab": "n"})) == text.replace("fra-ab", "n")
+        assert transform_text(text, word_replacer({"fra-ab": "n"})) == text.replace("fra-ab", "n")
 
 
 def test_length_prefixes_are_updated() -> None:
     text = f"@file {len('server fra-ab ü'.encode())}\nserver fra-ab ü\n@stamp 5\n12.34\n"
-    new = transform_text(text, replacer({"fra-ab": "n"}))
+    new = transform_text(text, word_replacer({"fra-ab": "n"}))
     assert new == f"@file {len('server n ü'.encode())}\nserver n ü\n@stamp 5\n12.34\n"
     body = json.dumps({"status": 0, "stdout": text, "fra-ab": ["fra-ab", 1, None]}).encode()
-    assert json.loads(transform_body(body, replacer({"fra-ab": "n"}))) == {
+    assert json.loads(transform_body(body, word_replacer({"fra-ab": "n"}))) == {
         "status": 0,
         "stdout": new,
         "n": ["n", 1, None],
     }
-    assert transform_body(b"1.0 2.0\nfra-ab \xff", replacer({"fra-ab": "n"})) == b"1.0 2.0\nn \xff"
+    assert transform_body(b"1.0 2.0\nfra-ab \xff", word_replacer({"fra-ab": "n"})) == b"1.0 2.0\nn \xff"
 
 
 @pytest.mark.parametrize(

@@ -16,12 +16,12 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.local.audit import AuditEntry, AuditLog
-from nasclustergui.local.audit_reader import ChangeReader, verify_log
+from nasclustergui.local.audit_reader import AuditChangeReader, verify_log
 from nasclustergui.recording import bundle
 from nasclustergui.recording.audit_stream import playback_audit_file
 from nasclustergui.recording.bundle import BundleDraft
 from nasclustergui.recording.etcd_keys import PlaybackKeys
-from nasclustergui.recording.etcd_recorder import ETCD
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
@@ -59,7 +59,11 @@ def source(tmp_path: Path) -> Path:
     with closing(RecordingFile.create(path, recording_metadata(PROFILE))) as file:
         file.add(
             answers,
-            {ETCD: keys, "metrics fra-a": metrics, "logs fra-b syslog": [StreamEntry(NOW + 420, b'"hello fra-a"')]},
+            {
+                ETCD_SOURCE: keys,
+                "metrics fra-a": metrics,
+                "logs fra-b syslog": [StreamEntry(NOW + 420, b'"hello fra-a"')],
+            },
         )
     return path
 
@@ -81,7 +85,7 @@ def draft(source: Path, audit: Path) -> Iterator[BundleDraft]:
 
 
 def keys_now(playback: Playback) -> list[tuple[bytes, bytes]]:
-    store, revision = PlaybackKeys(playback).current()
+    store, revision = PlaybackKeys(playback).store_and_revision()
     return [(kv.key, kv.value) for kv in store.range(b"", None, revision)]
 
 
@@ -93,14 +97,14 @@ def test_anonymized_time_range(draft: BundleDraft, tmp_path: Path) -> None:
         assert [name for name in OLD_NAMES if name in text.lower()] == []
     with closing(Playback([target])) as playback:
         assert [node.host for node in playback.profile.nodes] == [aliases("192.168.7.11"), aliases("192.168.7.12")]
-        assert (playback.clock.first, playback.clock.last) == (NOW + 320, NOW + 560)
-        said = playback.answer("node1", "ip addr")
+        assert (playback.clock.start_time, playback.clock.end_time) == (NOW + 320, NOW + 560)
+        said = playback.latest_answer("node1", "ip addr")
         assert said is not None
         assert json.loads(said.body)["stdout"] == aliases("192.168.7.99/24")
-        assert playback.answer("node2", "asked early").until == NOW, "its age stays true"
-        assert playback.answer("node2", "asked late") is None
+        assert playback.latest_answer("node2", "asked early").until == NOW, "its age stays true"
+        assert playback.latest_answer("node2", "asked late") is None
         assert keys_now(playback) == [(b"/x", b"2")]
-        playback.clock.set(NOW + 410)
+        playback.clock.seek(NOW + 410)
         assert keys_now(playback) == [(b"/x", b"3")]
         assert aliases.replacements["fra-a"] == "node1"
 
@@ -113,7 +117,7 @@ def test_parts_can_be_omitted(draft: BundleDraft, tmp_path: Path) -> None:
     target.write_text("what was there before")
     draft.save(target, excluded_parts=["logs", "etcd"])
     with closing(RecordingFile(target)) as file:
-        assert file.streams() == ["metrics fra-a"]
+        assert file.stream_names() == ["metrics fra-a"]
         assert file.metadata["versions"].startswith("nasclustergui")
 
 
@@ -125,7 +129,7 @@ def test_audit_entries_are_included_and_anonymized(source: Path, audit: Path, tm
         draft.save(target, anonymizer=draft.create_anonymizer())
     with closing(Playback([target])) as playback:
         path = playback_audit_file(playback)
-        changes = ChangeReader(path, playback.profile.name).read(Job("read"))
+        changes = AuditChangeReader(path, playback.profile.name).read(Job("read"))
         assert [(change.title, change.user, change.outcome) for change in changes] == [
             ("Heal on node1 of cluster", "admin1", "done")
         ]
@@ -142,11 +146,11 @@ def test_other_administrators_are_anonymized(audit: Path, tmp_path: Path) -> Non
     listing = {"revision": 5, "spans": [["", None]], "keys": keys}
     said = RecordedAnswer("etcd", "lock", NOW, NOW + 60, json.dumps({"answer": "jürgen@büro-pc runs it"}).encode())
     with closing(RecordingFile.create(path, recording_metadata(PROFILE))) as file:
-        file.add([said], {ETCD: [StreamEntry(NOW, json.dumps(listing).encode())]})
+        file.add([said], {ETCD_SOURCE: [StreamEntry(NOW, json.dumps(listing).encode())]})
     with closing(BundleDraft(PROFILE, NOW, NOW + 60, [path], audit)) as draft:
         draft.save(target, anonymizer=draft.create_anonymizer())
     with closing(Playback([target])) as playback:
-        found = playback.answer("etcd", "lock")
+        found = playback.latest_answer("etcd", "lock")
         assert found is not None
         assert json.loads(found.body) == {"answer": "admin1@workstation2 runs it"}
         assert json.loads(dict(keys_now(playback))[b"/cluster/operation/last"])["who"] == "admin1@workstation2"
@@ -180,12 +184,13 @@ def test_workstation_paths_and_certificates_are_removed(
     with closing(RecordingFile(source, write=True)) as file:
         answers = {"own_files": own_files, "error": error}
         file.add(
-            [RecordedAnswer(ETCD, name, NOW, NOW, json.dumps(body).encode()) for name, body in answers.items()], {}
+            [RecordedAnswer(ETCD_SOURCE, name, NOW, NOW, json.dumps(body).encode()) for name, body in answers.items()],
+            {},
         )
     target = tmp_path / "sent.nasrec"
     with closing(BundleDraft(profile, NOW + 320, NOW + 560, [source], audit)) as made:
         made.save(target)
     with closing(Playback([target])) as playback:
-        sent = {name: json.loads(playback.answer(ETCD, name).body) for name in answers}
+        sent = {name: json.loads(playback.latest_answer(ETCD_SOURCE, name).body) for name in answers}
     assert sent["own_files"] == {"answer": [{"path": "ca.crt", "pem": "***"}, {"path": "client.crt"}]}
     assert sent["error"] == {"said": "~/.ssh/id_ed25519 can't be read"}

@@ -15,12 +15,12 @@ from nasclustergui.cluster.drift.report import read_drift
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.machines.details.smart import DiskHealth
-from nasclustergui.recording.audit_stream import AUDIT
+from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.playback import Playback
-from nasclustergui.remote.etcd.rpc import grpc
+from nasclustergui.remote.etcd.rpc import grpc_module
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -38,7 +38,7 @@ from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.scale_up import multiply
 from tests.unit.recording.test_secrets import all_contents
 
-OFFICE = resource("demo", "office.nasrec")
+OFFICE = bundled_path("demo", "office.nasrec")
 LEFT_OVER = re.compile(
     rb"10\.77\.|\bnode[1-4]\b|naslab|nasclustergui-lab|not-in-the-recording|/work/|-fc-v|PRIVATE KEY-----\w|NAS lab"
     rb"|LAB-\d|lab-database-login"
@@ -57,8 +57,8 @@ def session() -> Iterator[Session]:
 
 def state_at(session: Session, at: float) -> ClusterState:
     assert session.playback is not None
-    session.playback.clock.set(at)
-    session.expire()
+    session.playback.clock.seek(at)
+    session.invalidate_cache()
     return session.read_all(Job("look"))
 
 
@@ -71,8 +71,8 @@ def test_is_small_and_contains_no_lab_data() -> None:
 def test_every_subsystem_has_changes(session: Session) -> None:
     playback = session.playback
     assert playback is not None
-    first = playback.clock.first
-    last = playback.clock.last
+    first = playback.clock.start_time
+    last = playback.clock.end_time
     assert last - first > 600
     states = [state_at(session, first + (last - first) * part / 40) for part in range(2, 41)]
     assert all(state.state_of(kind) is not None for state in states for kind in (GLUSTER, ETCD, BALANCER, DOCKER))
@@ -83,13 +83,13 @@ def test_every_subsystem_has_changes(session: Session) -> None:
     assert {len(volume.bricks) for state in states for volume in state.state_of(GLUSTER).volumes} == {3, 4, 6}
     assert {sum(node.online for node in state.nodes.nodes) for state in states} == {3, 4}
     assert len({router.state for s in states for one in s.state_of(BALANCER).virtual_ips for router in one.routers}) > 1
-    assert all(node.sample is not None for node in states[-1].nodes.nodes)
+    assert all(node.last_sample is not None for node in states[-1].nodes.nodes)
 
 
 def test_merged_subsystems_have_the_names_and_times_of_the_office(session: Session) -> None:
     assert session.playback is not None
-    first = session.playback.clock.first
-    for at in (first, session.playback.clock.last):
+    first = session.playback.clock.start_time
+    for at in (first, session.playback.clock.end_time):
         state = state_at(session, at)
         assert [osd.node for osd in state.state_of(CEPH).osds] == ["nas1", "nas2", "nas3"]
         assert [node.name for node in state.state_of(DRBD).nodes] == ["nas1", "nas2"]
@@ -109,7 +109,7 @@ def test_docker_scenario(session: Session) -> None:
     playback = session.playback
     assert playback is not None
     times = playback.files[0].change_times("docker", "state")
-    times = [at for at in times if at > playback.clock.first]
+    times = [at for at in times if at > playback.clock.start_time]
     swarms = [state_at(session, at).state_of(DOCKER) for at in times[:: max(1, len(times) // 60)]]
     wiki = [swarm.services_by_name["intranet_wiki"] for swarm in swarms]
     assert {service.spec.replicas for service in wiki} == {2, 3}
@@ -132,11 +132,13 @@ def test_playback_opens_no_connections(session: Session, monkeypatch: pytest.Mon
     monkeypatch.setattr(socket.socket, "connect", refuse)
     monkeypatch.setattr(socket.socket, "connect_ex", refuse)
     for channel in ("insecure_channel", "secure_channel"):
-        monkeypatch.setattr(grpc(), channel, refuse)
+        monkeypatch.setattr(grpc_module(), channel, refuse)
     assert session.playback is not None
-    assert not state_at(session, session.playback.clock.last).errors
+    assert not state_at(session, session.playback.clock.end_time).read_errors
     with pytest.raises(NodeError, match="not possible in a recording"):
-        session.require_manager(DOCKER).logs(ContainerLogQuery(("services/thumbnails",)), called.append, Job("logs"))
+        session.require_manager(DOCKER).stream_logs(
+            ContainerLogQuery(("services/thumbnails",)), called.append, Job("logs")
+        )
     assert called == []
 
 
@@ -157,13 +159,13 @@ def test_can_be_multiplied_into_large_cluster(tmp_path: Path) -> None:
     target = tmp_path / "large.nasrec"
     multiply(OFFICE, target, 5, seconds=20.0)
     with closing(RecordingFile(target)) as file:
-        assert {name for name in file.streams() if name.startswith("metrics")} == {
+        assert {name for name in file.stream_names() if name.startswith("metrics")} == {
             f"metrics nas{n}" for n in range(1, 21)
         }
     playback = Playback([target])
     clock.set_playback_clock(playback.clock.now)
     with closing(playback_session(playback)) as session, closing(playback):
-        state = state_at(session, playback.clock.last)
+        state = state_at(session, playback.clock.end_time)
         assert len(state.nodes.nodes) == 20
         volumes = state.state_of(GLUSTER).volumes
         assert len(volumes) == 15
@@ -187,8 +189,8 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
         drifts = read_drift(session, state, Job("compare")).drifts
     compare_monitoring.assert_not_called()  # it had no drift, so its plans are not needed
     assert {drift.setting for drift in drifts} == {"Time zone"}
-    assert all(drift.enforce and drift.adopt for drift in drifts)
-    assert list(playback.stream(AUDIT, 0.0, playback.clock.now()))
-    session.machines.details.read_all(["nas1"], Job("read"))
-    machine = session.machines.details.latest("nas1")
+    assert all(drift.enforce_plan_factory and drift.adopt_plan_factory for drift in drifts)
+    assert list(playback.read_stream(AUDIT_STREAM, 0.0, playback.clock.now()))
+    session.nodes_manager.inspector.read_all(["nas1"], Job("read"))
+    machine = session.nodes_manager.inspector.cached_details("nas1")
     assert {disk.health for disk in machine.smart} == {DiskHealth.GOOD}

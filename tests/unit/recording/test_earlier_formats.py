@@ -46,14 +46,14 @@ def session(playback: Playback) -> Iterator[Session]:
 def states(session: Session, playback: Playback) -> Iterator[ClusterState]:
     """Yield the cluster state at every second etcd poll. etcd changes most often in these recordings."""
     for at in playback.files[0].change_times("etcd", "state")[::2]:
-        playback.clock.set(at + 0.5)
-        yield session.read_all(Job("read", quiet=True))
+        playback.clock.seek(at + 0.5)
+        yield session.read_all(Job("read", unlisted=True))
 
 
 def test_playback_shows_all_recorded_states(session: Session, playback: Playback) -> None:
     seen = set()
     for state in states(session, playback):
-        assert set(state.errors) <= {"gluster", "balancer"}, "read for the first time a moment later"
+        assert set(state.read_errors) <= {"gluster", "balancer"}, "read for the first time a moment later"
         etcd = state.state_of(ETCD)
         gluster = state.state_of(GLUSTER)
         balancer = state.state_of(BALANCER)
@@ -62,7 +62,7 @@ def test_playback_shows_all_recorded_states(session: Session, playback: Playback
             seen |= {f"brick {brick.online}" for volume in gluster.volumes for brick in volume.bricks}
         if balancer is not None:
             seen |= {server.status for proxy in balancer.balancers for server in proxy.servers}
-        seen |= {node.link for node in state.nodes.nodes}
+        seen |= {node.connection_state for node in state.nodes.nodes}
     assert seen >= {"2 members", "3 members", "brick True", "brick False", ServerStatus.UP, ServerStatus.DOWN}
     assert seen >= {Link.ONLINE, Link.LOST}
 
@@ -71,7 +71,7 @@ def test_playback_has_etcd_keys_and_logs(session: Session, playback: Playback) -
     client = session.require_manager(ETCD).store().client
     zones = set()
     for at in playback.files[0].change_times("etcd", "state"):
-        playback.clock.set(at)
+        playback.clock.seek(at)
         zones.add(client.get("/cluster/config/global/timezone").text)
     assert {"Etc/GMT-1", "Etc/GMT-6"} <= zones
     assert len(recorded_logs(playback, "node1").entries) > 10

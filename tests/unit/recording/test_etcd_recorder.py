@@ -14,7 +14,7 @@ import pytest
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.recording import etcd_recorder as recording
 from nasclustergui.recording.etcd_keys import RecordedKeyStore
-from nasclustergui.recording.etcd_recorder import ETCD, EtcdRecorder
+from nasclustergui.recording.etcd_recorder import ETCD_SOURCE, EtcdRecorder
 from nasclustergui.recording.file import StreamEntry
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put
@@ -30,7 +30,7 @@ class FakeRecorder:
         self.spans = None
 
     def record_entry(self, stream: str, data: bytes) -> None:
-        assert stream == ETCD
+        assert stream == ETCD_SOURCE
         told = json.loads(data)
         if isinstance(told, dict):
             self.listings = self.listings + 1
@@ -89,7 +89,7 @@ def test_all_keys_and_changes_are_recorded(client: EtcdClient, cluster: EtcdClus
     wait_for(lambda: notes.listings == 2)
     cluster.kill(0)
     cluster.start(0)
-    client.put("/cluster/config/smb/0", "after a restart", seconds=30.0)
+    client.put("/cluster/config/smb/0", "after a restart", timeout_seconds=30.0)
     wait_until_in_sync(notes, client)
 
 

@@ -41,8 +41,8 @@ def read(path: Path) -> None:
     with closing(Playback([path])) as playback:
         for file in playback.files:
             for source, question in file.requests():
-                file.answer(source, question, 30.0)
-            list(file.stream("metrics nas1", 0.0, 200.0))
+                file.answer_at(source, question, 30.0)
+            list(file.read_stream("metrics nas1", 0.0, 200.0))
 
 
 def open_error(path: Path) -> str:
@@ -60,10 +60,10 @@ def test_answers_and_streams_round_trip(path: Path) -> None:
         for said in changing:
             file.add([said], {})
         assert path.stat().st_size - before < 20_000, "alike ones are kept as differences"
-        assert [file.answer("nas1", "df", said.since + 0.7) for said in changing] == changing
-        assert file.answer("nas1", "df", 99.0) is None
-        assert [piece.at for piece in file.stream("metrics nas1", 11.0, 14.0)] == [12.0, 13.0, 14.0]
-        assert file.span() == (10.0, 109.0)
+        assert [file.answer_at("nas1", "df", said.since + 0.7) for said in changing] == changing
+        assert file.answer_at("nas1", "df", 99.0) is None
+        assert [piece.at for piece in file.read_stream("metrics nas1", 11.0, 14.0)] == [12.0, 13.0, 14.0]
+        assert file.time_span() == (10.0, 109.0)
     assert path.stat().st_mode & 0o777 == 0o600
 
 
@@ -112,7 +112,7 @@ def test_damaged_file_becomes_gap(path: Path, tmp_path: Path) -> None:
     with closing(Playback([later, damaged, path, tmp_path / "gone.nasrec"])) as playback:
         assert [file.path for file in playback.files] == [path, later]
         assert playback.clock.gaps == ((109.0, 500.0),)
-        assert playback.answer("nas1", "q0", 550.0).body == b"later"
+        assert playback.latest_answer("nas1", "q0", 550.0).body == b"later"
 
 
 def test_playback_loads_newly_written_data(path: Path) -> None:
@@ -122,7 +122,7 @@ def test_playback_loads_newly_written_data(path: Path) -> None:
             [RecordedAnswer("nas1", "q0", 500.0, 600.0, b"new"), RecordedAnswer("nas1", "q1", 650.0, 700.0, b"new")], {}
         )
         assert playback.load_new_data()
-        assert (playback.clock.last, playback.clock.gaps) == (700.0, ((109.0, 500.0),))
+        assert (playback.clock.end_time, playback.clock.gaps) == (700.0, ((109.0, 500.0),))
 
 
 def test_playback_continues_in_new_file(path: Path) -> None:
@@ -131,9 +131,9 @@ def test_playback_continues_in_new_file(path: Path) -> None:
             assert not playback.load_new_data(), "there is nothing in it yet"
             file.add([RecordedAnswer("nas1", "q0", 110.0, 120.0, b"new")], {})
         assert playback.load_new_data()
-        assert (playback.clock.first, playback.clock.last, playback.clock.gaps) == (10.0, 120.0, ())
-        assert playback.answer("nas1", "q0", 115.0).body == b"new"
-        assert playback.file_start(115.0) == 110.0
+        assert (playback.clock.start_time, playback.clock.end_time, playback.clock.gaps) == (10.0, 120.0, ())
+        assert playback.latest_answer("nas1", "q0", 115.0).body == b"new"
+        assert playback.file_start_time(115.0) == 110.0
         assert not playback.load_new_data()
 
 
@@ -172,8 +172,8 @@ def test_concurrent_read_and_write(path: Path) -> None:
     writer.start()
     with closing(RecordingFile(path)) as file:
         while writer.is_alive():
-            file.answer("nas1", "uptime", 200.0)
-        last = file.answer("nas1", "uptime", 200.0)
+            file.answer_at("nas1", "uptime", 200.0)
+        last = file.answer_at("nas1", "uptime", 200.0)
     assert not errors
     assert last is not None
     assert last.body == b"99"
@@ -182,14 +182,14 @@ def test_concurrent_read_and_write(path: Path) -> None:
 def test_clock_stays_within_recording_and_skips_gaps() -> None:
     clock = PlaybackClock(100.0, 200.0)
     assert clock.now() == 100.0
-    clock.set(500.0)
+    clock.seek(500.0)
     assert clock.now() == 200.0
-    clock.set(50.0)
+    clock.seek(50.0)
     assert clock.now() == 100.0
     clock.gaps = ((120.0, 140.0),)
-    clock.set(130.0)
+    clock.seek(130.0)
     assert clock.now() == 145.0, "nobody knows what was in between"
-    clock.set(139.0)
+    clock.seek(139.0)
     assert clock.now() == 120.0
 
 

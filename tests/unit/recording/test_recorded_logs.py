@@ -13,14 +13,14 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.profile_toml import format_profile
-from nasclustergui.recording import LOGS
+from nasclustergui.recording import LOGS_STREAM
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.playback_nodes import PlaybackNodes
 from nasclustergui.subsystems.logs.manager import LogSession
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity
 from nasclustergui.subsystems.logs.read import recorded
-from nasclustergui.subsystems.logs.read.reader import read_logs, read_page
+from nasclustergui.subsystems.logs.read.reader import read_log_inventory, read_page
 from nasclustergui.subsystems.logs.read.recorded import serialize_entry
 
 BRICK = "glusterfs/bricks/data.log"
@@ -46,7 +46,7 @@ def playback(tmp_path: Path) -> Iterator[Playback]:
     with closing(RecordingFile.create(tmp_path / "a.nasrec", {"profile": format_profile(profile)})) as file:
         sources = b'[["journal", "journal"], ["glusterfs/bricks/data.log", "gluster"]]'
         file.add(
-            [RecordedAnswer("nas1", LOGS, 90.0, 140.0, sources)],
+            [RecordedAnswer("nas1", LOGS_STREAM, 90.0, 140.0, sources)],
             {"logs nas1": [serialize_entry(one, 2.0) for one in ENTRIES]},
         )
     with closing(Playback([tmp_path / "a.nasrec"])) as made:
@@ -55,7 +55,7 @@ def playback(tmp_path: Path) -> Iterator[Playback]:
 
 def texts(playback: Playback, query: LogQuery, source: str = "journal", count: int = 100) -> list[str]:
     node = PlaybackNodes(playback)["nas1"]
-    logs = read_logs(node)
+    logs = read_log_inventory(node)
     return [
         one.text
         for one in read_page(node, logs, source=logs.source(source), query=query, before=None, count=count).entries
@@ -64,22 +64,22 @@ def texts(playback: Playback, query: LogQuery, source: str = "journal", count: i
 
 def test_entries_match_playback_position_and_filters(playback: Playback) -> None:
     every = LogQuery(("nas1",))
-    playback.clock.set(119.0)
+    playback.clock.seek(119.0)
     assert texts(playback, every)[-1] == "login password=***", "times are those of who fetched it, secrets gone"
-    playback.clock.set(112.0)
+    playback.clock.seek(112.0)
     assert texts(playback, every) == [f"line {n}" for n in range(10)]
     assert texts(playback, every, BRICK) == ["disconnected"]
-    playback.clock.set(140.0)
-    assert texts(playback, LogQuery(("nas1",), severity=LogSeverity.WARNING)) == ["login password=***"]
+    playback.clock.seek(140.0)
+    assert texts(playback, LogQuery(("nas1",), min_severity=LogSeverity.WARNING)) == ["login password=***"]
     assert texts(playback, LogQuery(("nas1",), unit="sshd")) == ["login password=***"]
-    assert texts(playback, LogQuery(("nas1",), since=106_000_000, until=110_000_000)) == ["line 8", "line 9"]
+    assert texts(playback, LogQuery(("nas1",), since_us=106_000_000, until_us=110_000_000)) == ["line 8", "line 9"]
 
 
 def test_older_pages_are_contiguous(playback: Playback) -> None:
-    playback.clock.set(112.0)
+    playback.clock.seek(112.0)
     node = PlaybackNodes(playback)["nas1"]
     query = LogQuery(("nas1",))
-    logs = read_logs(node)
+    logs = read_log_inventory(node)
     pages = []
     place = None
     while True:
@@ -92,7 +92,7 @@ def test_older_pages_are_contiguous(playback: Playback) -> None:
 
 def test_new_entries_arrive_as_playback_advances(playback: Playback, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(recorded, "TICK_INTERVAL", 0.001)
-    playback.clock.set(112.0)
+    playback.clock.seek(112.0)
     session = LogSession(PlaybackNodes(playback), LogQuery(("nas1", "nas2")))
     with closing(session):
         session.start()
@@ -100,16 +100,16 @@ def test_new_entries_arrive_as_playback_advances(playback: Playback, monkeypatch
         while not session.first_pages_loaded or not session.last_contact("nas1"):
             assert time.monotonic() < end
         assert [len(page.entries) for page in session.take_update().pages] == [10, 1]
-        playback.clock.set(135.0)
+        playback.clock.seek(135.0)
         news: list[str] = []
         while len(news) < 2:
             assert time.monotonic() < end
             news += [one.text for one in session.take_update().new_entries]
         assert news == ["login password=***", "up again"]
-        (said,) = [status.error for status in session.status() if status.node == "nas2"]
+        (said,) = [status.error for status in session.node_statuses() if status.node == "nas2"]
         assert str(said) == "This recording contains no logs of nas2 for that time."
 
 
 def test_node_without_recorded_logs(playback: Playback) -> None:
     with pytest.raises(NasError, match="no logs of nas2"):
-        read_logs(PlaybackNodes(playback)["nas2"], Job("read", quiet=True))
+        read_log_inventory(PlaybackNodes(playback)["nas2"], Job("read", unlisted=True))

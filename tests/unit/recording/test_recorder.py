@@ -13,7 +13,7 @@ from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.recording import recorder as recording
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.file import RecordingFile
-from nasclustergui.recording.recorder import LINK, Recorder
+from nasclustergui.recording.recorder import LINK_STATE_REQUEST, Recorder
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 
 UPTIME = Command(("uptime",))
@@ -52,7 +52,7 @@ def recorder(shelf: FileSource) -> Iterator[Recorder]:
 
 def answers(shelf: FileSource, question: str = "uptime") -> list[str]:
     with closing(RecordingFile(shelf.folder / f"{shelf.number}.nasrec")) as file:
-        found = [file.answer("nas1", question, at) for at in file.change_times("nas1", question)]
+        found = [file.answer_at("nas1", question, at) for at in file.change_times("nas1", question)]
         return [said.body.decode() for said in found if said is not None]
 
 
@@ -63,12 +63,12 @@ def test_full_disk_only_leaves_gap(recorder: Recorder, shelf: FileSource) -> Non
     recorder.record_link("nas1", LinkInfo(LinkState.ONLINE))
     shelf.current = OSError("no space left on device")
     with pytest.raises(OSError, match="no space"):
-        recorder.write()
+        recorder.flush()
     recorder.record_result("nas1", UPTIME, Result(0, "1"))
     shelf.current = file
-    recorder.write()
+    recorder.flush()
     assert len(answers(shelf)) == 1
-    assert len(answers(shelf, LINK)) == 1, "what was lost is told again"
+    assert len(answers(shelf, LINK_STATE_REQUEST)) == 1, "what was lost is told again"
     assert told == ["anew"]
 
 
@@ -94,13 +94,13 @@ def test_nothing_is_buffered_while_another_instance_records(recorder: Recorder, 
     file = shelf.current
     shelf.current = None
     recorder.record_result("nas1", UPTIME, Result(0, "1"))
-    recorder.write()
+    recorder.flush()
     recorder.record_result("nas1", UPTIME, Result(0, "2"))
     recorder.record_entry("etcd", b"{}")
     shelf.current = file
-    recorder.write()
+    recorder.flush()
     recorder.record_result("nas1", UPTIME, Result(0, "3"))
-    recorder.write()
+    recorder.flush()
     assert ['"stdout": "2"' in each for each in answers(shelf)] == [False, False]
 
 
@@ -109,12 +109,12 @@ def test_new_file_starts_with_current_answers(
 ) -> None:
     recorder.record_link("nas1", LinkInfo(LinkState.ONLINE))
     recorder.record_result("nas1", UPTIME, Result(0, "1"))
-    recorder.write()
+    recorder.flush()
     monkeypatch.setattr(recording, "FORGET_AFTER", -1.0)
     shelf.start_new_file()
-    recorder.write()
+    recorder.flush()
     assert answers(shelf) == [], "nobody asked for long"
-    assert len(answers(shelf, LINK)) == 1, "that is told once and holds"
+    assert len(answers(shelf, LINK_STATE_REQUEST)) == 1, "that is told once and holds"
 
 
 def test_clock_set_back(recorder: Recorder, shelf: FileSource, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -122,11 +122,11 @@ def test_clock_set_back(recorder: Recorder, shelf: FileSource, monkeypatch: pyte
     for at, said in ((now, "1"), (now - 7200, "1"), (now - 7190, "2"), (now + 10, "3")):
         monkeypatch.setattr(recording.time, "time", lambda at=at: at)
         recorder.record_result("nas1", UPTIME, Result(0, said))
-        recorder.write()
+        recorder.flush()
     with closing(RecordingFile(shelf.folder / "1.nasrec")) as file:
-        assert file.span() == (pytest.approx(now - 7190), pytest.approx(now + 10))
-        assert b'"2"' in file.answer("nas1", "uptime", now - 1).body
-        assert b'"1"' in file.answer("nas1", "uptime", now + 1).body
+        assert file.time_span() == (pytest.approx(now - 7190), pytest.approx(now + 10))
+        assert b'"2"' in file.answer_at("nas1", "uptime", now - 1).body
+        assert b'"1"' in file.answer_at("nas1", "uptime", now + 1).body
 
 
 def test_write_after_close_does_not_reacquire_file(shelf: FileSource) -> None:
@@ -134,14 +134,14 @@ def test_write_after_close_does_not_reacquire_file(shelf: FileSource) -> None:
     recorder.close(60.0)
     shelf.current = AssertionError("asked for a file")
     recorder.record_result("nas1", UPTIME, Result(0, "1"))
-    recorder.write()
+    recorder.flush()
     assert recorder.error is None
 
 
 def test_commands_with_secrets_are_not_recorded(recorder: Recorder, shelf: FileSource) -> None:
     recorder.record_result("nas1", Command(("login", Secret("hunter2"))), Result(0, "welcome"))
-    recorder.record_result("nas1", Command(("login",), secret=Secret("hunter2")), Result(0, "welcome"))
-    recorder.write()
+    recorder.record_result("nas1", Command(("login",), stdin_secret=Secret("hunter2")), Result(0, "welcome"))
+    recorder.flush()
     with closing(RecordingFile(shelf.folder / "1.nasrec")) as file:
         assert file.requests() == []
 
@@ -153,6 +153,6 @@ def test_serialization_bug_only_loses_that_answer(
     monkeypatch.setattr(recording, "log_bug", noted.append)
     recorder.record_answer("nas1", "odd", 1, lambda: dump_masked(object()))
     recorder.record_result("nas1", UPTIME, Result(0, "1"))
-    recorder.write()
+    recorder.flush()
     assert [type(error) for error in noted] == [TypeError]
     assert len(answers(shelf)) == 1

@@ -153,5 +153,5 @@ def test_file_of_killed_process_is_readable(keeper: DailyFiles) -> None:
     ended = subprocess.run([sys.executable, "-c", KILLED, path], check=False)
     assert ended.returncode == -signal.SIGKILL
     with closing(RecordingFile(path)) as file:
-        assert file.span() == (NOON, NOON)
+        assert file.time_span() == (NOON, NOON)
         assert file.requests() == [("nas1", "uptime")]

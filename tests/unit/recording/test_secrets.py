@@ -15,14 +15,14 @@ from urllib.parse import quote
 
 import pytest
 
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import CommandFailed, LoginRefused
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile, SshDefaults
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.etcd_recorder import EtcdRecorder
-from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write_batch
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, serialize_batch
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
@@ -30,7 +30,7 @@ from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.parse import parse_reading
-from nasclustergui.subsystems.balancer.proxies import balancers
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.docker.model import DockerObject, DockerState, SwarmService
 from tests.support.docker_specs import spec, with_flags
 
@@ -103,11 +103,11 @@ def all_contents(file: Path) -> Iterator[bytes]:
         for source, question in recording.requests():
             yield question.encode("utf-8", "surrogateescape")
             for at in recording.change_times(source, question):
-                answer = recording.answer(source, question, at)
+                answer = recording.answer_at(source, question, at)
                 assert answer is not None
                 yield from (answer.body, as_text(answer.body))
-        for name in recording.streams():
-            for piece in recording.stream(name, 0.0, float("inf")):
+        for name in recording.stream_names():
+            for piece in recording.read_stream(name, 0.0, float("inf")):
                 yield from (piece.data, as_text(piece.data))
 
 
@@ -127,7 +127,7 @@ def record_commands_with_secrets(recorder: Recorder, mint: SecretGenerator) -> N
     secret = Secret(mint())
     record = recorder.record_result
     record("nas1", Command(("login", secret)), Result(0, f"welcome, {secret.reveal()}"))
-    record("nas1", Command(("login",), secret=secret), Result(0, f"welcome, {secret.reveal()}"))
+    record("nas1", Command(("login",), stdin_secret=secret), Result(0, f"welcome, {secret.reveal()}"))
     record("nas1", Command(("backup", "--password", mint(), "--api-key=" + mint())), Result(0, ""))
     record("nas1", Command(("sh", "-c", f"DB_PASSWORD={mint()}\nbackup")), Result(0, ""))
     record("nas1", Command(("chpasswd",), stdin=f"nas:{mint()}".encode()), Result(0, ""))
@@ -169,15 +169,15 @@ def test_recording_contains_no_secrets(tmp_path: Path, mint: SecretGenerator) ->
         config = mint.fill(HAPROXY)
         read = read_pl_output(stamp="1.2", file=config, vrrp=mint.fill(KEEPALIVED))
         recorder.record_result("nas1", Command(("perl", "-e", "read\n", "")), Result(0, read))
-        state = BalancerState(hosts=(HaproxyNode("nas1", text=config.encode()),))
-        recorder.record_answer("balancer", "state", 1, lambda: dump_masked(to_plain(state)))
+        state = BalancerState(hosts=(HaproxyNode("nas1", raw_config=config.encode()),))
+        recorder.record_answer("balancer", "state", 1, lambda: dump_masked(to_json_data(state)))
         etcd = EtcdRecorder(recorder, None)
         rows = [KeyValue(key.encode(), mint.fill(value).encode(), 1, 1, 1) for key, value in KEYS.items()]
         etcd._on_events(tuple(WatchEvent(EventKind.PUT, kv) for kv in rows))
         etcd.record_call("one key", lambda: KeyValue(b"/cluster/config/mail/password", mint().encode()))
         event = Event(1.0, Severity.WARN, f"token={mint()}", f"password {mint()!r} was refused", "nas1")
-        recorder.record_entry(EVENT_STREAM, write_batch(EventBatch(1.0, (event,), {})))
-        recorder.write()
+        recorder.record_entry(EVENT_STREAM, serialize_batch(EventBatch(1.0, (event,), {})))
+        recorder.flush()
     assert len(mint.secrets) > 30
     texts = list(all_contents(path))
     assert sum(text.count(b"***") for text in texts) > 30
@@ -203,7 +203,7 @@ def test_only_secrets_are_masked_in_service_specs(mint: SecretGenerator) -> None
     )
     written = dump_masked(state)
     assert [secret for secret in mint.secrets if secret.encode() in written] == []
-    read = from_plain(DockerState, json.loads(written))
+    read = from_json_data(DockerState, json.loads(written))
     hidden = with_flags(
         known,
         args="--verbose --password *** --port 25 --api-key=***",
@@ -221,10 +221,10 @@ def test_masked_configuration_still_parses(tmp_path: Path, mint: SecretGenerator
     masked = json.loads(dump_masked({"stdout": read}))["stdout"]
     assert masked != read
     before, after = (parse_reading("nas1", Result(0, text)) for text in (read, masked))
-    assert after.stamp == before.stamp == "1.2"
+    assert after.version_marker == before.version_marker == "1.2"
     assert after.host.version == before.host.version == "2.6.12"
-    assert balancers(after.host.text) == balancers(before.host.text)
-    assert [balancer.name for balancer in balancers(after.host.text)] == ["web"]
+    assert parse_balancers(after.host.raw_config) == parse_balancers(before.host.raw_config)
+    assert [balancer.name for balancer in parse_balancers(after.host.raw_config)] == ["web"]
     assert after.keepalived.text != before.keepalived.text
     assert b"10.0.0.100/24" in after.keepalived.text
 
@@ -235,8 +235,8 @@ def test_masked_command_can_be_looked_up(tmp_path: Path) -> None:
     command = Command(("backup", "--password", "hunter2hunter2"))
     with closing(Recorder(lambda _now: file)) as recorder:
         recorder.record_result("nas1", command, Result(0, "done"))
-        recorder.write()
+        recorder.flush()
         [(source, question)] = file.requests()
         assert (source, question) == ("nas1", "backup --password ***")
-        answer = file.answer("nas1", question, float("inf"))
+        answer = file.answer_at("nas1", question, float("inf"))
         assert isinstance(answer, RecordedAnswer)

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
@@ -32,30 +32,32 @@ PROFILE = Profile("lab", (NodeProfile("nas1", "10.0.0.1"),))
 
 @pytest.mark.parametrize(("what", "cluster"), [pytest.param(*each, id=each[0]) for each in troubles()])
 def test_every_state_round_trips(what: str, cluster: object) -> None:
-    for name, state in cluster.states.items():
-        assert from_plain(type(state), json.loads(json.dumps(to_plain(state)))) == state, name
+    for name, state in cluster.states_by_subsystem.items():
+        assert from_json_data(type(state), json.loads(json.dumps(to_json_data(state)))) == state, name
 
 
 def test_unknown_fields_are_ignored_and_missing_fields_get_defaults() -> None:
-    assert from_plain(GlusterState, {"version": "10.3", "new": 1}) == GlusterState(version="10.3")
+    assert from_json_data(GlusterState, {"version": "10.3", "new": 1}) == GlusterState(version="10.3")
 
 
 def test_every_manager_reads_through_recorded_states() -> None:
     source = SimpleNamespace(
         playback=SimpleNamespace(
-            answer=lambda *_about: None, next_change_after=lambda *_about: None, clock=SimpleNamespace(now=lambda: 1.0)
+            latest_answer=lambda *_about: None,
+            next_change_after=lambda *_about: None,
+            clock=SimpleNamespace(now=lambda: 1.0),
         ),
         recorder=None,
     )
     for subsystem in subsystems():
         if subsystem.has_state:
-            manager = subsystem.connect(
+            manager = subsystem.create_manager(
                 SimpleNamespace(profile=PROFILE, nodes={"nas1": SimpleNamespace(host="")}, user="", playback=None)
             )
             assert isinstance(manager, Manager)
             manager.state_recorder = StateRecorder(subsystem.id, subsystem.name, type(manager).read, source)
             with pytest.raises(NasError, match=f"no recorded state of {subsystem.name}"):
-                manager.read(Job("read", quiet=True))
+                manager.read(Job("read", unlisted=True))
 
 
 def test_playback_returns_state_or_error_at_clock_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -64,7 +66,7 @@ def test_playback_returns_state_or_error_at_clock_time(tmp_path: Path, monkeypat
     file = RecordingFile.create(tmp_path / "a.nasrec", {"profile": format_profile(PROFILE)})
     source = SimpleNamespace(playback=None, recorder=Recorder(lambda _now: file))
     states = StateRecorder("gluster", "GlusterFS", GlusterManager.read, source)
-    first = GlusterState(version="10.3", read_at=999.0, status_at=990.0)
+    first = GlusterState(version="10.3", read_at=999.0, status_read_at=990.0)
 
     def down() -> GlusterState:
         raise ServiceDown("glusterd is not running", hint="Start it.")
@@ -73,12 +75,12 @@ def test_playback_returns_state_or_error_at_clock_time(tmp_path: Path, monkeypat
     now = 1000.0
     states.read(lambda: first)
     now = 1010.0
-    states.read(lambda: replace(first, read_at=1009.0, status_at=1000.0))
+    states.read(lambda: replace(first, read_at=1009.0, status_read_at=1000.0))
     now = 1020.0
     with pytest.raises(ServiceDown):
         states.read(down)
     now = 1030.0
-    states.read(lambda: replace(first, version="11.1", read_at=1030.0, status_at=700.0))
+    states.read(lambda: replace(first, version="11.1", read_at=1030.0, status_read_at=700.0))
     source.recorder.close()
 
     with closing(Playback([tmp_path / "a.nasrec"])) as playback:
@@ -86,20 +88,20 @@ def test_playback_returns_state_or_error_at_clock_time(tmp_path: Path, monkeypat
             "a reading that tells the same is no other State"
         )
         source.playback = playback
-        playback.clock.last = 2000.0
+        playback.clock.end_time = 2000.0
 
         def at(when: float) -> GlusterState:
-            playback.clock.set(when)
+            playback.clock.seek(when)
             return states.read(down)
 
-        assert at(1005.0) == replace(first, read_at=1005.0, status_at=996.0)
+        assert at(1005.0) == replace(first, read_at=1005.0, status_read_at=996.0)
         with pytest.raises(ServiceDown, match="glusterd is not running") as caught:
             at(1025.0)
         assert caught.value.hint == "Start it."
-        assert states.last == (replace(first, read_at=1010.0, status_at=1001.0), 1010.0)
-        assert at(1040.0) == replace(first, version="11.1", read_at=1030.0, status_at=700.0), (
+        assert states.last_good_state_and_time == (replace(first, read_at=1010.0, status_read_at=1001.0), 1010.0)
+        assert at(1040.0) == replace(first, version="11.1", read_at=1030.0, status_read_at=700.0), (
             "old brick states stay old"
         )
         with pytest.raises(NasError, match="no recorded state of GlusterFS at that time"):
             at(1031.0 + GAP_SECONDS)
-        assert at(992.0) == replace(first, read_at=1000.0, status_at=991.0), "some moments before all was read"
+        assert at(992.0) == replace(first, read_at=1000.0, status_read_at=991.0), "some moments before all was read"

@@ -9,7 +9,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NasError, SudoRefused
 from nasclustergui.core.job import Job
 from nasclustergui.remote import conditional_reading
-from nasclustergui.remote.conditional_reading import ConditionalReading, FullReading
+from nasclustergui.remote.conditional_reading import ChecksumCachedReader, FullReading
 
 LIST = Command(("list",))
 
@@ -27,7 +27,7 @@ class Source:
         self.answering_node = self.name
         self.checks = 0
         self.full_readings = 0
-        self.reading = ConditionalReading[str](Command(("checksum",)))
+        self.reading = ChecksumCachedReader[str](Command(("checksum",)))
 
     def run(self, _command: Command, _job: Job) -> Result:
         self.checks += 1
@@ -42,7 +42,7 @@ class Source:
         return FullReading(self.value, self.answering_node, {LIST: Result(0, self.value)})
 
     def poll(self, times: int = 1) -> str:
-        return [self.reading.read(self, self.read_fully, Job("poll", quiet=True)) for _poll in range(times)][-1]
+        return [self.reading.read(self, self.read_fully, Job("poll", unlisted=True)) for _poll in range(times)][-1]
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def test_confirmed_value_is_recorded_but_not_read_again(source: Source) -> None:
         lambda source: setattr(source, "checksum", Result(1, "a")),
         lambda source: setattr(source, "checksum", CommandTimeout("node1", "no response")),
         lambda source: setattr(source.link.info, "since", 2.0),
-        lambda source: source.reading.expire(),
+        lambda source: source.reading.invalidate_cache(),
     ],
     ids=["changed", "failed", "timed out", "reconnected", "expired"],
 )
@@ -78,7 +78,7 @@ def test_next_poll_reads_fully(source: Source, event: Callable[[Source], None]) 
 def test_timeout_is_reported_before_the_full_reading() -> None:
     source = Source()
     timeouts: list[tuple[str, int]] = []
-    source.reading = ConditionalReading[str](
+    source.reading = ChecksumCachedReader[str](
         Command(("checksum",)), on_timeout=lambda node: timeouts.append((node, source.full_readings))
     )
     source.checksum = CommandTimeout("node1", "no response")

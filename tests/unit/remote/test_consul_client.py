@@ -40,7 +40,7 @@ class CannedAgent(Tunnel):
     def receive(self, max_bytes: int) -> bytes:
         return self._stream.read(max_bytes)
 
-    def end(self) -> None:
+    def close_underlying(self) -> None:
         pass
 
 
@@ -53,7 +53,7 @@ def client_for(token: str = "", **agents: CannedAgent) -> ConsulClient:
 @pytest.mark.parametrize("response", [None, NO_LEADER])
 def test_write_without_effect_is_sent_to_the_next_agent(response: bytes | None) -> None:
     client = client_for(first=CannedAgent(response), second=CannedAgent(OK))
-    assert client.request("PUT", "/v1/kv/a", None).agent == "second"
+    assert client.request("PUT", "/v1/kv/a", None).agent_node == "second"
     assert client.agent_names() == ["second", "first"]
 
 
@@ -62,7 +62,7 @@ def test_interrupted_write_is_not_repeated_but_a_read_is(response: bytes) -> Non
     agents = {"first": CannedAgent(response), "second": CannedAgent(OK)}
     with pytest.raises(ConsulError, match="may or may not") as raised:
         client_for(**agents).request("PUT", "/v1/kv/a", None)
-    assert raised.value.ambiguous
+    assert raised.value.outcome_unknown
     assert agents["second"].received == b""
     assert client_for(**agents).get("/v1/kv/a", None) is True
 

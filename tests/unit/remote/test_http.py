@@ -13,7 +13,7 @@ import pytest
 
 from nasclustergui.core.errors import Cancelled, CommandFailed, CommandTimeout, NasError, NodeError, ServiceDown
 from nasclustergui.core.job import Job
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.remote.ssh.nodes import SshNodes
 from tests.support.ssh_server import FakeCredentials, FakeSshd, profile_of
 
@@ -60,16 +60,16 @@ def nodes(sshd: FakeSshd, tmp_path: Path) -> Iterator[SshNodes]:
 
 
 @pytest.fixture
-def service(nodes: SshNodes) -> Iterator[HttpNode]:
+def service(nodes: SshNodes) -> Iterator[NodeHttpClient]:
     EchoHandler.release.clear()
     with ThreadingHTTPServer(("127.0.0.1", 0), EchoHandler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield HttpNode(nodes["nas-1"], server.server_port)
+        yield NodeHttpClient(nodes["nas-1"], server.server_port)
         EchoHandler.release.set()
         server.shutdown()
 
 
-def test_requests_and_responses(service: HttpNode) -> None:
+def test_requests_and_responses(service: NodeHttpClient) -> None:
     job = Job("test")
     asked = json.loads(service.request("/x", job, {"query": "a{b='ü'}", "match[]": ["1", "2"]}))
     assert asked == ["GET", "/x?query=a%7Bb%3D%27%C3%BC%27%7D&match%5B%5D=1&match%5B%5D=2", ""]
@@ -79,22 +79,22 @@ def test_requests_and_responses(service: HttpNode) -> None:
 
 
 @pytest.mark.parametrize("path", ERRORS)
-def test_error_has_message_from_service(service: HttpNode, path: str) -> None:
+def test_error_has_message_from_service(service: NodeHttpClient, path: str) -> None:
     with pytest.raises(CommandFailed, match=r"^nas-1: parse error$") as caught:
         service.request(path, Job("test"))
     assert caught.value.status == 400
 
 
-def test_hanging_service_times_out_or_is_cancelled(service: HttpNode) -> None:
+def test_hanging_service_times_out_or_is_cancelled(service: NodeHttpClient) -> None:
     with pytest.raises(CommandTimeout, match="no response within"):
-        service.request("/slow", Job("test"), seconds=0.3)
+        service.request("/slow", Job("test"), timeout_seconds=0.3)
     job = Job("test")
     threading.Timer(0.2, job.cancel).start()
     with pytest.raises(Cancelled):
         service.request("/slow", job)
 
 
-def failure(node: HttpNode) -> NasError:
+def failure(node: NodeHttpClient) -> NasError:
     with pytest.raises(NasError) as caught:
         node.request("/", Job("test"))
     return caught.value
@@ -115,12 +115,12 @@ def test_closed_port_wrong_protocol_and_forbidden_forwarding(sshd: FakeSshd, nod
             (b"", "closed the connection during the request"),
         ):
             threading.Thread(target=talk, args=(answer,), daemon=True).start()
-            assert said in str(failure(HttpNode(nodes["nas-1"], port)))
-    error = failure(HttpNode(nodes["nas-1"], port))
+            assert said in str(failure(NodeHttpClient(nodes["nas-1"], port)))
+    error = failure(NodeHttpClient(nodes["nas-1"], port))
     assert isinstance(error, ServiceDown)
     assert str(error) == f"Nothing is listening on 127.0.0.1:{port} on nas-1."
 
     sshd.refuse_forwarding = True
-    error = failure(HttpNode(nodes["nas-1"], port))
+    error = failure(NodeHttpClient(nodes["nas-1"], port))
     assert isinstance(error, NodeError)
     assert "AllowTcpForwarding" in error.hint

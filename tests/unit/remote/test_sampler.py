@@ -12,7 +12,7 @@ import pytest
 
 from nasclustergui.core.errors import Cancelled, Unreachable
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.remote.sampler import MISSES_BEFORE_PROBE, Sampler, sample_once
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -29,7 +29,7 @@ class SampledCluster:
         (tmp_path / "known").write_text("".join(s.known_hosts() for s in servers))
         profile = profile_of(tmp_path / "known", *(s.node(f"nas-{n}") for n, s in enumerate(servers, 1)))
         self.nodes = SshNodes(profile, FakeCredentials(password="right"))
-        self.samples: list[tuple[str, Sample]] = []
+        self.samples: list[tuple[str, NodeMetricsSample]] = []
         self.sampler = Sampler(self.nodes, 0.1, lambda name, sample: self.samples.append((name, sample)))
 
     def count(self, name: str) -> int:
@@ -88,7 +88,7 @@ def test_sampling_resumes_after_reconnect(cluster: Callable[..., SampledCluster]
     sampled.sampler.start()
     wait_for(lambda: sampled.count("nas-1") >= 2)
     sshd.cut()
-    wait_for(lambda: sampled.nodes.link("nas-1").state is not LinkState.ONLINE)
+    wait_for(lambda: sampled.nodes.link_info("nas-1").state is not LinkState.ONLINE)
     before = sampled.count("nas-1")
     wait_for(lambda: sampled.count("nas-1") >= before + 3)
     assert sampled.sampler.feeds["nas-1"].missed_replies == 0
@@ -121,6 +121,6 @@ def test_sample_once_fails_when_cancelled_or_unreachable(cluster: Callable[..., 
     with pytest.raises(Cancelled):
         sample_once(sampled.nodes["nas-1"], job=job)
     sshd.refuse()
-    wait_for(lambda: sampled.nodes.link("nas-1").state is not LinkState.ONLINE)
+    wait_for(lambda: sampled.nodes.link_info("nas-1").state is not LinkState.ONLINE)
     with pytest.raises(Unreachable):
         sample_once(sampled.nodes["nas-1"])

@@ -60,9 +60,9 @@ def _serve(listener: socket.socket, context: ssl.SSLContext) -> None:
 def test_server_requiring_client_certificate_is_reachable(server: Endpoint, pki: Pki) -> None:
     tls = load_tls(EtcdProfile((server.url,), pki.path("ca.crt"), pki.path("root.crt"), pki.path("root.key")))
     state = endpoint_state(server, tls, 1.0)
-    assert (state.encrypted, state.requires_client_cert, state.fault) == (True, True, "")
+    assert (state.encrypted, state.requires_client_cert, state.read_error) == (True, True, "")
     assert state.certificate is not None
-    assert (state.certificate.subject, "127.0.0.1" in state.certificate.names) == ("server", True)
+    assert (state.certificate.subject, "127.0.0.1" in state.certificate.alt_names) == ("server", True)
 
 
 @pytest.mark.parametrize("header", ["\ufeff", "# Issuer: Müller GmbH\n"])
@@ -76,7 +76,7 @@ def test_ca_file_may_contain_non_ascii_text(header: str, pki: Pki, tmp_path: Pat
 def test_missing_client_certificate_is_reported(server: Endpoint, pki: Pki) -> None:
     state = endpoint_state(server, load_tls(EtcdProfile((server.url,), pki.path("ca.crt"))), 1.0)
     assert (state.encrypted, state.requires_client_cert) == (True, True)
-    assert "requires a client certificate, but the profile has none" in state.fault
+    assert "requires a client certificate, but the profile has none" in state.read_error
     assert state.certificate is not None
 
 

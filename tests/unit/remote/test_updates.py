@@ -154,7 +154,7 @@ def test_check_is_due_once_a_day(server: Server, known: UpdateChecker, tmp_path:
 
 
 def test_only_packages_with_update_address_check(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(updates, "resource", tmp_path.joinpath)
+    monkeypatch.setattr(updates, "bundled_path", tmp_path.joinpath)
     assert updates.update_channel() is None
     (tmp_path / "updates.toml").write_text('address = "https://example.org/m.json"\nkey = "AAAA"\n')
     result = updates.update_channel()

@@ -24,16 +24,16 @@ from nasclustergui.session import discovery, shared_settings
 from nasclustergui.session.discovery import DiscoveryReader
 from tests.recorded.discovery_problems import CEPH
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 PROFILE = Profile("lab", (NodeProfile("nas1", "10.0.0.1"),))
-SCAN = NodeDaemons((CEPH,), ports=(6800,))
+SCAN = NodeDaemons((CEPH,), listening_ports=(6800,))
 STORED = {"ceph/nas1": '{"by": "anna", "at": 1.0, "reason": "unused"}', "consul/nas1": "no JSON"}
 
 
 class OneNode(dict[str, Any]):
     state = LinkState.ONLINE
 
-    def link(self, _name: str) -> LinkInfo:
+    def link_info(self, _name: str) -> LinkInfo:
         return LinkInfo(self.state)
 
 

@@ -64,7 +64,7 @@ def test_driver_parses_profile_command(file: Path) -> None:
         held.append(done(held[-1]))
 
     driver = ProfileDriver(change)
-    command = Command(("nasclustergui", "profile", "role", "node1", "manager"), root=False)
+    command = Command(("nasclustergui", "profile", "role", "node1", "manager"), needs_root=False)
     assert driver.run("", command, Job("x")).status == 0
     assert isinstance(held[-1], Profile)
     assert held[-1].nodes[0].role == "manager"

@@ -18,7 +18,7 @@ PROFILE = Profile("lab", (NodeProfile("node1", "127.0.0.1"),))
 
 def test_unconfigured_service_raises_error_with_hint() -> None:
     session = Session(PROFILE)
-    assert not session.has(ETCD)
+    assert not session.has_subsystem(ETCD)
     with pytest.raises(InvalidInput, match="has no etcd endpoint") as refused:
         session.require_manager(ETCD)
     assert "settings" in refused.value.hint
@@ -52,9 +52,11 @@ def test_plan_expires_only_affected_managers(driver, touches, expired, monkeypat
     session = Session(Profile("lab", PROFILE.nodes, etcd=EtcdProfile(("127.0.0.1:1",))))
     asked = set()
     for name, manager in session.managers().items():
-        monkeypatch.setattr(manager, "expire", partial(asked.add, name))
-    session.expire(Plan("Change", "lab", (Step("Change", "node1", Command(("true",)), driver),), touches=touches))
+        monkeypatch.setattr(manager, "invalidate_cache", partial(asked.add, name))
+    session.invalidate_cache(
+        Plan("Change", "lab", (Step("Change", "node1", Command(("true",)), driver),), affected_resources=touches)
+    )
     assert asked == expired
-    session.expire()
+    session.invalidate_cache()
     assert asked == set(session.managers())
     session.close()

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
@@ -18,9 +18,9 @@ from nasclustergui.core.script import to_script
 from nasclustergui.remote.keyvalue.txn import parse_txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.session import shared_settings
-from nasclustergui.session.shared_settings import FilesDriver, parse, put
+from nasclustergui.session.shared_settings import FilesDriver, parse, put_step
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 PREFIX = "/cluster/toy/"
 
 
@@ -39,14 +39,14 @@ BELL = Bell(True, "Glocke ü", (Hours((0, 1), 7.5),))
 
 
 def test_put_writes_etcd_key_and_undo_deletes_it() -> None:
-    step = put("Save it", f"{PREFIX}bells/a", BELL, None)
+    step = put_step("Save it", f"{PREFIX}bells/a", BELL, None)
     assert step.driver == "etcd"
     [written] = parse_txn(step.command.stdin.decode()).success
     assert isinstance(written, Put)
     text = written.value.decode() if isinstance(written.value, bytes) else written.value
     assert parse({"bells/a": text, "other/b": "?"}, "bells/", Bell) == ({"a": BELL}, ())
-    assert step.undo is not None
-    assert parse_txn(step.undo.stdin.decode()).success == (Delete(f"{PREFIX}bells/a".encode()),)
+    assert step.undo_command is not None
+    assert parse_txn(step.undo_command.stdin.decode()).success == (Delete(f"{PREFIX}bells/a".encode()),)
 
 
 @pytest.mark.parametrize(
@@ -67,23 +67,23 @@ def test_cluster_without_etcd_uses_files(tmp_path: Path, monkeypatch: pytest.Mon
         return shared_settings.read(cluster, PREFIX, JOB)  # type: ignore[arg-type]
 
     assert there() == {}
-    step = put("Save it", f"{PREFIX}bells/a/ü", BELL, None, store=None, cluster=profile.name)
-    assert "Glocke" in step.line
+    step = put_step("Save it", f"{PREFIX}bells/a/ü", BELL, None, store=None, cluster=profile.name)
+    assert "Glocke" in step.command_text
     assert "tee " in to_script(Plan("Save it", profile.name, (step,)), profile)
     driver.run("", step.command, JOB)
     assert parse(there(), "bells/", Bell) == ({"a/ü": BELL}, ())
     assert shared_settings.read(cluster, "/cluster/other/", JOB) == {}  # type: ignore[arg-type]
-    assert step.undo is not None
-    driver.run("", step.undo, JOB)
+    assert step.undo_command is not None
+    driver.run("", step.undo_command, JOB)
     assert there() == {}
     with pytest.raises(InvalidInput):
         driver.run("", Command(("tee", str(tmp_path / "x"))), JOB)
-    assert to_plain(BELL)["hours"] == [{"days": [0, 1], "ends": 7.5}]
+    assert to_json_data(BELL)["hours"] == [{"days": [0, 1], "ends": 7.5}]
 
 
 def test_stored_value_is_verified(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared_settings, "data_dir", lambda: tmp_path)
-    step = put("Save it", f"{PREFIX}bells/a", BELL, None, store=None, cluster="office")
+    step = put_step("Save it", f"{PREFIX}bells/a", BELL, None, store=None, cluster="office")
     (stored,) = step.postconditions
     (deleted,) = step.undo_postconditions
     driver = FilesDriver()

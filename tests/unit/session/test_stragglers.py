@@ -92,8 +92,8 @@ def test_offline_node_is_skipped(connect: Callable[..., SshNodes], peers: Callab
     assert caught.value.hint == "Check the node's power and network connection, then its SSH server."
     assert not isinstance(caught.value, Unresponsive)
     assert nodes["node1"].run(ECHO).stdout == "x"
-    (one, two) = NodesManager(nodes).read_once(Job("look"), 0.01, FOREVER).nodes
-    assert (one.link, two.link, two.hangs) == (Link.ONLINE, Link.LOST, False)
+    (one, two) = NodesManager(nodes).sample_once(Job("look"), 0.01, FOREVER).nodes
+    assert (one.connection_state, two.connection_state, two.is_unresponsive) == (Link.ONLINE, Link.LOST, False)
 
 
 def test_hanging_peer_query_causes_no_delay(connect: Callable[..., SshNodes]) -> None:
@@ -107,7 +107,7 @@ def test_hanging_peer_query_causes_no_delay(connect: Callable[..., SshNodes]) ->
 
     try:
         skip_slow_nodes(nodes, hangs, FOREVER, Job("look"))
-        assert isinstance(nodes.link("node2").error, Unresponsive)
+        assert isinstance(nodes.link_info("node2").error, Unresponsive)
     finally:
         finished.set()
 
@@ -120,20 +120,20 @@ def test_read_all_finishes_without_dead_nodes(
     one = session.Session(nodes.profile, nodes=nodes)
     one.skip_slow_nodes()
     try:
-        state = one.read_all(Job("status", quiet=True))
+        state = one.read_all(Job("status", unlisted=True))
     finally:
         one.close()
-    assert [node.link for node in state.nodes.nodes] == [Link.ONLINE, Link.LOST, Link.LOST]
-    assert set(state.errors) == {"gluster"}  # the reachable node has no GlusterFS
+    assert [node.connection_state for node in state.nodes.nodes] == [Link.ONLINE, Link.LOST, Link.LOST]
+    assert set(state.read_errors) == {"gluster"}  # the reachable node has no GlusterFS
     assert {"node2 is not responding", "node3 is hung"} <= {problem.title for problem in find_problems(state)}
 
 
 def test_node_without_ssh_banner_is_unresponsive(connect: Callable[..., SshNodes]) -> None:
     nodes = connect(FakeSshd(), FakeSshd(mute=True))
     skip_slow_nodes(nodes, peer_query(), FOREVER, Job("look"))
-    assert isinstance(nodes.link("node2").error, Unresponsive)
-    node = NodesManager(nodes).read().nodes[1]
-    assert (node.link, node.hangs) == (Link.LOST, True)
+    assert isinstance(nodes.link_info("node2").error, Unresponsive)
+    node = NodesManager(nodes).current_state().nodes[1]
+    assert (node.connection_state, node.is_unresponsive) == (Link.LOST, True)
 
 
 def test_node_behind_unreachable_jump_host_is_not_blamed(tmp_path: Path) -> None:
@@ -146,7 +146,7 @@ def test_node_behind_unreachable_jump_host_is_not_blamed(tmp_path: Path) -> None
         nodes.connect_all()
         wait_for(lambda: jump.accepted)
         nodes.stop_waiting_for(nodes.wait_for_connections(0.0, 0.0))
-        assert nodes.link("node1").error is None
+        assert nodes.link_info("node1").error is None
     finally:
         nodes.close()
         jump.stop()
@@ -170,5 +170,5 @@ def test_late_node_comes_online(connect: Callable[..., SshNodes]) -> None:
     for item in late.sockets:
         item.close()  # its SSH server was restarted
     late.sockets.clear()
-    wait_for(lambda: nodes.link("node2").state is LinkState.ONLINE)
+    wait_for(lambda: nodes.link_info("node2").state is LinkState.ONLINE)
     assert nodes["node2"].run(ECHO).stdout == "x"

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, crawl, unused_node_name
+from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, discover_machines, unused_node_name
 from nasclustergui.cluster.discovery.findings import scan_data
 from nasclustergui.cluster.discovery.survey import (
     DiscoveryResult,
@@ -22,7 +22,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.host_keys import confirm_host_key
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.table import print_table
-from nasclustergui.console.terminal import ask_secret, error_data, print_json, print_line, print_note
+from nasclustergui.console.terminal import ask_secret, error_data, print_json, print_line, print_stderr
 from nasclustergui.core import profile_validation
 from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NameTaken
 from nasclustergui.core.i18n import _
@@ -41,7 +41,7 @@ def discover(options: Namespace) -> Exit:
     profile, first = _starting_profile(stored, options)
     machines = _crawl_with_host_keys(profile, options.trust)
     for machine in machines:
-        if machine.node.name == first and machine.found_as is None and machine.error is not None:
+        if machine.node.name == first and machine.source_candidate is None and machine.error is not None:
             if isinstance(machine.error, HostKeyUnknown):
                 machine.error.hint = _trust_hint([machine.error])
             raise machine.error
@@ -98,7 +98,7 @@ def _crawl_with_host_keys(profile: Profile, fingerprints: Sequence[str]) -> tupl
     while True:
         nodes = SshNodes(profile, credentials)
         try:
-            machines = run_without_progress("discover", partial(crawl, profile, nodes, credentials))
+            machines = run_without_progress("discover", partial(discover_machines, profile, nodes, credentials))
         finally:
             nodes.close()
         unknown = [(node, error) for node, error in unknown_host_keys(machines) if error.host not in already_prompted]
@@ -151,11 +151,11 @@ def _result_data(result: DiscoveryResult, saved: Path | None) -> dict[str, Any]:
         {
             "name": machine.node.name,
             "host": machine.node.host,
-            "found_by": machine.found_as.found_by if machine.found_as else None,
+            "found_by": machine.source_candidate.found_by_service if machine.source_candidate else None,
             "in_profile": machine.node in profile.nodes,
             "reachable": machine.error is None,
             "failure": error_data(machine.error) if machine.error else None,
-            **scan_data(None if machine.error else machine.scan),
+            **scan_data(None if machine.error else machine.daemon_scan),
             "settings": [
                 {"service": service, "name": name, "value": value}
                 for service, detection in machine.detections.items()
@@ -189,8 +189,8 @@ def _print_result(result: DiscoveryResult, saved: Path | None) -> None:
         print_line(f"- {text}")
     if result.notes:
         print_line()
-    print_line(format_profile(result.profile).removesuffix("\n"), exact=True)
+    print_line(format_profile(result.profile).removesuffix("\n"), keep_nbsp=True)
     if saved is not None:
-        print_note(_("Saved as {file}.").format(file=saved))
+        print_stderr(_("Saved as {file}.").format(file=saved))
     else:
-        print_note(_("Nothing was saved. Add --save to keep this profile."))
+        print_stderr(_("Nothing was saved. Add --save to keep this profile."))

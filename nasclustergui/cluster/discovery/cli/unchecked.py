@@ -9,13 +9,13 @@ from argparse import Namespace
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, gap_title, open_gaps, scan_data
-from nasclustergui.cluster.discovery.plans import plan_dismiss, plan_restore
+from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, gap_title, scan_data, undismissed_gaps
+from nasclustergui.cluster.discovery.plans import plan_dismiss_warnings, plan_restore_warnings
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
@@ -33,34 +33,38 @@ def discovery(session: Session, options: Namespace) -> Exit:
     if not state.discovery.available:
         raise NasError(_("This recording contains no information about the services on the nodes."))
     if options.dismiss:
-        return run_plan_command(session, plan_dismiss(state, options.dismiss, options.reason, session.user), options)
+        return run_plan_command(
+            session, plan_dismiss_warnings(state, options.dismiss, options.reason, session.user), options
+        )
     if options.restore:
-        return run_plan_command(session, plan_restore(state, options.restore), options)
+        return run_plan_command(session, plan_restore_warnings(state, options.restore), options)
     scans = {node.name: _current_scan(state, node.name) for node in state.nodes.nodes}
     dismissals = state.discovery.dismissals
-    unused = sorted(dismissals.keys() - {gap.key for gap in state.gaps})
+    unused = sorted(dismissals.keys() - {gap.key for gap in state.coverage_gaps})
     if options.json:
         print_json(
             {
                 "nodes": [{"name": name, **scan_data(scan)} for name, scan in scans.items()],
-                "unchecked": [gap_data(gap, dismissals.get(gap.key)) for gap in state.gaps],
+                "unchecked": [gap_data(gap, dismissals.get(gap.key)) for gap in state.coverage_gaps],
                 "unused_dismissals": unused,
             }
         )
     else:
         _print_report(state, scans, unused)
     if state.discovery.dismissals_error:
-        print_note(join_sentences(_("The dismissals could not be read."), state.discovery.dismissals_error))
-    if any(gap.blocks for gap in open_gaps(state)):  # `blocks`: the nodes that it keeps from being rebooted
+        print_stderr(
+            join_sentences(_("The list of dismissed warnings could not be read."), state.discovery.dismissals_error)
+        )
+    if any(gap.blocks_reboot_of for gap in undismissed_gaps(state)):
         return Exit.FAILED
-    return Exit.UNREACHABLE if state.errors or None in scans.values() else Exit.OK
+    return Exit.UNREACHABLE if state.read_errors or None in scans.values() else Exit.OK
 
 
 def _read_state(session: Session, job: Job) -> ClusterState:
     state = session.read_all(job)
-    if state.gaps:  # then `read_all` has read the dismissals too
+    if state.coverage_gaps:  # then `read_all` has read the dismissals too
         return state
-    return replace(state, discovery=session.discovery.add_dismissals(state.discovery, job))
+    return replace(state, discovery=session.discovery_reader.add_dismissals(state.discovery, job))
 
 
 def _current_scan(state: ClusterState, name: str) -> NodeDaemons | None:
@@ -75,15 +79,15 @@ def _print_report(state: ClusterState, scans: dict[str, NodeDaemons | None], unu
         if scan is None:
             rows.append((name, _("unknown"), DASH))
         else:
-            daemons = ", ".join(sorted({daemon.process for daemon in scan.daemons}))
-            rows.append((name, daemons or DASH, summarize_names(map(str, scan.ports), 12) or DASH))
+            daemons = ", ".join(sorted({daemon.process_name for daemon in scan.daemons}))
+            rows.append((name, daemons or DASH, summarize_names(map(str, scan.listening_ports), 12) or DASH))
     print_table(rows)
     print_line()
-    for gap in state.gaps:
+    for gap in state.coverage_gaps:
         dismissal = state.discovery.dismissals.get(gap.key)
         print_line(f"{gap.key}: {gap_title([gap])}")
-        print_line(f"  {dismissal_text(dismissal) if dismissal else join_sentences(gap.reason, gap.todo)}")
+        print_line(f"  {dismissal_text(dismissal) if dismissal else join_sentences(gap.reason, gap.advice)}")
     for key in unused:
         print_line(_("{key}: dismissed, but no longer detected").format(key=key))
-    if not state.gaps and not state.errors and None not in scans.values():
+    if not state.coverage_gaps and not state.read_errors and None not in scans.values():
         print_line(_("All discovered cluster services are checked."))

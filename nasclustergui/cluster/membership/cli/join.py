@@ -11,10 +11,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from nasclustergui.cluster.membership.join import preflight
+from nasclustergui.cluster.membership.join import heartbeat_login, preflight
 from nasclustergui.cluster.membership.join.client_certificate import CertificateAuthority, with_issued_certificate
 from nasclustergui.cluster.membership.join.model import JoinFinding, JoinReport, check_title
-from nasclustergui.cluster.membership.join.plans import missing_parts, plan_remove_heartbeat, plan_undo_join
+from nasclustergui.cluster.membership.join.plans import describe_missing_parts, plan_remove_heartbeat, plan_undo_join
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.host_keys import confirm_host_key
 from nasclustergui.console.job_runner import run_without_progress
@@ -25,7 +25,7 @@ from nasclustergui.console.terminal import (
     is_interactive,
     print_json,
     print_line,
-    print_note,
+    print_stderr,
     read_password_file,
 )
 from nasclustergui.core.command import Secret
@@ -37,15 +37,15 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, with_node
 from nasclustergui.core.profile_validation import validate_profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
-from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store_kind
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.keyvalue.nodes.model import NodeRecords, Registration
 from nasclustergui.local.profile_edit import edit_profile_file
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
-from nasclustergui.machines.heartbeat.files import version
+from nasclustergui.machines.heartbeat.files import bundled_version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
-from nasclustergui.remote.ssh.host_keys import console_command
+from nasclustergui.remote.ssh.host_keys import fingerprint_command
 from nasclustergui.session.session import Session
 
 PLACEHOLDER_NAME = "new-node"
@@ -67,7 +67,7 @@ def run_preflight(session: Session, options: Namespace) -> Exit:
         print_json(_report_data(report))
     else:
         _print_report(report)
-    return Exit.FAILED if report.obstacles or report.facts.machine is None else Exit.OK
+    return Exit.FAILED if report.blocking_findings or report.facts.machine is None else Exit.OK
 
 
 def add(session: Session, options: Namespace) -> Exit:
@@ -98,9 +98,11 @@ def add(session: Session, options: Namespace) -> Exit:
 def join(session: Session, options: Namespace) -> Exit:
     report = _inspect_node(session, options)
     login = _heartbeat_login(report, options)
-    if report.obstacles_with(login) and not options.json:
+    if report.blocking_findings_with(login) and not options.json:
         _print_report(report)
-    return _prepare_and_run(partial(preflight.prepare_join, session, report, login), session, options)
+    return _prepare_and_run(
+        partial(heartbeat_login.check_login_and_plan_join, session, report, login), session, options
+    )
 
 
 def undo_join(session: Session, options: Namespace) -> Exit:
@@ -113,7 +115,9 @@ def install_heartbeat(session: Session, options: Namespace) -> Exit:
     """Install or update the heartbeat service."""
     report = _inspect_node(session, options)
     return _prepare_and_run(
-        partial(preflight.prepare_heartbeat, session, report, _heartbeat_login(report, options)), session, options
+        partial(heartbeat_login.check_login_and_plan_heartbeat, session, report, _heartbeat_login(report, options)),
+        session,
+        options,
     )
 
 
@@ -128,12 +132,12 @@ def remove_heartbeat(session: Session, options: Namespace) -> Exit:
 
 
 def heartbeat_status(session: Session, options: Namespace) -> Exit:
-    names = [preflight.profile_node(session, options.name).name] if options.name else list(session.nodes)
+    names = [preflight.require_profile_node(session, options.name).name] if options.name else list(session.nodes)
 
     def read(job: Job) -> tuple[dict[str, HeartbeatStatus | NasError], NodeRecords]:
         return read_heartbeats(session.nodes, names, job), session.managers()[store].read(job).node_records
 
-    store = require_cluster_store(session.profile)
+    store = require_cluster_store_kind(session.profile)
     by_node, records = run_without_progress("heartbeats", read)
     reason = records.error
     registrations = None if reason else {item.name: item for item in records.registrations}
@@ -143,7 +147,7 @@ def heartbeat_status(session: Session, options: Namespace) -> Exit:
     head = (_("Node"), _("Service"), _("Version"), _("Since"), _("Registered"), _("Last heartbeat"), _("Note"))
     print_table([head, *(_heartbeat_row(name, by_node[name], registrations, store) for name in names)])
     if reason:
-        print_note(f"{reason} {records.hint}".strip())
+        print_stderr(f"{reason} {records.hint}".strip())
     return Exit.FAILED if reason else Exit.OK
 
 
@@ -191,7 +195,7 @@ def _host_key_advice(unknown: HostKeyUnknown, given_fingerprints: Collection[str
     advice = _(
         "Compare {fingerprint} with the output of “{command}” on the machine's own console. "
         "If they match, repeat this command with --fingerprint {fingerprint}."
-    ).format(fingerprint=unknown.fingerprint, command=console_command(unknown.key_type))
+    ).format(fingerprint=unknown.fingerprint, command=fingerprint_command(unknown.key_type))
     return (
         join_sentences(_("The host key matches none of the given fingerprints."), advice)
         if given_fingerprints
@@ -213,7 +217,7 @@ def _heartbeat_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
         return replace(_etcd_login(report, options), token=token)
     etcd_options = ("etcd_user", "own_user", "password_file", "ca", "cert", "key", "ca_cert", "ca_key")
     if any(getattr(options, name) for name in etcd_options):
-        raise InvalidInput(_("The etcd login options do not apply, because the cluster's keys are in Consul."))
+        raise InvalidInput(_("The etcd login options do not apply, because the cluster's key-value store is Consul."))
     return HeartbeatLogin(token=token)
 
 
@@ -221,7 +225,7 @@ def _etcd_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
     """Return the heartbeat's login, with a newly issued certificate if the options name a CA or one is stored."""
     if not options.ca_cert and not options.ca_key:
         login = _login_on_node(report, options)
-        stored = report.facts.stored_authority
+        stored = report.facts.stored_ca
         lacks_certificate = report.facts.certificate_required and not login.cert
         return with_issued_certificate(login, stored) if stored and lacks_certificate else login
     if options.cert or options.key:
@@ -239,12 +243,12 @@ def _login_on_node(report: JoinReport, options: Namespace) -> HeartbeatLogin:
     login = replace(detected, **files)
     user = options.etcd_user
     if options.own_user:
-        if report.facts.etcd_users is None:
+        if report.facts.etcd_users_and_roles is None:
             reason = _("The profile's etcd user is not allowed to create users.")
             raise InvalidInput(reason, field="own-user", hint=_("Use --etcd-user instead."))
-        return replace(preflight.dedicated_login(report.facts), **files)
+        return replace(heartbeat_login.generate_dedicated_login(report.facts), **files)
     if user is None:
-        login_works = report.facts.login_error == "" and not detected.keep_password
+        login_works = report.facts.heartbeat_login_error == "" and not detected.keep_password
         return replace(login, user="") if login_works else login
     if not user:
         return replace(login, user="", password=None, keep_password=False)
@@ -270,13 +274,13 @@ def _print_report(report: JoinReport) -> None:
         hint = finding.planned_fix or finding.hint
         if hint:
             print_line(f"{'':<9}   {hint}")
-    missing_now = missing_parts(report.facts)
+    missing_now = describe_missing_parts(report.facts)
     if missing_now and report.facts.machine is not None:
-        print_note(_("Missing: {parts}").format(parts=", ".join(missing_now)))
+        print_stderr(_("Join incomplete: {parts}").format(parts=", ".join(missing_now)))
 
 
 def _finding_label(finding: JoinFinding) -> str:
-    if finding.blocks:
+    if finding.is_blocking:
         return _("BLOCKS")
     if finding.planned_fix:
         return _("auto-fix")
@@ -289,13 +293,15 @@ def _report_data(report: JoinReport) -> dict[str, Any]:
         "node": report.facts.name,
         "address": report.facts.address or None,
         "role": report.facts.role,
-        "missing": list(missing_parts(report.facts)) if report.facts.machine else None,
-        "blocked": bool(report.obstacles) or report.facts.machine is None,
+        "missing": list(describe_missing_parts(report.facts)) if report.facts.machine else None,
+        "blocked": bool(report.blocking_findings) or report.facts.machine is None,
         "findings": [
             {
                 "severity": finding.severity.name.lower(),
                 "hint": finding.hint,
-                **pick_fields(finding, "check blocks text fix"),
+                "check": finding.check,
+                "blocks": finding.is_blocking,
+                **pick_fields(finding, "text fix"),
             }
             for finding in report.findings
         ],
@@ -318,15 +324,15 @@ def _heartbeat_row(
     else:
         status_text = _("running") if heartbeat.running else heartbeat.active_state
     remark = (
-        _("outdated ({n} available)").format(n=version(heartbeat.store))
-        if heartbeat.is_outdated and not heartbeat.is_newer
+        _("outdated (version {n} available)").format(n=bundled_version(heartbeat.store))
+        if heartbeat.is_outdated and not heartbeat.is_newer_than_bundled
         else ""
     )
     if registration and heartbeat.version is None:
         remark = _("registered by another service")
     elif heartbeat.installed and heartbeat.store is not store:
         remark = _("Still uses {store}").format(store=heartbeat.store.label)
-    since = short_time(heartbeat.since) if heartbeat.since and heartbeat.running else DASH
+    since = short_time(heartbeat.started_at) if heartbeat.started_at and heartbeat.running else DASH
     version_text = DASH if heartbeat.version is None else str(heartbeat.version)
     return (name, status_text, version_text, since, registered, last_heartbeat, remark)
 

@@ -20,7 +20,7 @@ from nasclustergui.cluster.membership.leave.read import (
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -31,12 +31,16 @@ from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.etcd.node_roles.certificates import (
     CertificateChoice,
     CertificateSource,
-    default_choice,
-    with_passphrase,
+    default_certificate_choice,
+    with_resolved_passphrase,
 )
 from nasclustergui.subsystems.etcd.node_roles.model import PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote
-from nasclustergui.subsystems.etcd.node_roles.read import read_candidate, read_demotion_candidate, read_role
+from nasclustergui.subsystems.etcd.node_roles.read import (
+    read_demotion_candidate,
+    read_promotion_candidate,
+    read_registered_role,
+)
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 
@@ -63,25 +67,25 @@ def remove(session: Session, options: Namespace) -> Exit:
     findings = draft_removal(facts, selected, session.profile).findings
     if not options.json:
         for finding in findings[1:]:  # the first is raised as the error
-            print_note(f"{finding.text} {finding.details}".strip())
+            print_stderr(f"{finding.text} {finding.details}".strip())
     return run_plan_command(session, plan_remove_node(facts, selected, session.profile), options)
 
 
 def promote(session: Session, options: Namespace) -> Exit:
     """Check the node and etcd, print the blocking findings, and promote the node."""
-    choice = with_passphrase(_certificate_choice(options, session.profile), session.credentials)
+    choice = with_resolved_passphrase(_certificate_choice(options, session.profile), session.credentials)
 
     def read_facts(job: Job) -> tuple[PromotionCandidate, str]:
-        facts = read_candidate(
+        facts = read_promotion_candidate(
             store=session.require_manager(ETCD).store(), node=options.name, job=job, choice=choice, host=options.address
         )
-        return facts, read_role(session.require_manager(ETCD).store(), options.name, job)
+        return facts, read_registered_role(session.require_manager(ETCD).store(), options.name, job)
 
     facts, registered_role = run_without_progress(_("Read cluster state"), read_facts)
     if not options.json:
         for finding in facts.findings:
             if finding.severity is Severity.CRITICAL:
-                print_note(f"{finding.text} {finding.details}".strip())
+                print_stderr(f"{finding.text} {finding.details}".strip())
     return run_plan_command(session, plan_promote(facts, registered_role, session.profile), options)
 
 
@@ -115,4 +119,4 @@ def _certificate_choice(options: Namespace, profile: Profile) -> CertificateChoi
         )
     if issue:
         return CertificateChoice(CertificateSource.ISSUE, ca=options.ca_cert, ca_key=options.ca_key)
-    return default_choice(profile)
+    return default_certificate_choice(profile)

@@ -18,15 +18,15 @@ from nasclustergui.cluster.membership.join.network_checks import check_names, ch
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.core.units import decimal, size
+from nasclustergui.core.units import format_decimal, format_size
 from nasclustergui.machines.heartbeat.commands import requires_user
 from nasclustergui.machines.joining.model import MachineInspection
 from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 
 # seconds; etcd warns about a skew of one second or more
-CLOCK_SKEW_WARNING = 1.0
-CLOCK_SKEW_CRITICAL = 30.0
+CLOCK_SKEW_WARNING_SECONDS = 1.0
+CLOCK_SKEW_CRITICAL_SECONDS = 30.0
 
 _PEER_STATE_TEXTS = {
     PeerState.REJECTED: N_("Already in the pool, but rejected by its peers"),
@@ -81,26 +81,28 @@ def _check_clock(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
         (facts.clock_offsets[name].uncertainty for name in facts.clock_offsets if name != facts.name), default=0.0
     )
     skew = max(0.0, abs(offset) - uncertainty)
-    if skew >= CLOCK_SKEW_WARNING:
+    if skew >= CLOCK_SKEW_WARNING_SECONDS:
         text = _clock_skew_text(relative_to_nodes=bool(other_offsets), ahead=offset > 0).format(
-            seconds=decimal(abs(offset), 1)
+            seconds=format_decimal(abs(offset), 1)
         )
         hint = _("Files would get wrong timestamps. Set the clock and enable NTP (chrony or timesyncd).")
         yield JoinFinding(
-            JoinCheck.CLOCK, Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL else Severity.WARN, text, hint
+            JoinCheck.CLOCK, Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL_SECONDS else Severity.WARN, text, hint
         )
     else:
         text = _("The clock is within {seconds} s of this workstation")
         if other_offsets:
             text = _("The clock is within {seconds} s of the other nodes")
-        yield _ok(JoinCheck.CLOCK, text.format(seconds=decimal(max(abs(offset), uncertainty, 0.01), 2)))
+        yield _ok(JoinCheck.CLOCK, text.format(seconds=format_decimal(max(abs(offset), uncertainty, 0.01), 2)))
     if (
         other_offsets
-        and skew < CLOCK_SKEW_WARNING
-        and abs(own_clock.seconds_ahead) - own_clock.uncertainty >= CLOCK_SKEW_WARNING
+        and skew < CLOCK_SKEW_WARNING_SECONDS
+        and abs(own_clock.seconds_ahead) - own_clock.uncertainty >= CLOCK_SKEW_WARNING_SECONDS
     ):
         text = _("The clock of this workstation differs from all nodes by {seconds} s")
-        yield JoinFinding(JoinCheck.CLOCK, Severity.INFO, text.format(seconds=decimal(abs(own_clock.seconds_ahead), 1)))
+        yield JoinFinding(
+            JoinCheck.CLOCK, Severity.INFO, text.format(seconds=format_decimal(abs(own_clock.seconds_ahead), 1))
+        )
     if machine.ntp_synchronised is False:
         hint = _("Install chrony or systemd-timesyncd.")
         yield JoinFinding(JoinCheck.CLOCK, Severity.INFO, _("The clock is not synchronized by NTP"), hint)
@@ -129,7 +131,7 @@ def _check_versions(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
             version=machine.kernel, other_version=kernel
         )
         yield JoinFinding(JoinCheck.VERSIONS, Severity.INFO, text)
-    if facts.hosts_bricks:
+    if facts.is_storage_node:
         yield from _check_gluster_version(facts, machine.versions.get("gluster", ""))
     if facts.has_etcd:
         yield from _check_etcd_version(facts, machine.versions.get("etcd", ""))
@@ -191,7 +193,7 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
     if not facts.has_gluster:
         yield _ok(JoinCheck.GLUSTERD, _("Not needed in a cluster without GlusterFS"))
         return
-    if not facts.hosts_bricks:
+    if not facts.is_storage_node:
         yield _ok(JoinCheck.GLUSTERD, _("An edge node hosts no bricks and does not join the pool"))
         return
     if not machine.versions.get("gluster"):
@@ -199,18 +201,18 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
     elif not machine.is_unit_active("glusterd"):
         fix = _("The join starts glusterd and enables it at boot.")
         yield JoinFinding(JoinCheck.GLUSTERD, Severity.WARN, _("glusterd is not running"), planned_fix=fix)
-    elif facts.peer is not None:
-        if facts.peer.connected:
+    elif facts.gluster_peer is not None:
+        if facts.gluster_peer.connected:
             yield _ok(JoinCheck.GLUSTERD, _("Already a connected peer of the pool"))
         else:
-            text = _(_PEER_STATE_TEXTS.get(facts.peer.state, N_("Already in the pool, but disconnected")))
+            text = _(_PEER_STATE_TEXTS.get(facts.gluster_peer.state, N_("Already in the pool, but disconnected")))
             hint = _("Run the diagnosis under GlusterFS, Peers to find the cause.")
             yield JoinFinding(JoinCheck.GLUSTERD, Severity.CRITICAL, text, hint)
     else:
         yield _ok(JoinCheck.GLUSTERD, _("glusterd is running"))
     if machine.is_unit_active("glusterd") and facts.glusterd_enabled is False:
         text = _("glusterd is not enabled and would not start after a reboot")
-        yield JoinFinding(JoinCheck.GLUSTERD, Severity.WARN, text, planned_fix=_("The join enables it."))
+        yield JoinFinding(JoinCheck.GLUSTERD, Severity.WARN, text, planned_fix=_("The join enables glusterd."))
     if facts.gluster is None and facts.gluster_error:
         text = _("The pool status is unavailable: {reason}").format(reason=facts.gluster_error)
         yield JoinFinding(
@@ -221,7 +223,7 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
 def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
     if facts.store is None:
         text = _("This cluster has no etcd or Consul, so the node is not registered")
-        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, text)
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.INFO, text)
         return
     consul = facts.consul_store
     if obstacle := consul_heartbeat.find_obstacle(consul) if consul else _etcd_obstacle(facts, machine):
@@ -229,7 +231,7 @@ def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
         return
     store = facts.store.label
     if facts.is_heartbeat_active:
-        yield _ok(JoinCheck.ETCD, _("The heartbeat is already registered in {store}").format(store=store))
+        yield _ok(JoinCheck.CLUSTER_STORE, _("The heartbeat is already registered in {store}").format(store=store))
         return
     if facts.registration is not None:
         text = _("{name} is already registered in {store} by something else").format(name=facts.name, store=store)
@@ -237,10 +239,10 @@ def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
             "Another machine may be using this name, or a custom service registers it. "
             "The two would overwrite each other."
         )
-        yield JoinFinding(JoinCheck.ETCD, Severity.WARN, text, hint)
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.WARN, text, hint)
     if consul:
         text = _("The machine's Consul agent is a member of datacenter {name}").format(name=consul.state.datacenter)
-        yield JoinFinding(JoinCheck.ETCD, Severity.OK, text, consul_heartbeat.token_note(facts, consul))
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.OK, text, consul_heartbeat.token_note(facts, consul))
     else:
         yield from _check_login(facts)
 
@@ -248,10 +250,12 @@ def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
 def _etcd_obstacle(facts: JoinFacts, machine: MachineInspection) -> JoinFinding | None:
     if facts.etcd is None or not facts.etcd.has_leader:
         text = _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
-        return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, _("Join the machine once etcd responds again."))
+        return JoinFinding(
+            JoinCheck.CLUSTER_STORE, Severity.CRITICAL, text, _("Join the machine once etcd responds again.")
+        )
     if not machine.versions.get("etcdctl"):
         hint = _("Install the etcd-client package. The heartbeat needs it.")
-        return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, _("etcdctl is not installed"), hint)
+        return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, _("etcdctl is not installed"), hint)
     return None
 
 
@@ -261,32 +265,35 @@ def missing_certificate_finding() -> JoinFinding:
         "Issue one during the join with the CA certificate and key (--ca-cert, --ca-key), or specify one "
         "that is on the machine (--cert, --key)."
     )
-    return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, hint, needs_certificate=True)
+    return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, text, hint, needs_certificate=True)
 
 
 def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
-    login_error = facts.login_error
+    login_error = facts.heartbeat_login_error
     lacks_certificate = facts.certificate_required and not facts.heartbeat_login.cert
-    if lacks_certificate and facts.stored_authority:
-        fix = _("The join issues one with the stored CA.")
-        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, missing_certificate_finding().text, planned_fix=fix)
+    if lacks_certificate and facts.stored_ca:
+        fix = _("The join issues a client certificate with the stored CA.")
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.INFO, missing_certificate_finding().text, planned_fix=fix)
     elif lacks_certificate:
         yield missing_certificate_finding()
     elif login_error is None:
         text = _("The heartbeat's etcd login will be tested later")
         fix = _("The join first copies etcd's CA certificate to the machine.") if facts.needs_ca_certificate else ""
-        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, text, planned_fix=fix)
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.INFO, text, planned_fix=fix)
     elif not login_error:
         text = (
             _("The machine can query etcd with its existing certificates")
             if facts.heartbeat_login.cert
             else _("The machine can query etcd")
         )
-        yield _ok(JoinCheck.ETCD, text)
+        yield _ok(JoinCheck.CLUSTER_STORE, text)
     elif requires_user(login_error):
         text = _("etcd requires a user for the heartbeat")
         yield JoinFinding(
-            JoinCheck.ETCD, Severity.INFO, text, planned_fix=_("You will be asked for a user name and password.")
+            JoinCheck.CLUSTER_STORE,
+            Severity.INFO,
+            text,
+            planned_fix=_("You will be asked for a user name and password."),
         )
     else:
         text = _("The machine cannot query etcd: {message}").format(message=login_error)
@@ -294,7 +301,7 @@ def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
             "Check the certificates and the connection to port 2379. "
             "You can specify other certificates during the join."
         )
-        yield JoinFinding(JoinCheck.ETCD, Severity.WARN, text, hint)
+        yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.WARN, text, hint)
 
 
 def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[JoinFinding]:
@@ -302,7 +309,7 @@ def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[Join
     if not facts.has_gluster:
         yield _ok(JoinCheck.DISKS, _("Not needed in a cluster without GlusterFS"))
     elif suitable:
-        names = ", ".join(f"{disk.mount} ({size(disk.size)})" for disk in suitable[:4]) + (
+        names = ", ".join(f"{disk.mount} ({format_size(disk.size)})" for disk in suitable[:4]) + (
             " …" if len(suitable) > 4 else ""
         )
         text = ngettext(
@@ -311,7 +318,7 @@ def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[Join
             len(suitable),
         )
         yield _ok(JoinCheck.DISKS, text.format(n=len(suitable), names=names))
-    elif not facts.hosts_bricks:
+    elif not facts.is_storage_node:
         yield _ok(JoinCheck.DISKS, _("Not needed on an edge node"))
     else:
         hint = _("Create an XFS file system on a disk and mount it, for example at /bricks/d1.")
@@ -358,7 +365,7 @@ def _check_machine_id(facts: JoinFacts, machine: MachineInspection) -> Iterator[
 def cloned_from(facts: JoinFacts) -> str:
     """Return the peer whose UUID the machine's glusterd shares because it was cloned, or ""."""
     config = facts.glusterd_config
-    if config is None or not config.uuid or facts.peer is not None:
+    if config is None or not config.uuid or facts.gluster_peer is not None:
         return ""
     peers = facts.gluster.peers if facts.gluster else ()
     original = next((peer for peer in peers if peer.uuid == config.uuid), None)
@@ -368,7 +375,7 @@ def cloned_from(facts: JoinFacts) -> str:
 def must_move_gluster_state(facts: JoinFacts) -> bool:
     """Return whether the old glusterd state must be moved aside and can be moved safely."""
     config = facts.glusterd_config
-    if config is None or facts.peer is not None or not facts.hosts_bricks:
+    if config is None or facts.gluster_peer is not None or not facts.is_storage_node:
         return False
     if not cloned_from(facts) and (facts.connected_peers or _started_volumes(config)):
         return False
@@ -381,7 +388,7 @@ def _started_volumes(config: NodeConfig) -> list[str]:
 
 def _check_old_pool(facts: JoinFacts) -> Iterator[JoinFinding]:
     config = facts.glusterd_config
-    if config is None or facts.peer is not None or not facts.hosts_bricks:
+    if config is None or facts.gluster_peer is not None or not facts.is_storage_node:
         return
     fix = _("The join renames glusterd's state directory and restarts it with a new UUID. Nothing is deleted.")
     original = cloned_from(facts)
@@ -425,7 +432,7 @@ def _has_foreign_etcd(facts: JoinFacts, machine: MachineInspection) -> bool:
 
 def _is_in_etcd_cluster(machine: MachineInspection) -> bool:
     """Return whether its etcd is running in a multi-member cluster, which would lose a member."""
-    return machine.is_unit_active("etcd") and "," in machine.etcd.get("ETCD_INITIAL_CLUSTER", "")
+    return machine.is_unit_active("etcd") and "," in machine.etcd_settings.get("ETCD_INITIAL_CLUSTER", "")
 
 
 def _check_old_etcd(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
@@ -469,7 +476,7 @@ def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[
         text = _("Former brick directories: {paths}").format(paths=", ".join(sorted(old)[:5]))
         hint = _("Their files are kept. A new volume must use other directories or move these aside.")
         yield JoinFinding(JoinCheck.LEFTOVERS, Severity.WARN, text, hint)
-    elif not machine.bricks_known:
+    elif not machine.leftover_bricks_checked:
         text = _("Cannot check for former brick directories")
         yield JoinFinding(
             JoinCheck.LEFTOVERS, Severity.UNKNOWN, text, _("Install the attr package to enable this check.")
@@ -478,12 +485,12 @@ def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[
 
 CHECK_FUNCTIONS: Mapping[JoinCheck, Callable[[JoinFacts, MachineInspection], Iterator[JoinFinding]]] = {
     JoinCheck.HOSTNAME: _check_hostname,
-    JoinCheck.NAMES: check_names,
+    JoinCheck.NAME_RESOLUTION: check_names,
     JoinCheck.CLOCK: _check_clock,
     JoinCheck.VERSIONS: _check_versions,
     JoinCheck.PORTS: check_ports,
     JoinCheck.GLUSTERD: _check_glusterd,
-    JoinCheck.ETCD: _check_store,
+    JoinCheck.CLUSTER_STORE: _check_store,
     JoinCheck.DISKS: _check_disks,
     JoinCheck.LEFTOVERS: _check_leftovers,
 }

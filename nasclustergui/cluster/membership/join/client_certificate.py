@@ -21,10 +21,10 @@ from nasclustergui.subsystems.etcd.node_roles import certificates
 
 @dataclass(frozen=True)
 class CertificateAuthority:
-    """The files of etcd's CA on this workstation. `key` is the path of its key, which is never copied to a node."""
+    """The files of etcd's CA on this workstation. Its key is never copied to a node."""
 
     certificate_path: str = ""
-    key: str = ""
+    key_path: str = ""
     passphrase: Secret | None = field(default=None, repr=False)
 
 
@@ -45,7 +45,7 @@ class ClientCertificate:
 
 
 def find_stored_authority(profile: Profile) -> CertificateAuthority | None:
-    choice = certificates.default_choice(profile)
+    choice = certificates.default_certificate_choice(profile)
     return CertificateAuthority(choice.ca, choice.ca_key) if choice.ca else None
 
 
@@ -64,26 +64,26 @@ def issue_certificate_for(
     if not isinstance(login, LoginWithNewCertificate):
         return None
     from nasclustergui.local.authority import passphrase_if_encrypted
-    from nasclustergui.local.certificates import is_signed_by, issue_certificate, read_certificate  # slow to import
+    from nasclustergui.local.certificates import is_signed_by, issue_certificate, parse_certificate  # slow to import
 
     authority = login.authority
     ca = certificates.read_local_file(authority.certificate_path, "ca", _("The CA certificate"))
-    ca_key = certificates.read_local_file(authority.key, "ca_key", _("The CA key"))
+    ca_key = certificates.read_local_file(authority.key_path, "ca_key", _("The CA key"))
     profile_certificate = read_file(etcd.cert) if etcd.cert else b""
     trusted_ca = read_file(etcd.ca) if etcd.ca else b""
     signed_profile_certificate = bool(profile_certificate) and is_signed_by(profile_certificate, ca)
     if trusted_ca and not signed_profile_certificate and not is_signed_by(ca, trusted_ca):
         text = _("{file} is not the CA that the etcd members trust.").format(file=authority.certificate_path)
-        hint = _("They trust “{name}”.").format(name=read_certificate(trusted_ca).subject)
+        hint = _("The etcd members trust “{name}”.").format(name=parse_certificate(trusted_ca).subject)
         raise InvalidInput(text, field="ca", hint=hint)
 
     lifetime = certificates.SECONDS_PER_YEAR
     with suppress(InvalidInput):
-        example = read_certificate(profile_certificate)
+        example = parse_certificate(profile_certificate)
         lifetime = example.not_after - example.not_before
-    passphrase = authority.passphrase or passphrase_if_encrypted(authority.key, credentials)
+    passphrase = authority.passphrase or passphrase_if_encrypted(authority.key_path, credentials)
     issued = issue_certificate(
-        ca, ca_key, node, (node,), seconds=lifetime, usages=("clientAuth",), passphrase=passphrase
+        ca, ca_key, node, (node,), lifetime_seconds=lifetime, usages=("clientAuth",), passphrase=passphrase
     )
-    expires_at = read_certificate(issued.certificate).not_after
+    expires_at = parse_certificate(issued.certificate).not_after
     return ClientCertificate(issued.certificate.decode(), issued.key.decode(), expires_at)

@@ -34,7 +34,7 @@ def find_obstacle(consul: ConsulNodeFacts) -> JoinFinding | None:
         hint = _("Install the python3 package. The heartbeat needs it.")
     else:
         return None
-    return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, hint)
+    return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, text, hint)
 
 
 def keeps_token(facts: JoinFacts, consul: ConsulNodeFacts) -> bool:
@@ -55,8 +55,11 @@ def token_note(facts: JoinFacts, consul: ConsulNodeFacts) -> str:
     if keeps_token(facts, consul):
         return _("The node keeps its ACL token.")
     if consul.acl is None:
-        return _("Your Consul token may not create tokens, so supply an existing one for the node.")
-    return _("The node gets its own ACL token, which can only register it, record scaling and read services.")
+        return _("Your Consul token is not allowed to create tokens, so supply an existing one for the node.")
+    return _(
+        "The node gets its own ACL token, which only allows it to register itself, record scaling actions and read "
+        "services."
+    )
 
 
 def heartbeat_settings(facts: JoinFacts, consul: ConsulNodeFacts) -> HeartbeatSettings:
@@ -66,7 +69,7 @@ def heartbeat_settings(facts: JoinFacts, consul: ConsulNodeFacts) -> HeartbeatSe
     return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=(), store=StoreKind.CONSUL)
 
 
-def desired_values(facts: JoinFacts, consul: ConsulNodeFacts) -> dict[str, str]:
+def desired_settings(facts: JoinFacts, consul: ConsulNodeFacts) -> dict[str, str]:
     """Return what `HeartbeatStatus.settings` should be."""
     return heartbeat.settings_values(heartbeat_settings(facts, consul)) | login_settings(consul)
 
@@ -79,21 +82,21 @@ def install_steps(facts: JoinFacts, consul: ConsulNodeFacts, token: Secret | Non
     return (*login.install, *service, *login.clean_up)
 
 
-def discovery_login(facts: JoinFacts, token: Secret | None) -> LifecycleSteps:
+def discovery_login_steps(facts: JoinFacts, token: Secret | None) -> LifecycleSteps:
     """Return what gives a node that registers in etcd the Consul login with which it discovers services."""
     consul = facts.consul
-    if consul is None or consul.is_cluster_store or (consul.has_login and token is None):
+    if consul is None or consul.is_cluster_store or (consul.has_login_file and token is None):
         return LifecycleSteps()
     if consul.agent is None and not consul.error:
         return LifecycleSteps()
     if not consul.state.has_leader:
         reason = consul.error or _("Consul has no leader.")
     elif token is None and needs_token(consul) and consul.acl is None:
-        reason = _("Your Consul token may not create tokens.")
+        reason = _("Your Consul token is not allowed to create tokens.")
     else:
         login = login_steps(consul, token=token)
         return LifecycleSteps((*login.install, *login.clean_up))
-    title = _("{node} gets no Consul login, so its load balancer cannot follow services in Consul")
+    title = _("{node} gets no Consul login, so its load balancer cannot use Consul service discovery")
     return LifecycleSteps(consequences=(Consequence(Severity.WARN, title.format(node=facts.name), reason),))
 
 
@@ -109,4 +112,8 @@ def unrevoked_token_warnings(facts: JoinFacts) -> tuple[Consequence, ...]:
     if consul is None or consul.acl is not None or not (needs_token(consul) or consul.error):
         return ()
     title = _("Any Consul token of {node} stays valid").format(node=facts.name)
-    return (Consequence(Severity.WARN, title, _("The tokens cannot be listed, so delete it in Consul yourself.")),)
+    return (
+        Consequence(
+            Severity.WARN, title, _("The tokens cannot be listed, so delete the node's token in Consul yourself.")
+        ),
+    )

@@ -31,12 +31,12 @@ class JoinCheck(StrEnum):
     SSH = "ssh"
     SUDO = "sudo"
     HOSTNAME = "hostname"
-    NAMES = "names"
+    NAME_RESOLUTION = "names"
     CLOCK = "clock"
     VERSIONS = "versions"
     PORTS = "ports"
     GLUSTERD = "glusterd"
-    ETCD = "etcd"  # the cluster's store, which may also be Consul
+    CLUSTER_STORE = "etcd"  # the cluster's store, which may also be Consul
     DISKS = "disks"
     LEFTOVERS = "leftovers"  # data from an earlier cluster
 
@@ -46,12 +46,12 @@ def check_title(check: JoinCheck, store: StoreKind | None = None) -> str:
         JoinCheck.SSH: _("SSH login"),
         JoinCheck.SUDO: _("Root access"),
         JoinCheck.HOSTNAME: _("Host name"),
-        JoinCheck.NAMES: _("Names and addresses"),
+        JoinCheck.NAME_RESOLUTION: _("Names and addresses"),
         JoinCheck.CLOCK: _("Clock"),
         JoinCheck.VERSIONS: _("Versions"),
         JoinCheck.PORTS: _("Ports"),
         JoinCheck.GLUSTERD: _("GlusterFS"),
-        JoinCheck.ETCD: _("Consul and heartbeat") if store is StoreKind.CONSUL else _("etcd and heartbeat"),
+        JoinCheck.CLUSTER_STORE: _("Consul and heartbeat") if store is StoreKind.CONSUL else _("etcd and heartbeat"),
         JoinCheck.DISKS: _("Disks for bricks"),
         JoinCheck.LEFTOVERS: _("Old cluster data"),
     }[check]
@@ -79,7 +79,7 @@ class JoinFinding:
     needs_certificate: bool = False
 
     @property
-    def blocks(self) -> bool:
+    def is_blocking(self) -> bool:
         return self.severity is Severity.CRITICAL and not self.planned_fix
 
 
@@ -104,7 +104,7 @@ class JoinFacts:
         gluster_error: Why the pool could not be read.
         etcd_error: Why etcd could not be read.
         lifecycle_error: Why the steps that other subsystems add to the join could not be read.
-        endpoints: The client URLs of the etcd members.
+        etcd_endpoints: The client URLs of the etcd members.
         has_etcd: Whether the profile configures etcd.
         node_addresses: The address of each other node, by the name that the cluster uses for it.
         address: The address of the machine.
@@ -113,10 +113,10 @@ class JoinFacts:
         outbound_ports: The result of connecting from the machine to each (address, port).
         inbound_ports: For each node, the result of connecting to each (address, port) of the machine.
         heartbeat_login: The etcd login for its heartbeat, as far as its files show.
-        login_error: What etcdctl printed when that login was tried; "" on success, None if not tried.
+        heartbeat_login_error: What etcdctl printed when that login was tried; "" on success, None if not tried.
         needs_ca_certificate: Whether it lacks etcd's CA certificate and needs this workstation's copy.
         lifecycle_steps: What subsystems other than GlusterFS and etcd add to the join.
-        etcd_users: The etcd users and roles, or None if our login may not list (and so not create) them.
+        etcd_users_and_roles: The etcd users and roles, or None if our login may not list (and so not create) them.
         certificate_required: Whether etcd requires client certificates.
         glusterd_enabled: Whether its glusterd starts at boot, or None if unknown.
         has_gluster: Whether the cluster uses GlusterFS.
@@ -140,7 +140,7 @@ class JoinFacts:
     etcd: EtcdState | None = None
     etcd_error: str = ""
     lifecycle_error: str = ""
-    endpoints: tuple[str, ...] = ()
+    etcd_endpoints: tuple[str, ...] = ()
     has_etcd: bool = False
     node_addresses: Mapping[str, str] = field(default_factory=dict)
     address: str = ""
@@ -149,12 +149,12 @@ class JoinFacts:
     outbound_ports: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)
     inbound_ports: Mapping[str, Mapping[tuple[str, int], PortStatus]] = field(default_factory=dict)
     heartbeat_login: HeartbeatLogin = field(default_factory=HeartbeatLogin)
-    login_error: str | None = None
+    heartbeat_login_error: str | None = None
     needs_ca_certificate: bool = False
-    etcd_users: tuple[frozenset[str], frozenset[str]] | None = None
+    etcd_users_and_roles: tuple[frozenset[str], frozenset[str]] | None = None
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
     certificate_required: bool = False
-    stored_authority: CertificateAuthority | None = None
+    stored_ca: CertificateAuthority | None = None
     glusterd_enabled: bool | None = None
     has_gluster: bool = True
     consul: ConsulNodeFacts | None = None
@@ -174,7 +174,7 @@ class JoinFacts:
     @property
     def heartbeat_endpoints(self) -> tuple[str, ...]:
         """The URLs that its heartbeat should use."""
-        return (self.consul_store.agent_url,) if self.consul_store else self.endpoints
+        return (self.consul_store.agent_url,) if self.consul_store else self.etcd_endpoints
 
     @property
     def will_run_etcd(self) -> bool:
@@ -194,12 +194,12 @@ class JoinFacts:
         return self.node.name
 
     @property
-    def hosts_bricks(self) -> bool:
+    def is_storage_node(self) -> bool:
         """Whether it is to be a peer of the pool. Edge nodes are not."""
         return self.has_gluster and self.role != NodeRole.EDGE
 
     @property
-    def peer(self) -> Peer | None:
+    def gluster_peer(self) -> Peer | None:
         """The machine's entry in the pool, matched by name or address.
 
         A clone shares a peer's UUID but does not match.
@@ -240,12 +240,12 @@ class JoinReport:
     findings: tuple[JoinFinding, ...]
 
     @property
-    def obstacles(self) -> tuple[JoinFinding, ...]:
-        return tuple(finding for finding in self.findings if finding.blocks)
+    def blocking_findings(self) -> tuple[JoinFinding, ...]:
+        return tuple(finding for finding in self.findings if finding.is_blocking)
 
-    def obstacles_with(self, login: HeartbeatLogin) -> tuple[JoinFinding, ...]:
+    def blocking_findings_with(self, login: HeartbeatLogin) -> tuple[JoinFinding, ...]:
         """Return the obstacles that remain if the heartbeat uses `login`."""
-        return tuple(finding for finding in self.obstacles if not (finding.needs_certificate and login.cert))
+        return tuple(finding for finding in self.blocking_findings if not (finding.needs_certificate and login.cert))
 
     def findings_for(self, check: JoinCheck) -> tuple[JoinFinding, ...]:
         return tuple(finding for finding in self.findings if finding.check is check)

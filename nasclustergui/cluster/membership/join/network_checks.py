@@ -16,7 +16,7 @@ ETCD_CLIENT_PORT = 2379
 ETCD_PEER_PORT = 2380
 
 
-def names_missing_on_machine(facts: JoinFacts) -> dict[str, str]:
+def names_machine_cannot_resolve(facts: JoinFacts) -> dict[str, str]:
     """Return the address of each node whose name the machine cannot resolve."""
     return {
         name: address
@@ -25,7 +25,7 @@ def names_missing_on_machine(facts: JoinFacts) -> dict[str, str]:
     }
 
 
-def nodes_missing_name(facts: JoinFacts) -> tuple[str, ...]:
+def nodes_not_resolving_machine(facts: JoinFacts) -> tuple[str, ...]:
     """Return the nodes that cannot resolve the machine's name."""
     return tuple(node for node, addresses in facts.resolved_by_nodes.items() if not addresses)
 
@@ -35,14 +35,14 @@ def check_names(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
     if not facts.address:
         return
     fix = _("The join adds the missing names to /etc/hosts.")
-    missing_on_machine = names_missing_on_machine(facts)
-    missing_on_nodes = nodes_missing_name(facts)
+    missing_on_machine = names_machine_cannot_resolve(facts)
+    missing_on_nodes = nodes_not_resolving_machine(facts)
     if missing_on_machine:
         text = _("The machine cannot resolve {names}").format(names=", ".join(missing_on_machine))
-        yield JoinFinding(JoinCheck.NAMES, Severity.INFO, text, planned_fix=fix)
+        yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.INFO, text, planned_fix=fix)
     if missing_on_nodes:
         text = _("{name} cannot be resolved on {nodes}").format(name=facts.name, nodes=", ".join(missing_on_nodes))
-        yield JoinFinding(JoinCheck.NAMES, Severity.INFO, text, planned_fix=fix)
+        yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.INFO, text, planned_fix=fix)
     yield from _wrong_addresses(facts)
     if facts.address not in machine.addresses:
         own_addresses = ", ".join(machine.addresses) or "—"
@@ -50,17 +50,17 @@ def check_names(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
             address=facts.address, addresses=own_addresses
         )
         hint = _("The other nodes must reach the machine directly. Enter the address that they use.")
-        yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, hint)
+        yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.WARN, text, hint)
     for node, reason in facts.node_errors.items():
         text = _("Cannot check how {node} resolves {name}").format(node=node, name=facts.name)
-        yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, reason)
+        yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.WARN, text, reason)
     has_wrong_address = any(True for _finding in _wrong_addresses(facts))
     if (
         not (missing_on_machine or missing_on_nodes or has_wrong_address or facts.node_errors)
         and facts.resolved_by_nodes
     ):
         text = _("The machine resolves all nodes, and all nodes resolve {name} to {address}")
-        yield JoinFinding(JoinCheck.NAMES, Severity.OK, text.format(name=facts.name, address=facts.address))
+        yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.OK, text.format(name=facts.name, address=facts.address))
 
 
 def _wrong_addresses(facts: JoinFacts) -> Iterator[JoinFinding]:
@@ -69,19 +69,19 @@ def _wrong_addresses(facts: JoinFacts) -> Iterator[JoinFinding]:
         if addresses and facts.address not in addresses:
             text = _("{node} resolves {name} to {found} instead of {address}")
             text = text.format(node=node, name=facts.name, found=", ".join(addresses), address=facts.address)
-            yield JoinFinding(JoinCheck.NAMES, Severity.CRITICAL, text, hint)
+            yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.CRITICAL, text, hint)
     for name, address in facts.node_addresses.items():
         resolved = facts.resolved_by_machine.get(name, ())
         if resolved and address and address not in resolved:
             text = _("The machine resolves {name} to {found} instead of {address}")
             text = text.format(name=name, found=", ".join(resolved), address=address)
-            yield JoinFinding(JoinCheck.NAMES, Severity.CRITICAL, text, hint)
+            yield JoinFinding(JoinCheck.NAME_RESOLUTION, Severity.CRITICAL, text, hint)
 
 
 def required_inbound_ports(facts: JoinFacts) -> list[int]:
     """Return the ports on which the other nodes must reach the machine."""
     ports = [22]
-    if facts.hosts_bricks:
+    if facts.is_storage_node:
         ports += [GLUSTERD_PORT, FIRST_BRICK_PORT]
     if facts.will_run_etcd:
         ports += [ETCD_CLIENT_PORT, ETCD_PEER_PORT]
@@ -91,16 +91,16 @@ def required_inbound_ports(facts: JoinFacts) -> list[int]:
 def required_outbound_ports(facts: JoinFacts) -> list[tuple[str, int]]:
     """Return the (address, port) pairs that the machine must reach."""
     pairs = list(facts.lifecycle_steps.required_ports)
-    if facts.hosts_bricks:
+    if facts.is_storage_node:
         pairs += [
             (address, port)
             for address in facts.node_addresses.values()
             if address
             for port in (GLUSTERD_PORT, FIRST_BRICK_PORT)
         ]
-    pairs += [(host, port) for host, port in map(_host_port, facts.endpoints) if host]
+    pairs += [(host, port) for host, port in map(_host_port, facts.etcd_endpoints) if host]
     if facts.role == NodeRole.MANAGER:
-        pairs += [(host, ETCD_PEER_PORT) for host, _port in map(_host_port, facts.endpoints) if host]
+        pairs += [(host, ETCD_PEER_PORT) for host, _port in map(_host_port, facts.etcd_endpoints) if host]
     return list(dict.fromkeys(pairs))
 
 
@@ -134,7 +134,7 @@ def check_ports(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
             JoinCheck.PORTS, Severity.UNKNOWN, text, _("The test needs bash or nc, and neither is installed.")
         )
     # SILENT means that the connection timed out
-    blocked = [state for state in states if state in (PortStatus.SILENT, PortStatus.UNREACHABLE)]
+    blocked = [state for state in states if state in (PortStatus.TIMED_OUT, PortStatus.UNREACHABLE)]
     if states and not blocked and untested < len(states):
         yield JoinFinding(JoinCheck.PORTS, Severity.OK, _("No firewall blocks connections to or from the other nodes"))
 
@@ -146,12 +146,14 @@ def _blocked_ports(
     hint = join_sentences(
         _("Open the port between the nodes. Bricks use 49152 and up, glusterd 24007, and etcd 2379 and 2380."),
         _(
-            "If the application set up this cluster, "
-            "add the machine to its description and run the setup again, which opens the ports."
+            "If the application set up this cluster, add the machine to the cluster description and run the setup "
+            "again, which opens the ports."
         ),
     )
     for port, states in results.items():
-        unreachable = [node for node, state in states.items() if state in (PortStatus.SILENT, PortStatus.UNREACHABLE)]
+        unreachable = [
+            node for node, state in states.items() if state in (PortStatus.TIMED_OUT, PortStatus.UNREACHABLE)
+        ]
         if unreachable:
             outbound = _("The machine cannot reach port {port} on {nodes}")
             inbound = _("Port {port} of the machine is unreachable from {nodes}")

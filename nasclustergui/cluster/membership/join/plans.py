@@ -4,8 +4,7 @@ A plan contains only the steps that are still missing, so an interrupted join is
 The node joins the GlusterFS pool and etcd in an order that is safe for both.
 
 The heartbeat is a systemd service on each node that keeps the node's registration alive. A manager is a node
-that is also an etcd member. `lifecycle_steps` are what other subsystems add to the join, and a plan's `touches` are the
-resources that it locks.
+that is also an etcd member. `lifecycle_steps` are what other subsystems add to the join.
 """
 
 from __future__ import annotations
@@ -18,7 +17,10 @@ from nasclustergui.cluster.membership.join import postconditions
 from nasclustergui.cluster.membership.join.checks import must_move_etcd_data, must_move_gluster_state
 from nasclustergui.cluster.membership.join.client_certificate import ClientCertificate
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinReport
-from nasclustergui.cluster.membership.join.network_checks import names_missing_on_machine, nodes_missing_name
+from nasclustergui.cluster.membership.join.network_checks import (
+    names_machine_cannot_resolve,
+    nodes_not_resolving_machine,
+)
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
@@ -28,28 +30,28 @@ from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat import commands as heartbeat
-from nasclustergui.machines.heartbeat.files import version
+from nasclustergui.machines.heartbeat.files import bundled_version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.joining import prepare
 from nasclustergui.machines.scripts import shell
-from nasclustergui.session.plan_scope import membership_paths, system_paths
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.plan_scope import membership_resource_paths, system_resource_paths
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.access.plans import ACCESS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
-from nasclustergui.subsystems.gluster.peers.commands import START_SCRIPT
+from nasclustergui.subsystems.gluster.peers.commands import START_GLUSTERD_SCRIPT
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight
 from nasclustergui.subsystems.gluster.peers.plans import PEERS_RESOURCE, bricks_on, plan_detach, plan_probe
 
 GLUSTERD_STATE = "/var/lib/glusterd"
 
 
-def missing_parts(facts: JoinFacts) -> tuple[str, ...]:
+def describe_missing_parts(facts: JoinFacts) -> tuple[str, ...]:
     """Describe what the node still lacks. Return () if it has fully joined."""
     parts = []
-    if facts.hosts_bricks and facts.peer is None:
+    if facts.is_storage_node and facts.gluster_peer is None:
         parts.append(_("not in the pool"))
-    elif facts.hosts_bricks and facts.glusterd_enabled is False:
+    elif facts.is_storage_node and facts.glusterd_enabled is False:
         parts.append(_("glusterd not enabled"))
     if facts.store is not None and not facts.is_heartbeat_active:
         parts.append(_("no heartbeat"))
@@ -78,14 +80,14 @@ def plan_join(
         InvalidInput: A finding blocks the join, or nothing is missing.
     """
     facts = report.facts
-    if obstacles := report.obstacles_with(login):
+    if obstacles := report.blocking_findings_with(login):
         first = obstacles[0]
         raise InvalidInput(f"{facts.name}: {first.text}.", field="node", hint=first.hint)
     if facts.lifecycle_error:
         raise InvalidInput(facts.lifecycle_error, field="node")
     for problem in facts.lifecycle_steps.blockers:
         raise InvalidInput(problem.title, hint=problem.text, field="node")
-    discovery = consul_heartbeat.discovery_login(facts, login.token)
+    discovery = consul_heartbeat.discovery_login_steps(facts, login.token)
     steps = (
         *_preparation_steps(facts, timestamp),
         *_heartbeat_steps(facts, login, ca_pem, issued_certificate),
@@ -94,7 +96,7 @@ def plan_join(
         *facts.lifecycle_steps.steps,
     )
     if not steps:
-        hint = _("The next step is to promote it to a manager.") if missing_parts(facts) else ""
+        hint = _("The next step is to promote it to a manager.") if describe_missing_parts(facts) else ""
         text = _("{node} has already joined the cluster.").format(node=facts.name)
         raise AlreadyInEffect(text, field="node", hint=hint)
     return Plan(
@@ -111,22 +113,22 @@ def plan_join(
                 key=lambda consequence: -consequence.severity,
             )
         ),
-        undo=_(
+        undo_text=_(
             "Use “Undo join…” in the node's menu, as long as it has no bricks. "
             "Renamed directories are not renamed back."
         ),
-        touches=(*membership_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
-        seconds=10.0 + 2.0 * len(steps),
-        cancel_effect=_("The current step is rolled back and earlier steps are kept. The join can be resumed."),
+        affected_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
+        estimated_seconds=10.0 + 2.0 * len(steps),
+        cancel_effect_text=_("The current step is rolled back and earlier steps are kept. The join can be resumed."),
         icon="plus",
     )
 
 
 def _preparation_steps(facts: JoinFacts, timestamp: str) -> Iterator[Step]:
-    if unresolved := names_missing_on_machine(facts):
+    if unresolved := names_machine_cannot_resolve(facts):
         title = _("Add the other nodes to /etc/hosts on {node}").format(node=facts.name)
         yield _add_hosts_step(facts.name, title, unresolved, _("Undo: remove the lines"))
-    for node in nodes_missing_name(facts):
+    for node in nodes_not_resolving_machine(facts):
         title = _("Add {node} to /etc/hosts on {other}").format(other=node, node=facts.name)
         yield _add_hosts_step(node, title, {facts.name: facts.address}, _("Undo: remove the line"))
     machine = facts.machine
@@ -134,61 +136,65 @@ def _preparation_steps(facts: JoinFacts, timestamp: str) -> Iterator[Step]:
         data_dir = machine.etcd_data_dir
         backup_path = f"{data_dir.rstrip('/')}.before-join-{timestamp}"
         title = _("Move the old etcd data aside")
-        undo = prepare.restore_etcd(data_dir, backup_path, machine.is_unit_active("etcd"))
+        undo = prepare.restore_etcd_command(data_dir, backup_path, machine.is_unit_active("etcd"))
         step = node_step(
             node=facts.name,
             title=title,
-            command=prepare.set_etcd_aside(data_dir, backup_path),
+            command=prepare.move_etcd_data_command(data_dir, backup_path),
             undo_text=_("Undo: rename it back"),
             undo=undo,
             risk=Risk.CAUTION,
         )
-        yield step.verified_by(
+        yield step.with_postconditions(
             postconditions.etcd_data_is_moved(data_dir, backup_path),
-            undo=[postconditions.is_renamed_back(data_dir, backup_path)],
+            after_undo=[postconditions.is_renamed_back(data_dir, backup_path)],
         )
     yield from _glusterd_steps(facts, timestamp)
 
 
 def _add_hosts_step(node: str, title: str, addresses: Mapping[str, str], undo_text: str) -> Step:
     step = node_step(
-        node, title, command=prepare.add_hosts(addresses), undo_text=undo_text, undo=prepare.remove_hosts(addresses)
+        node,
+        title,
+        command=prepare.add_hosts_command(addresses),
+        undo_text=undo_text,
+        undo=prepare.remove_hosts_command(addresses),
     )
     dropped = postconditions.names_are_removed(node, addresses)
-    return step.verified_by(postconditions.names_resolve(node, addresses), undo=[dropped])
+    return step.with_postconditions(postconditions.names_resolve(node, addresses), after_undo=[dropped])
 
 
 def _glusterd_steps(facts: JoinFacts, timestamp: str) -> Iterator[Step]:
     """Yield the steps that leave glusterd running and enabled, with a UUID of its own."""
-    if not facts.hosts_bricks or facts.machine is None:
+    if not facts.is_storage_node or facts.machine is None:
         return
     disabled = postconditions.glusterd_is_disabled()
     if must_move_gluster_state(facts):
         backup_path = f"{GLUSTERD_STATE}.before-join-{timestamp}"
         title = _("Move the old glusterd state aside")
-        undo = prepare.restore_gluster(backup_path)
+        undo = prepare.restore_gluster_command(backup_path)
         step = node_step(
             node=facts.name,
             title=title,
-            command=prepare.set_gluster_aside(backup_path),
+            command=prepare.move_gluster_state_command(backup_path),
             undo_text=_("Undo: rename it back"),
             undo=undo,
             risk=Risk.CAUTION,
         )
         is_back = postconditions.is_renamed_back(GLUSTERD_STATE, backup_path)
-        yield step.verified_by(
-            postconditions.glusterd_is_reset(backup_path), unit_is_active("glusterd"), undo=[is_back]
+        yield step.with_postconditions(
+            postconditions.glusterd_is_reset(backup_path), unit_is_active("glusterd"), after_undo=[is_back]
         )
     elif not facts.machine.is_unit_active("glusterd"):
-        start = shell("systemctl enable glusterd || exit 1\n" + START_SCRIPT, timeout=60.0)
+        start = shell("systemctl enable glusterd || exit 1\n" + START_GLUSTERD_SCRIPT, timeout=60.0)
         was_enabled = facts.glusterd_enabled is True
         verb = ("stop",) if was_enabled else ("disable", "--now")
         stop = Command(("systemctl", *verb, "glusterd"), timeout=60.0)
         step = node_step(
             node=facts.name, title=_("Start glusterd"), command=start, undo_text=_("Undo: stop it"), undo=stop
         )
-        yield step.verified_by(
-            unit_is_active("glusterd"), unit_is_enabled("glusterd"), undo=[] if was_enabled else [disabled]
+        yield step.with_postconditions(
+            unit_is_active("glusterd"), unit_is_enabled("glusterd"), after_undo=[] if was_enabled else [disabled]
         )
         return
     if facts.glusterd_enabled is False:
@@ -201,19 +207,21 @@ def _glusterd_steps(facts: JoinFacts, timestamp: str) -> Iterator[Step]:
             undo_text=_("Undo: disable it"),
             undo=disable,
         )
-        yield step.verified_by(unit_is_enabled("glusterd"), undo=[disabled])
+        yield step.with_postconditions(unit_is_enabled("glusterd"), after_undo=[disabled])
 
 
 def node_step(
     node: str, title: str, command: Command, undo_text: str, undo: Command | None = None, risk: Risk = Risk.SAFE
 ) -> Step:
-    return Step(title=title, node=node, command=command, driver="nodes", risk=risk, undo_text=undo_text, undo=undo)
+    return Step(
+        title=title, node=node, command=command, driver="nodes", risk=risk, undo_text=undo_text, undo_command=undo
+    )
 
 
 def heartbeat_settings(facts: JoinFacts, login: HeartbeatLogin) -> HeartbeatSettings:
     """Return the heartbeat's settings. A future manager registers as a worker until it is an etcd member."""
     role = NodeRole.WORKER if facts.needs_promotion else facts.role
-    return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=facts.endpoints, login=login)
+    return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=facts.etcd_endpoints, login=login)
 
 
 def _heartbeat_steps(
@@ -224,7 +232,7 @@ def _heartbeat_steps(
     installed = facts.heartbeat or HeartbeatStatus()
     if (
         facts.is_heartbeat_active
-        and (installed.files_up_to_date or installed.is_newer)
+        and (installed.files_up_to_date or installed.is_newer_than_bundled)
         and _is_configured(facts, installed, login)
         and issued_certificate is None
     ):
@@ -255,16 +263,18 @@ def _certificate_steps(
         node, _("Install the etcd client certificate"), login.cert, issued_certificate.certificate
     )
     # Not `heartbeat.verified_write_step`, which would show the key in the plan. Keep it out of recordings too.
-    write_key = replace(heartbeat.write_file(login.key, "600", issued_certificate.key), recorded=False)
+    write_key = replace(
+        heartbeat.write_file_command(login.key, "600", issued_certificate.key), include_in_recording=False
+    )
     title = _("Install the private key, readable by root only")
     step = node_step(
         node,
         title,
         command=write_key,
         undo_text=_("Undo: restore the previous state"),
-        undo=heartbeat.restore_file(login.key),
+        undo=heartbeat.restore_file_command(login.key),
     )
-    yield step.verified_by(postconditions.file_is_private(login.key))
+    yield step.with_postconditions(postconditions.file_is_private(login.key))
 
 
 def _certificate_consequences(facts: JoinFacts, issued_certificate: ClientCertificate | None) -> Iterator[Consequence]:
@@ -277,14 +287,20 @@ def _certificate_consequences(facts: JoinFacts, issued_certificate: ClientCertif
 
 def etcd_user_steps(facts: JoinFacts, login: HeartbeatLogin) -> tuple[Step, ...]:
     """Return the steps that create the login's etcd user, if it is this heartbeat's dedicated user."""
-    if facts.etcd_users is None or login.password is None or login.user != etcd_registration.heartbeat_user(facts.name):
+    if (
+        facts.etcd_users_and_roles is None
+        or login.password is None
+        or login.user != etcd_registration.heartbeat_user(facts.name)
+    ):
         return ()
-    return etcd_registration.create_user_steps(facts.name, login.password, facts.etcd_users)
+    return etcd_registration.create_user_steps(facts.name, login.password, facts.etcd_users_and_roles)
 
 
 def _is_configured(facts: JoinFacts, installed: HeartbeatStatus, login: HeartbeatLogin) -> bool:
     if facts.consul_store:
-        return login.token is None and installed.settings == consul_heartbeat.desired_values(facts, facts.consul_store)
+        return login.token is None and installed.settings == consul_heartbeat.desired_settings(
+            facts, facts.consul_store
+        )
     return has_same_settings(installed, heartbeat_settings(facts, login))
 
 
@@ -294,7 +310,7 @@ def has_same_settings(installed: HeartbeatStatus, desired: HeartbeatSettings) ->
 
 
 def _peer_steps(facts: JoinFacts, cluster: str) -> tuple[Step, ...]:
-    if not facts.hosts_bricks or facts.peer is not None or facts.gluster is None:
+    if not facts.is_storage_node or facts.gluster_peer is not None or facts.gluster is None:
         return ()
     uuid = facts.glusterd_config.uuid if facts.glusterd_config else ""
     pool = replace(
@@ -308,32 +324,34 @@ def _join_consequences(report: JoinReport) -> Iterator[Consequence]:
     facts = report.facts
     for finding in report.findings:
         # An informational etcd finding only asks for the login, which has been supplied by now.
-        is_settled = finding.check is JoinCheck.ETCD and finding.severity is Severity.INFO
+        is_settled = finding.check is JoinCheck.CLUSTER_STORE and finding.severity is Severity.INFO
         if (finding.severity is Severity.WARN or finding.planned_fix) and not is_settled:
             yield Consequence(finding.severity, finding.text, finding.planned_fix or finding.hint)
     yield from facts.lifecycle_steps.consequences
     if facts.node_errors:
         title = _("Not checked: {nodes}").format(nodes=", ".join(facts.node_errors))
         text = _(
-            "They learn about the new node when they are back online. It is unknown whether they can resolve its name."
+            "These nodes learn about the new node when they are back online. "
+            "It is unknown whether they can resolve its name."
         )
         yield Consequence(Severity.WARN, title, text)
     if facts.needs_promotion:
         text = _(
-            "Until then it registers as a worker. Promotion is a separate plan because it changes the etcd quorum."
+            "Until it is promoted, the node registers as a worker. "
+            "Promotion is a separate plan because it changes the etcd quorum."
         )
         yield Consequence(Severity.INFO, _("Use “Promote to manager…” afterwards to make it a manager"), text)
-    joins_pool = facts.hosts_bricks and facts.peer is None
+    joins_pool = facts.is_storage_node and facts.gluster_peer is None
     title = _("Its disks become available for bricks") if joins_pool else _("No service is interrupted")
     yield Consequence(Severity.OK, title, _("Existing volumes are unchanged.") if facts.has_gluster else "")
 
 
-def needs_login(facts: JoinFacts) -> bool:
+def needs_heartbeat_login(facts: JoinFacts) -> bool:
     """Return whether the heartbeat still has to be set up and therefore needs a login."""
     return facts.store is not None and facts.machine is not None and not facts.is_heartbeat_active
 
 
-def heartbeat_obstacle(facts: JoinFacts) -> str:
+def heartbeat_blocked_reason(facts: JoinFacts) -> str:
     """Return why the node cannot run a heartbeat, or ""."""
     if facts.store is None:
         return _("The cluster's profile has neither etcd nor Consul.")
@@ -346,9 +364,11 @@ def heartbeat_obstacle(facts: JoinFacts) -> str:
         return _("etcdctl is not installed on {node}. Install the etcd-client package.").format(node=facts.name)
     if not facts.address:
         return _("The address of {node} is unknown.").format(node=facts.name)
-    if facts.heartbeat is not None and facts.heartbeat.is_newer:
+    if facts.heartbeat is not None and facts.heartbeat.is_newer_than_bundled:
         text = _("The heartbeat on {node} is newer ({installed}) than the one in this application ({bundled}).")
-        return text.format(node=facts.name, installed=facts.heartbeat.version, bundled=version(facts.heartbeat.store))
+        return text.format(
+            node=facts.name, installed=facts.heartbeat.version, bundled=bundled_version(facts.heartbeat.store)
+        )
     return ""
 
 
@@ -363,10 +383,10 @@ def plan_heartbeat(
 
     Raises InvalidInput if it is up to date.
     """
-    if reason := heartbeat_obstacle(facts):
+    if reason := heartbeat_blocked_reason(facts):
         raise InvalidInput(reason, field="node")
     installed = facts.heartbeat or HeartbeatStatus()
-    discovery = consul_heartbeat.discovery_login(facts, login.token)
+    discovery = consul_heartbeat.discovery_login_steps(facts, login.token)
     steps = (*_heartbeat_steps(facts, login, ca_pem, issued_certificate), *discovery.steps)
     if not steps:
         hint = join_sentences(*(f"{warning.title}. {warning.text}" for warning in discovery.consequences))
@@ -383,10 +403,10 @@ def plan_heartbeat(
             *_certificate_consequences(facts, issued_certificate),
             *_heartbeat_consequences(facts, installed, login),
         ),
-        undo=_("Remove it with “Heartbeat service…” in the node's menu."),
-        touches=(*system_paths(facts.name, ()), ACCESS_RESOURCE),
-        seconds=8.0,
-        cancel_effect=_("The current step is rolled back and earlier steps are kept."),
+        undo_text=_("Remove it with “Heartbeat service…” in the node's menu."),
+        affected_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
+        estimated_seconds=8.0,
+        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
         icon="heart-pulse",
     )
 
@@ -397,11 +417,14 @@ def _heartbeat_consequences(
     store = (facts.store or installed.store).label
     if facts.registration is not None and not installed.running:
         title = _("{name} is already registered in {store} by something else").format(name=facts.name, store=store)
-        text = _("The heartbeat and the service that registered it would overwrite each other. Stop that service.")
+        text = _(
+            "The heartbeat and the service that registered the node would overwrite each other's keys. "
+            "Stop that service."
+        )
         yield Consequence(Severity.WARN, title, text)
     if installed.running and installed.store is not facts.store:
         title = _("The node no longer registers in {store}").format(store=installed.store.label)
-        yield Consequence(Severity.INFO, title, _("If it runs a scaling engine, reinstall that next."))
+        yield Consequence(Severity.INFO, title, _("If the node runs a scaling engine, reinstall the engine next."))
     elif installed.running:
         title = _("The node briefly disappears from {store}").format(store=store)
         yield Consequence(Severity.INFO, title, _("Its keys reappear within seconds."))
@@ -421,8 +444,11 @@ def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
     has_own_user = facts.heartbeat is not None and facts.heartbeat.settings.get(
         "ETCDCTL_USER"
     ) == etcd_registration.heartbeat_user(facts.name)
-    # `etcd_users` is the pair (user names, role names)
-    user_exists = facts.etcd_users is not None and etcd_registration.heartbeat_user(facts.name) in facts.etcd_users[0]
+    # `etcd_users_and_roles` is the pair (user names, role names)
+    user_exists = (
+        facts.etcd_users_and_roles is not None
+        and etcd_registration.heartbeat_user(facts.name) in facts.etcd_users_and_roles[0]
+    )
     stop, delete_files = heartbeat.removal_steps(facts.name, facts.store or StoreKind.ETCD)
     return (
         stop,
@@ -452,10 +478,10 @@ def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
             Consequence(Severity.WARN, _("{node} is no longer registered").format(node=facts.name), text),
             *consul_heartbeat.unrevoked_token_warnings(facts),
         ),
-        undo=undo,
-        touches=(*system_paths(facts.name, ()), ACCESS_RESOURCE),
-        seconds=5.0,
-        cancel_effect=_("The current step is rolled back."),
+        undo_text=undo,
+        affected_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
+        estimated_seconds=5.0,
+        cancel_effect_text=_("The current step is rolled back."),
         icon="trash-2",
     )
 
@@ -465,13 +491,13 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
 
     Raises InvalidInput if the node hosts bricks or is an etcd member, or if that is unknown.
     """
-    if facts.hosts_bricks and facts.gluster_error:
+    if facts.is_storage_node and facts.gluster_error:
         raise InvalidInput(
             _("The pool status is unavailable: {reason}").format(reason=facts.gluster_error), field="node"
         )
     if facts.etcd_error:
         raise InvalidInput(_("etcd is unavailable: {reason}").format(reason=facts.etcd_error), field="node")
-    bricks = bricks_on(facts.peer, facts.gluster) if facts.peer and facts.gluster else ()
+    bricks = bricks_on(facts.gluster_peer, facts.gluster) if facts.gluster_peer and facts.gluster else ()
     if bricks:
         text = ngettext("{node} has {n} brick.", "{node} has {n} bricks.", len(bricks))
         hint = _("Drain and remove the node instead.")
@@ -494,11 +520,11 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
             Consequence(Severity.OK, _("No files are affected, because the node has no bricks")),
             unchanged,
         ),
-        undo=_("Join it again."),
+        undo_text=_("Join it again."),
         confirmation_name=facts.name,
-        touches=(*membership_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
-        seconds=4.0 * len(steps),
-        cancel_effect=_("The current step is rolled back and earlier steps are kept."),
+        affected_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
+        estimated_seconds=4.0 * len(steps),
+        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
         icon="undo-2",
     )
 
@@ -506,8 +532,8 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
 def _undo_join_steps(facts: JoinFacts, cluster: str) -> Iterator[Step]:
     if facts.heartbeat is not None and (facts.heartbeat.version is not None or facts.heartbeat.settings):
         yield from heartbeat_removal_steps(facts)
-    if facts.peer is not None and facts.gluster is not None:
-        yield from plan_detach(facts.peer, facts.gluster, cluster).steps
+    if facts.gluster_peer is not None and facts.gluster is not None:
+        yield from plan_detach(facts.gluster_peer, facts.gluster, cluster).steps
     for node in (facts.name, *facts.other_machines):
         is_leaving_node = node == facts.name
         machine = facts.machine if is_leaving_node else facts.other_machines[node]
@@ -517,10 +543,10 @@ def _undo_join_steps(facts: JoinFacts, cluster: str) -> Iterator[Step]:
         if added_names:
             title = _("Remove {node} from /etc/hosts on {other}").format(other=node, node=facts.name)
             title = _("Remove the /etc/hosts entries that the join added") if is_leaving_node else title
-            step = node_step(node, title, prepare.remove_hosts(added_names), _("Undo: join it again"))
-            yield step.verified_by(postconditions.names_are_removed(node, added_names))
+            step = node_step(node, title, prepare.remove_hosts_command(added_names), _("Undo: join it again"))
+            yield step.with_postconditions(postconditions.names_are_removed(node, added_names))
     title = _("Remove {node} from the profile").format(node=facts.name)
-    remove_from_profile = Command(("nasclustergui", "profile", "node", "remove", facts.name), root=False)
-    yield verified_in_profile(
+    remove_from_profile = Command(("nasclustergui", "profile", "node", "remove", facts.name), needs_root=False)
+    yield with_profile_postconditions(
         Step(title, node="", command=remove_from_profile, driver="profile", undo_text=_("Undo: add it again"))
     )

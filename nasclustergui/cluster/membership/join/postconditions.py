@@ -56,4 +56,6 @@ def glusterd_is_disabled() -> Postcondition:
 
 def file_is_private(path: str) -> Postcondition:
     description = _("{path} exists and is readable by root only").format(path=path)
-    return command_succeeds(description, shell('test -s "$1" && stat -c "%U %a" -- "$1"', path), output="root 600")
+    return command_succeeds(
+        description, shell('test -s "$1" && stat -c "%U %a" -- "$1"', path), expected_output="root 600"
+    )

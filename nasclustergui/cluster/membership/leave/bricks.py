@@ -3,7 +3,7 @@
 Bricks are replaced one at a time, or emptied if they have no replica. Two bricks of a set never end up on the same
 node. The node can leave the pool and etcd only after all of its bricks have moved.
 
-A "part" (`RemovalPart`) is a piece of the removal plan: steps with their consequences, or the findings that block them.
+A `RemovalPlanPart` holds steps with their consequences, or the findings that block them.
 """
 
 from __future__ import annotations
@@ -17,20 +17,20 @@ from nasclustergui.cluster.membership.leave.model import (
     BrickDestinations,
     HostedBrick,
     NodeRemovalFacts,
-    RemovalPart,
+    RemovalPlanPart,
 )
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Step
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.gluster.bricks import plans as brick_plans
-from nasclustergui.subsystems.gluster.bricks.removal import check_space, find_removal
+from nasclustergui.subsystems.gluster.bricks.removal import assess_space, find_remove_brick_task
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage
-from nasclustergui.subsystems.gluster.disk_replacement.plans import plan_replace, prepare_step
-from nasclustergui.subsystems.gluster.disk_replacement.validation import check_storage, required_bytes
+from nasclustergui.subsystems.gluster.disk_replacement.plans import create_directory_step, plan_replace
+from nasclustergui.subsystems.gluster.disk_replacement.validation import require_usable_storage, required_bytes
 from nasclustergui.subsystems.gluster.model import (
     Brick,
     GlusterState,
@@ -57,28 +57,28 @@ def finding_from_error(error: InvalidInput, field: str = "") -> PreflightFinding
     return critical_finding(str(error), error.hint, field)
 
 
-def healing_parts(facts: NodeRemovalFacts, cluster: str) -> Iterator[RemovalPart]:
+def heal_plan_parts(facts: NodeRemovalFacts, cluster: str) -> Iterator[RemovalPlanPart]:
     """Yield a heal for each volume with pending entries, which may be left from an interrupted removal."""
-    for volume in facts.state.volumes:
+    for volume in facts.gluster.volumes:
         can_heal = volume.type is not VolumeType.DISTRIBUTE and volume.status is VolumeStatus.STARTED
-        has_pending = bool(volume.heal_pending) and not any(brick.split_brain for brick in volume.bricks)
+        has_pending = bool(volume.heal_pending) and not any(brick.split_brain_count for brick in volume.bricks)
         if not can_heal or not has_pending or not all(brick.online for brick in volume.bricks):
             continue
-        if any(hosted.only_copy is not None and hosted.volume.name == volume.name for hosted in facts.bricks):
+        if any(hosted.only_good_copy is not None and hosted.volume.name == volume.name for hosted in facts.bricks):
             continue  # the removal is refused because of this brick
         n = volume.heal_pending or 0
-        text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", n).format(n=count(n))
+        text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", n).format(n=format_count(n))
         consequence = Consequence(Severity.BUSY, _("{volume} is healed first").format(volume=volume.name), text)
-        yield RemovalPart(plans.plan_heal(volume, facts.state, cluster).steps, (consequence,))
+        yield RemovalPlanPart(plans.plan_heal(volume, facts.gluster, cluster).steps, (consequence,))
 
 
-def brick_parts(facts: NodeRemovalFacts, selected: BrickDestinations, cluster: str) -> Iterator[RemovalPart]:
+def brick_plan_parts(facts: NodeRemovalFacts, selected: BrickDestinations, cluster: str) -> Iterator[RemovalPlanPart]:
     """Yield one part per brick, or one for all bricks of a distributed volume."""
     for _name, group in groupby(facts.bricks, key=lambda hosted: hosted.volume.name):
         bricks = tuple(group)
         volume = bricks[0].volume
         if (problem := _volume_problem(facts, volume)) is not None:
-            yield RemovalPart(findings=(problem,))
+            yield RemovalPlanPart(findings=(problem,))
         elif volume.type is VolumeType.DISTRIBUTE:
             yield _migration_part(facts, volume, bricks, selected, cluster=cluster)
         else:
@@ -91,11 +91,13 @@ def shared_disk_warnings(facts: NodeRemovalFacts, selected: BrickDestinations) -
     for hosted in facts.bricks:
         destination = selected.get(hosted.brick.name)
         if destination is not None:
-            disks.setdefault(f"{destination.spec.node_or_host}:{destination.spec.mount}", []).append(hosted.volume.name)
+            disks.setdefault(f"{destination.spec.node_or_host}:{destination.spec.mount_point}", []).append(
+                hosted.volume.name
+            )
     for disk, volumes in disks.items():
         if len(volumes) > 1:
             title = _("{disk} receives {n} bricks: {volumes}")
-            title = title.format(disk=disk, n=count(len(volumes)), volumes=", ".join(volumes))
+            title = title.format(disk=disk, n=format_count(len(volumes)), volumes=", ".join(volumes))
             yield Consequence(
                 Severity.WARN,
                 title,
@@ -116,30 +118,30 @@ def _volume_problem(facts: NodeRemovalFacts, volume: Volume) -> PreflightFinding
 
 def _replacement_part(
     facts: NodeRemovalFacts, hosted: HostedBrick, destination: BrickDestination | None, cluster: str
-) -> RemovalPart:
+) -> RemovalPlanPart:
     name = hosted.brick.name
     if (problem := _replica_problem(facts, hosted)) is not None:
-        return RemovalPart(findings=(problem,))
+        return RemovalPlanPart(findings=(problem,))
     if destination is None:
-        return RemovalPart(findings=(critical_finding(*no_destination_message(hosted, facts), field=name),))
+        return RemovalPlanPart(findings=(critical_finding(*no_destination_message(hosted, facts), field=name),))
     try:
-        plan = plan_replace(hosted.diagnosis, destination.spec, destination.storage, facts.state, cluster)
+        plan = plan_replace(hosted.diagnosis, destination.spec, destination.storage, facts.gluster, cluster)
     except InvalidInput as error:
-        return RemovalPart(findings=(finding_from_error(error, name),))
-    return RemovalPart(plan.steps, plan.consequences)
+        return RemovalPlanPart(findings=(finding_from_error(error, name),))
+    return RemovalPlanPart(plan.steps, plan.consequences)
 
 
 def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightFinding | None:
     name = hosted.brick.name
     volume = hosted.volume
-    brick_set = volume.set_of(hosted.brick.name)
-    split = max((brick.split_brain or 0 for brick in brick_set), default=0)
+    brick_set = volume.brick_set_of(hosted.brick.name)
+    split = max((brick.split_brain_count or 0 for brick in brick_set), default=0)
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
-        text = text.format(n=count(split), volume=volume.name)
+        text = text.format(n=format_count(split), volume=volume.name)
         return critical_finding(text, _("Resolve the split-brain first, on the volume's Split-brain tab."), name)
-    if hosted.only_copy is not None:
-        return critical_finding(hosted.only_copy.reason, _only_copy_hint(facts, hosted), name)
+    if hosted.only_good_copy is not None:
+        return critical_finding(hosted.only_good_copy.reason, _only_copy_hint(facts, hosted), name)
     others = [brick for brick in brick_set if brick is not hosted.brick]
     down = [brick.name for brick in others if brick.online is False]
     online_after = [brick.online is True and brick is not hosted.brick for brick in brick_set]
@@ -151,7 +153,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
 
 
 def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
-    brick_set = hosted.volume.set_of(hosted.brick.name)
+    brick_set = hosted.volume.brick_set_of(hosted.brick.name)
     if len(brick_set) > 1 and all(brick.online for brick in brick_set):
         text = _("Heal {volume} first (under GlusterFS), then check again.")
     elif hosted.brick.online:
@@ -166,23 +168,25 @@ def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
 
 def _migration_part(
     facts: NodeRemovalFacts, volume: Volume, bricks: Sequence[HostedBrick], selected: BrickDestinations, cluster: str
-) -> RemovalPart:
+) -> RemovalPlanPart:
     """Add the selected new bricks, migrate the files, and remove the old bricks."""
     names = [hosted.brick.name for hosted in bricks]
     offline = [hosted.brick.name for hosted in bricks if not hosted.brick.online]
     if offline:
-        return RemovalPart(findings=(_offline_bricks_finding(facts, volume, offline),))
+        return RemovalPlanPart(findings=(_offline_bricks_finding(facts, volume, offline),))
     try:
-        if find_removal(volume.tasks) is not None:
+        if find_remove_brick_task(volume.tasks) is not None:
             return _resume_removal_part(facts, volume, names, cluster)
         destinations = [destination for name in names if (destination := selected.get(name)) is not None]
         if not destinations and needs_destination(bricks[0], facts):
-            return RemovalPart(findings=(critical_finding(*no_destination_message(bricks[0], facts), field=names[0]),))
-        added, extended, state = _add_bricks(facts.state, volume, destinations, cluster)
+            return RemovalPlanPart(
+                findings=(critical_finding(*no_destination_message(bricks[0], facts), field=names[0]),)
+            )
+        added, extended, state = _add_bricks(facts.gluster, volume, destinations, cluster)
         removal = brick_plans.plan_remove_sets(extended, names, state, cluster)
     except InvalidInput as error:
-        return RemovalPart(findings=(finding_from_error(error, names[0]),))
-    return RemovalPart((*added, *_with_volume_prefix(volume, removal.steps)), removal.consequences)
+        return RemovalPlanPart(findings=(finding_from_error(error, names[0]),))
+    return RemovalPlanPart((*added, *_with_volume_prefix(volume, removal.steps)), removal.consequences)
 
 
 def _offline_bricks_finding(facts: NodeRemovalFacts, volume: Volume, offline: Sequence[str]) -> PreflightFinding:
@@ -200,19 +204,21 @@ def _offline_bricks_finding(facts: NodeRemovalFacts, volume: Volume, offline: Se
     return critical_finding(text.format(**placeholders), hint.format(**placeholders), offline[0])
 
 
-def _resume_removal_part(facts: NodeRemovalFacts, volume: Volume, names: Sequence[str], cluster: str) -> RemovalPart:
+def _resume_removal_part(
+    facts: NodeRemovalFacts, volume: Volume, names: Sequence[str], cluster: str
+) -> RemovalPlanPart:
     """Resume an interrupted brick removal, if it covers exactly this node's bricks."""
-    task = find_removal(volume.tasks)
+    task = find_remove_brick_task(volume.tasks)
     assert task is not None
     if sorted(task.bricks) != sorted(names):
         text = _("Other bricks of {volume} are being removed: {bricks}.")
         message = text.format(volume=volume.name, bricks=", ".join(task.bricks))
-        return RemovalPart(findings=(critical_finding(message, _("Commit or stop that removal first."), names[0]),))
+        return RemovalPlanPart(findings=(critical_finding(message, _("Commit or stop that removal first."), names[0]),))
     if task.state in (TaskState.FAILED, TaskState.STOPPED):
-        plan = brick_plans.plan_retry_removal(volume, facts.state, cluster)
+        plan = brick_plans.plan_retry_removal(volume, facts.gluster, cluster)
     else:
-        plan = brick_plans.plan_finish_removal(volume, facts.state, cluster)
-    return RemovalPart(_with_volume_prefix(volume, plan.steps), plan.consequences)
+        plan = brick_plans.plan_finish_removal(volume, facts.gluster, cluster)
+    return RemovalPlanPart(_with_volume_prefix(volume, plan.steps), plan.consequences)
 
 
 def _with_volume_prefix(volume: Volume, steps: Sequence[Step]) -> tuple[Step, ...]:
@@ -230,7 +236,10 @@ def _add_bricks(
     specs = [destination.spec for destination in destinations]
     plan = plans.plan_add_brick(volume, specs, state, cluster, rebalance=False)
     steps = (
-        *(prepare_step(destination.spec.node, destination.storage, backup_path="") for destination in destinations),
+        *(
+            create_directory_step(destination.spec.node, destination.storage, backup_path="")
+            for destination in destinations
+        ),
         *plan.steps,
     )
     new = tuple(
@@ -259,21 +268,21 @@ def destinations_for(
     brick: Brick,
     disks: Sequence[Disk],
     state: GlusterState,
-    inspected: Mapping[tuple[str, str], BrickStorage],
+    inspected_storage: Mapping[tuple[str, str], BrickStorage],
 ) -> tuple[BrickDestination, ...]:
     """Return the possible destinations of a brick, best first.
 
     A destination needs enough space and a node without another brick of the set. Other racks and unused disks are
     preferred.
     """
-    brick_set = volume.set_of(brick.name)
+    brick_set = volume.brick_set_of(brick.name)
     others = {sibling.node or sibling.host for sibling in brick_set if sibling is not brick}
     racks = {disk.rack for disk in disks if disk.node in others and disk.rack}
     by_rank = {}
     for disk in disks:
-        destination = _destination_on(volume, disk, state, inspected) if disk.node not in others else None
+        destination = _destination_on(volume, disk, state, inspected_storage) if disk.node not in others else None
         if destination is not None and not _is_unsuitable(volume, brick, destination.storage):
-            rank = (disk.rack in racks, bool(disk.used_by), bool(disk.warning), -disk.free, disk.key)
+            rank = (disk.rack in racks, bool(disk.used_by_volumes), bool(disk.warning), -disk.free, disk.key)
             by_rank[rank] = destination
     return tuple(by_rank[rank] for rank in sorted(by_rank))
 
@@ -284,14 +293,14 @@ def _destination_on(
     """Return the first unused directory on the disk as a destination."""
     for path in candidate_paths(disk, volume.name):
         storage = inspected.get((disk.node, path))
-        if storage is not None and not storage.unknown_reason and not storage.occupied:
+        if storage is not None and not storage.inspection_error and not storage.has_old_content:
             return BrickDestination(replace(brick_on_disk(disk, volume.name, state), path=path), storage, disk.warning)
     return None
 
 
 def _is_unsuitable(volume: Volume, brick: Brick, storage: BrickStorage) -> bool:
     try:
-        check_storage(storage)
+        require_usable_storage(storage)
     except InvalidInput:
         return True
     required = required_space(volume, brick)
@@ -313,10 +322,10 @@ def suggest_destinations(facts: NodeRemovalFacts) -> dict[str, BrickDestination 
             selected[hosted.brick.name] = None
             continue
         already_selected = [destination for destination in selected.values() if destination is not None]
-        disks = [(other.spec.node_or_host, other.spec.mount) for other in already_selected]
+        disks = [(other.spec.node_or_host, other.spec.mount_point) for other in already_selected]
         ranked = sorted(
             hosted.destinations,
-            key=lambda destination: disks.count((destination.spec.node_or_host, destination.spec.mount)),
+            key=lambda destination: disks.count((destination.spec.node_or_host, destination.spec.mount_point)),
         )
         unused = [
             candidate for candidate in ranked if not any(candidate.key == other.key for other in already_selected)
@@ -333,10 +342,12 @@ def needs_destination(hosted: HostedBrick, facts: NodeRemovalFacts) -> bool:
     """Return whether a distributed brick needs a replacement, because no other brick remains or has enough space."""
     own_bricks = {item.brick.name for item in facts.bricks}
     volume = hosted.volume
-    set_indexes = [n for n, brick_set in enumerate(volume.sets) if any(brick.name in own_bricks for brick in brick_set)]
-    if len(set_indexes) == len(volume.sets):
+    set_indexes = [
+        n for n, brick_set in enumerate(volume.brick_sets) if any(brick.name in own_bricks for brick in brick_set)
+    ]
+    if len(set_indexes) == len(volume.brick_sets):
         return True
-    space_finding = check_space(volume, set_indexes, facts.state)
+    space_finding = assess_space(volume, set_indexes, facts.gluster)
     return space_finding.fits is False and not space_finding.disks_shared
 
 
@@ -344,7 +355,7 @@ def _shares_node_with_sibling(
     hosted: HostedBrick, destination: BrickDestination, facts: NodeRemovalFacts, selected: BrickDestinations
 ) -> bool:
     """Return whether another brick of the same set is already moving to the destination's node."""
-    brick_set = hosted.volume.set_of(hosted.brick.name)
+    brick_set = hosted.volume.brick_set_of(hosted.brick.name)
     names = {brick.name for brick in brick_set}
     others = (other for name, other in selected.items() if name in names and other is not None)
     return any(other.spec.node_or_host == destination.spec.node_or_host for other in others)
@@ -362,7 +373,7 @@ def no_destination_message(hosted: HostedBrick, facts: NodeRemovalFacts) -> tupl
         hint = _(
             "The destination must be a connected node with {size} free that has no other brick of the set "
             "and is not being drained. Add a disk or a node."
-        ).format(size=size(required))
+        ).format(size=format_size(required))
     return text.format(brick=hosted.brick.name, volume=hosted.volume.name), hint
 
 

@@ -15,7 +15,7 @@ from nasclustergui.cluster.membership.leave.model import (
     DrainFacts,
     HostedBrick,
     NodeRemovalFacts,
-    RemovalPart,
+    RemovalPlanPart,
 )
 from nasclustergui.cluster.membership.leave.plans import draft_removal, plan_drain, plan_remove_node, removal_phases
 from nasclustergui.core.errors import NasError
@@ -23,7 +23,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.ui.dialogs.errors import show_error
@@ -37,7 +37,7 @@ from nasclustergui.ui.widgets.parts import (
     Field,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -60,16 +60,22 @@ class NodeCheckDialog(ValidatingDialog):
     facts: Any = None
 
     def __init__(
-        self, title: str, about: str, read_facts: FactsReader, profile: Profile, size: QSize, parent: QWidget | None
+        self,
+        title: str,
+        description: str,
+        read_facts: FactsReader,
+        profile: Profile,
+        size: QSize,
+        parent: QWidget | None,
     ) -> None:
-        super().__init__(title=title, description=about, profile=profile, size=size, parent=parent)
+        super().__init__(title=title, description=description, profile=profile, size=size, parent=parent)
         self._read_facts = read_facts
         self._profile = profile
         self._lines = col(gap=9, margins=(6, 8, 6, 8))
-        area = FormScrollArea(box(col(self._lines, FLEXIBLE_SPACE)))
+        area = FormScrollArea(as_widget(col(self._lines, FLEXIBLE_SPACE)))
         area.setAccessibleName(_("Check results"))
         self.findings = ContentStack(area, _("Checking the services and the nodes…"))
-        self.findings.retry.connect(self.run_check)
+        self.findings.retry_requested.connect(self.run_check)
         self.recheck_button = button(_("Check again"), icon="refresh-cw", on_click=self.run_check)
 
     def lay_out_and_check(self, *above: QWidget) -> None:
@@ -108,12 +114,12 @@ class NodeCheckDialog(ValidatingDialog):
         self.findings.show_failed(error)
         self.refresh()
 
-    def pending_reason(self) -> str:
+    def missing_facts_reason(self) -> str:
         """Return why the facts are not available."""
-        is_loading = self.findings.showing() in ("loading", "empty")
+        is_loading = self.findings.current_view_name() in ("loading", "empty")
         return _("Checking the services and the nodes…") if is_loading else _("The check failed.")
 
-    def refuse(self, error: NasError) -> None:
+    def report_planning_error(self, error: NasError) -> None:
         show_error(self, error)
 
 
@@ -126,7 +132,7 @@ class DrainNodeDialog(NodeCheckDialog):
             "Nothing new is placed on the node, and existing data stays. Nothing is changed until you confirm the plan."
         )
         super().__init__(
-            title=title, about=about, read_facts=read_facts, profile=profile, size=QSize(720, 480), parent=parent
+            title=title, description=about, read_facts=read_facts, profile=profile, size=QSize(720, 480), parent=parent
         )
         self._user = user
         self.reason = QLineEdit()
@@ -145,7 +151,11 @@ class DrainNodeDialog(NodeCheckDialog):
     def validation_error(self) -> str:
         if self.facts is not None:
             return ""
-        return _("The node cannot be drained now.") if self.findings.showing() == "content" else self.pending_reason()
+        return (
+            _("The node cannot be drained now.")
+            if self.findings.current_view_name() == "content"
+            else self.missing_facts_reason()
+        )
 
     def make_plan(self) -> Plan:
         return plan_drain(self.facts, self.reason.text(), self._user, self._profile.name)
@@ -161,9 +171,9 @@ class RemoveNodeDialog(NodeCheckDialog):
             "Nothing is changed until you confirm the plan."
         )
         super().__init__(
-            title=title, about=about, read_facts=read_facts, profile=profile, size=QSize(860, 640), parent=parent
+            title=title, description=about, read_facts=read_facts, profile=profile, size=QSize(860, 640), parent=parent
         )
-        self.draft = RemovalPart()
+        self.draft = RemovalPlanPart()
         self.bricks = BrickDestinationForm()
         self.bricks.changed.connect(self._on_selected)
         self.phases_label = Label("", "body", "text_secondary", wrap=True)
@@ -173,7 +183,7 @@ class RemoveNodeDialog(NodeCheckDialog):
 
     def reset(self) -> None:
         super().reset()
-        self.draft = RemovalPart()
+        self.draft = RemovalPlanPart()
         self.bricks.setVisible(False)
         self._show_phases(())
 
@@ -213,7 +223,7 @@ class RemoveNodeDialog(NodeCheckDialog):
 
     def validation_error(self) -> str:
         if self.facts is None:
-            return self.pending_reason()
+            return self.missing_facts_reason()
         return self.obstacles[0].text if self.obstacles else ""
 
     def make_plan(self) -> Plan:
@@ -252,7 +262,7 @@ class BrickDestinationForm(QWidget):
             grid.addWidget(ElidedLabel(hosted.brick.name, "mono"), n, 0)
             grid.addWidget(Label(hosted.volume.name, "body", "text_secondary"), n, 1)
             grid.addWidget(self._combo_box(hosted, facts, selected.get(hosted.brick.name)), n, 2)
-        lines: QWidget = box(grid)
+        lines: QWidget = as_widget(grid)
         if len(facts.bricks) > MAX_VISIBLE_BRICKS:
             lines = FormScrollArea(lines)
             lines.setFixedHeight(theme.px(180))
@@ -271,7 +281,7 @@ class BrickDestinationForm(QWidget):
         if not options:
             choice.addItem(_("No destination"))
             choice.setEnabled(False)
-            required = size(required_space(hosted.volume, hosted.brick))
+            required = format_size(required_space(hosted.volume, hosted.brick))
             text = _("The brick needs {size} on a node that has no other brick of its set.")
             choice.setToolTip(text.format(size=required))
         else:
@@ -294,7 +304,7 @@ def _destination_options(hosted: HostedBrick, facts: NodeRemovalFacts) -> Mappin
     for destination in hosted.destinations:
         text = _("{node}: {path} · {size} free")
         text = text.format(
-            node=destination.spec.node_or_host, path=destination.spec.path, size=size(destination.storage.free)
+            node=destination.spec.node_or_host, path=destination.spec.path, size=format_size(destination.storage.free)
         )
         options[destination] = f"{text} · {destination.warning}" if destination.warning else text
     return options

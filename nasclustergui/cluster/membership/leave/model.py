@@ -8,13 +8,13 @@ from dataclasses import dataclass, field
 from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.keyvalue.nodes.drain import DrainKey
-from nasclustergui.keyvalue.nodes.model import Drain
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState
+from nasclustergui.keyvalue.nodes.model import DrainMarker
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickStorage
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, Volume
@@ -46,14 +46,14 @@ class HostedBrick:
 
     Attributes:
         diagnosis: The condition of the brick and its directory, from which its replacement is planned.
-        only_copy: Set if the brick holds the only good copy of some files, and therefore must not be removed.
+        only_good_copy: Set if the brick holds the only good copy of some files, and therefore must not be removed.
         destinations: Where it can move, best first.
     """
 
     volume: Volume
     brick: Brick
     diagnosis: BrickDiagnosis
-    only_copy: OnlyCopy | None = None
+    only_good_copy: OnlyGoodCopy | None = None
     destinations: tuple[BrickDestination, ...] = ()
 
 
@@ -63,9 +63,9 @@ class NodeRemovalFacts:
 
     Attributes:
         join_facts: The machine and the cluster. `join_facts.machine` is None if the login failed.
-        state: The pool, queried through another node if possible.
+        gluster: The pool, queried through another node if possible.
         login_error: Why the login failed.
-        demotion: The node's etcd membership, or None if the profile has no etcd.
+        etcd_demotion: The node's etcd membership, or None if the profile has no etcd.
         bricks: The node's bricks, in volume order.
         drain_record: The node's drain record.
         drains: The drains of all nodes.
@@ -75,12 +75,12 @@ class NodeRemovalFacts:
     """
 
     join_facts: JoinFacts
-    state: GlusterState
+    gluster: GlusterState
     login_error: str = ""
-    demotion: DemotionCandidate | None = None
+    etcd_demotion: DemotionCandidate | None = None
     bricks: tuple[HostedBrick, ...] = ()
-    drain_record: DrainKey = field(default_factory=DrainKey)
-    drains: Mapping[str, Drain] = field(default_factory=dict)
+    drain_record: DrainKeyState = field(default_factory=DrainKeyState)
+    drains: Mapping[str, DrainMarker] = field(default_factory=dict)
     user: str = ""
     has_dedicated_etcd_user: bool = False
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
@@ -90,13 +90,15 @@ class NodeRemovalFacts:
         return self.join_facts.name
 
     @property
-    def peer(self) -> Peer | None:
-        return next((peer for peer in self.state.peers if peer.node == self.node), None) or self.join_facts.peer
+    def gluster_peer(self) -> Peer | None:
+        return (
+            next((peer for peer in self.gluster.peers if peer.node == self.node), None) or self.join_facts.gluster_peer
+        )
 
     @property
     def store(self) -> StoreKind | None:
         """The store that has the node's keys."""
-        return self.join_facts.store or (StoreKind.ETCD if self.demotion else None)
+        return self.join_facts.store or (StoreKind.ETCD if self.etcd_demotion else None)
 
     @property
     def is_dead(self) -> bool:
@@ -106,7 +108,7 @@ class NodeRemovalFacts:
             return False
         if not self.join_facts.has_gluster and self.join_facts.registration is not None:
             return False
-        is_disconnected = self.peer is None or self.peer.state is not PeerState.CONNECTED
+        is_disconnected = self.gluster_peer is None or self.gluster_peer.state is not PeerState.CONNECTED
         return self.join_facts.machine is None and is_disconnected
 
 
@@ -115,7 +117,7 @@ BrickDestinations = Mapping[str, BrickDestination | None]
 
 
 @dataclass(frozen=True)
-class RemovalPart:
+class RemovalPlanPart:
     """A part of a removal plan, or all of it: its steps, their consequences, and the findings that block it."""
 
     steps: tuple[Step, ...] = ()
@@ -129,7 +131,7 @@ class DrainFacts:
 
     Attributes:
         etcd: None if the cluster has no etcd.
-        key: The current drain record.
+        drain_record: The current drain record.
         gluster: The pool, or None if it could not be read.
         mounting_nodes: Nodes that mounted a volume through this one and would need it to mount again.
         lifecycle_steps: What subsystems other than GlusterFS and etcd add to the drain or undrain.
@@ -138,7 +140,7 @@ class DrainFacts:
 
     node: str
     etcd: EtcdState | None
-    key: DrainKey = field(default_factory=DrainKey)
+    drain_record: DrainKeyState = field(default_factory=DrainKeyState)
     gluster: GlusterState | None = None
     mounting_nodes: tuple[str, ...] = ()
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)

@@ -3,7 +3,7 @@
 A plan contains only the remaining steps, in an order that keeps etcd and the pool safe wherever it is interrupted.
 
 "Demotion" is the removal of the node's etcd member. `lifecycle_steps` are what subsystems other than GlusterFS and etcd
-add to a plan, and a plan's `touches` are the resources that it locks.
+add to a plan, and a plan's `affected_resources` are the resources that it locks.
 """
 
 from __future__ import annotations
@@ -16,29 +16,34 @@ from nasclustergui.cluster.membership.join.consul import unrevoked_token_warning
 from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.cluster.membership.join.plans import plan_undo_join
 from nasclustergui.cluster.membership.leave.bricks import (
-    brick_parts,
+    brick_plan_parts,
     critical_finding,
     finding_from_error,
-    healing_parts,
+    heal_plan_parts,
     shared_disk_warnings,
 )
-from nasclustergui.cluster.membership.leave.model import BrickDestinations, DrainFacts, NodeRemovalFacts, RemovalPart
+from nasclustergui.cluster.membership.leave.model import (
+    BrickDestinations,
+    DrainFacts,
+    NodeRemovalFacts,
+    RemovalPlanPart,
+)
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.nodes import drain as drain_steps
 from nasclustergui.keyvalue.nodes.drain import sanitize_line
 from nasclustergui.keyvalue.nodes.health import drain_note
-from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.session.plan_scope import membership_paths, system_paths
+from nasclustergui.keyvalue.nodes.model import DrainMarker
+from nasclustergui.session.plan_scope import membership_resource_paths, system_resource_paths
 from nasclustergui.subsystems.consul.membership.login import revoke_steps
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_login_hint, root_only_info_text
 from nasclustergui.subsystems.etcd.node_roles import steps as role_steps
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import plan_demote
@@ -50,13 +55,13 @@ from nasclustergui.subsystems.gluster.plans.steps import brick_resources, whole_
 from nasclustergui.subsystems.gluster.safety import Availability, VolumeImpact, node_loss_impact
 
 
-def draft_removal(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> RemovalPart:
+def draft_removal(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> RemovalPlanPart:
     """Return the steps that can be planned, their consequences (most severe first), and what blocks the removal."""
     parts = list(_removal_parts(facts, selected, profile))
     steps = tuple(step for part in parts for step in part.steps)
     consequences = tuple(dict.fromkeys(line for part in parts for line in part.consequences))
     findings = tuple(dict.fromkeys(finding for part in parts for finding in part.findings))
-    return RemovalPart(steps, tuple(sorted(consequences, key=lambda line: -line.severity)), findings)
+    return RemovalPlanPart(steps, tuple(sorted(consequences, key=lambda line: -line.severity)), findings)
 
 
 def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> Plan:
@@ -71,13 +76,13 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
         cluster=profile.name,
         steps=removal.steps,
         consequences=removal.consequences,
-        undo=_(
+        undo_text=_(
             "Until the node has left the pool, undrain it to keep it, without the bricks that were already "
             "moved. After that, add it again as an empty node."
         ),
         confirmation_name=facts.node,
-        touches=tuple(_touched_resources(facts, selected, removal.steps)),
-        cancel_effect=_(
+        affected_resources=tuple(_touched_resources(facts, selected, removal.steps)),
+        cancel_effect_text=_(
             "The cluster is consistent after every step, and completed steps are kept. "
             "Use “Remove from cluster…” to resume, or “Undrain…” to keep the node."
         ),
@@ -87,27 +92,27 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
 
 def _touched_resources(facts: NodeRemovalFacts, selected: BrickDestinations, steps: Sequence[Step]) -> Iterator[str]:
     """Yield the affected resources: the node, the peers, the destinations, and each volume that is moved or healed."""
-    yield from membership_paths(facts.node, steps)
+    yield from membership_resource_paths(facts.node, steps)
     yield PEERS_RESOURCE
     yield from brick_resources(destination.spec for destination in selected.values() if destination is not None)
-    if facts.demotion is not None and facts.demotion.member is not None:
+    if facts.etcd_demotion is not None and facts.etcd_demotion.member is not None:
         yield MEMBERS_RESOURCE
-    healed = (step.args["volume"] for step in steps if "volume" in step.args)
+    healed = (step.driver_args["volume"] for step in steps if "volume" in step.driver_args)
     yield from (
         whole_volume_resource(name)
         for name in dict.fromkeys((*(hosted.volume.name for hosted in facts.bricks), *healed))
     )
 
 
-def _removal_parts(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> Iterator[RemovalPart]:
-    yield RemovalPart(findings=tuple(_obstacles(facts, profile)))
+def _removal_parts(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> Iterator[RemovalPlanPart]:
+    yield RemovalPlanPart(findings=tuple(_obstacles(facts, profile)))
     yield _drain_part(facts)
-    yield RemovalPart(facts.lifecycle_steps.steps, facts.lifecycle_steps.consequences)
-    yield from healing_parts(facts, profile.name)
-    yield from brick_parts(facts, selected, profile.name)
+    yield RemovalPlanPart(facts.lifecycle_steps.steps, facts.lifecycle_steps.consequences)
+    yield from heal_plan_parts(facts, profile.name)
+    yield from brick_plan_parts(facts, selected, profile.name)
     yield _demotion_part(facts, profile)
     yield _detach_part(facts, profile)
-    yield RemovalPart(consequences=(*shared_disk_warnings(facts, selected), *_leftover_consequences(facts)))
+    yield RemovalPlanPart(consequences=(*shared_disk_warnings(facts, selected), *_leftover_consequences(facts)))
 
 
 def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightFinding]:
@@ -116,48 +121,48 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
     if facts.join_facts.machine is None and not facts.is_dead:
         text = _("{node} is running, but login failed: {reason}").format(node=facts.node, reason=facts.login_error)
         yield critical_finding(text, _("Fix the login first. Removing a running node requires access to it."))
-    if facts.peer is None and (possible_match := identity_caveat(facts.state, facts.node)):
+    if facts.gluster_peer is None and (possible_match := identity_caveat(facts.gluster, facts.node)):
         yield critical_finding(
             possible_match, _("If this is the same machine, enter that name as its host in the cluster settings.")
         )
-    if facts.demotion is not None and facts.demotion.state.members_hidden:
-        yield critical_finding(hidden_info_text(facts.demotion.state), login_hint())
-    elif facts.demotion is not None and not facts.demotion.state.has_leader:
+    if facts.etcd_demotion is not None and facts.etcd_demotion.state.members_require_root:
+        yield critical_finding(root_only_info_text(facts.etcd_demotion.state), root_login_hint())
+    elif facts.etcd_demotion is not None and not facts.etcd_demotion.state.has_leader:
         yield critical_finding(
             _("etcd has no leader, so nothing can be written to it."), _("Bring the missing members back online first.")
         )
     yield from (critical_finding(problem.title, problem.text) for problem in facts.lifecycle_steps.blockers)
-    unknown_bricks = [brick.name for volume in facts.state.volumes for brick in volume.bricks if brick.online is None]
-    if unknown_bricks and facts.state.status_error:
-        yield critical_finding(_("Brick status is unavailable: {reason}").format(reason=facts.state.status_error))
+    unknown_bricks = [brick.name for volume in facts.gluster.volumes for brick in volume.bricks if brick.online is None]
+    if unknown_bricks and facts.gluster.status_error:
+        yield critical_finding(_("Brick status is unavailable: {reason}").format(reason=facts.gluster.status_error))
 
 
-def _drain_part(facts: NodeRemovalFacts) -> RemovalPart:
+def _drain_part(facts: NodeRemovalFacts) -> RemovalPlanPart:
     """Drain the node, so that nothing new is placed on it during the removal."""
     if facts.store is None or facts.drain_record.drain is not None:
-        return RemovalPart()
-    drain = Drain(facts.node, facts.user, wall_time(), _("node removal"))
+        return RemovalPlanPart()
+    drain = DrainMarker(facts.node, facts.user, wall_time(), _("node removal"))
     consequence = Consequence(Severity.INFO, _("Nothing new is placed on {node} from now on").format(node=facts.node))
-    return RemovalPart((drain_steps.drain_step(drain, facts.store),), (consequence,))
+    return RemovalPlanPart((drain_steps.drain_step(drain, facts.store),), (consequence,))
 
 
-def _demotion_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
+def _demotion_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPlanPart:
     """Remove the node's etcd member, or what is left of it."""
-    demotion = facts.demotion
-    if demotion is None or (demotion.member is None and not demotion.has_leftovers):
-        return RemovalPart(tuple(_stale_endpoint_steps(facts, profile)))
+    demotion = facts.etcd_demotion
+    if demotion is None or (demotion.member is None and not demotion.has_leftover_etcd):
+        return RemovalPlanPart(tuple(_stale_endpoint_steps(facts, profile)))
     try:
         plan = plan_demote(demotion, profile)
     except InvalidInput as error:
-        return RemovalPart(findings=(finding_from_error(error),))
-    return RemovalPart(plan.steps, plan.consequences)
+        return RemovalPlanPart(findings=(finding_from_error(error),))
+    return RemovalPlanPart(plan.steps, plan.consequences)
 
 
 def _stale_endpoint_steps(facts: NodeRemovalFacts, profile: Profile) -> Iterator[Step]:
     """Remove an endpoint that an interrupted demotion left in the profile."""
-    if facts.demotion is None:
+    if facts.etcd_demotion is None:
         return
-    listening = {url for member in facts.demotion.state.members for url in member.client_urls}
+    listening = {url for member in facts.etcd_demotion.state.members for url in member.client_urls}
     node = facts.join_facts.node
     for url in profile.etcd.endpoints:
         is_stale = url not in listening and urlsplit(url).hostname in (node.host, node.name)
@@ -165,10 +170,10 @@ def _stale_endpoint_steps(facts: NodeRemovalFacts, profile: Profile) -> Iterator
             yield change_profile_endpoint(url, add=False)
 
 
-def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
+def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPlanPart:
     """Detach the peer, remove its heartbeat, host entries and keys, and finally remove it from the profile."""
     state = _without_bricks(facts)
-    peer = facts.peer
+    peer = facts.gluster_peer
     join_facts = _facts_after_migration(facts, state)
     force_detach_steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
@@ -181,10 +186,10 @@ def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
             force_detach_steps = detach.steps if facts.is_dead else ()
         steps = plan_undo_join(join_facts, profile.name).steps
     except InvalidInput as error:
-        return RemovalPart(findings=(finding_from_error(error),))
+        return RemovalPlanPart(findings=(finding_from_error(error),))
     cleanup_steps = [step for step in _store_cleanup_steps(facts) if step not in steps]
     # the last step removes the node from the profile, and must stay last
-    return RemovalPart(
+    return RemovalPlanPart(
         (*force_detach_steps, *steps[:-1], *cleanup_steps, steps[-1]),
         consequences,
     )
@@ -218,9 +223,9 @@ def _without_bricks(facts: NodeRemovalFacts) -> GlusterState:
     removed = {(hosted.volume.name, hosted.brick.name) for hosted in facts.bricks}
     volumes = (
         replace(volume, bricks=tuple(brick for brick in volume.bricks if (volume.name, brick.name) not in removed))
-        for volume in facts.state.volumes
+        for volume in facts.gluster.volumes
     )
-    return replace(facts.state, volumes=tuple(volumes))
+    return replace(facts.gluster, volumes=tuple(volumes))
 
 
 def _leftover_consequences(facts: NodeRemovalFacts) -> Iterator[Consequence]:
@@ -255,16 +260,16 @@ def removal_phases(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iter
             "Replace {n} bricks one at a time, waiting for each heal",
             len(moving),
         )
-        yield text.format(n=count(len(moving)))
+        yield text.format(n=format_count(len(moving)))
     if emptied:
         text = ngettext("Migrate the files from {n} brick", "Migrate the files from {n} bricks", len(emptied))
-        yield text.format(n=count(len(emptied)))
-    demotion = facts.demotion
+        yield text.format(n=format_count(len(emptied)))
+    demotion = facts.etcd_demotion
     if demotion is not None and demotion.member is not None:
         yield _("Remove the etcd member {node}").format(node=node)
-    elif demotion is not None and demotion.has_leftovers:
-        yield _("Clean up the remains of etcd on the node")
-    if facts.peer is not None:
+    elif demotion is not None and demotion.has_leftover_etcd:
+        yield _("Clean up etcd leftovers on the node")
+    if facts.gluster_peer is not None:
         yield _("Force-detach the node from the pool") if facts.is_dead else _("Detach the node from the pool")
     yield _("Delete its keys") if facts.is_dead else _("Remove its heartbeat, keys and host entries")
     yield _("Remove it from the profile")
@@ -275,53 +280,55 @@ def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
 
     Raises InvalidInput if it is already drained.
     """
-    if facts.key.drain is not None:
+    if facts.drain_record.drain is not None:
         text = _("{node} is already being drained.").format(node=facts.node)
-        raise AlreadyInEffect(text, field="node", hint=drain_note(facts.key.drain))
+        raise AlreadyInEffect(text, field="node", hint=drain_note(facts.drain_record.drain))
     for problem in facts.lifecycle_steps.blockers:
         raise InvalidInput(problem.title, hint=problem.text, field="node")
     return Plan(
         _("Drain {node}").format(node=facts.node),
         cluster,
-        tuple(drain_node_steps(facts, Drain(facts.node, user, wall_time(), sanitize_line(reason)))),
+        tuple(drain_node_steps(facts, DrainMarker(facts.node, user, wall_time(), sanitize_line(reason)))),
         tuple(sorted(_drain_consequences(facts), key=lambda line: -line.severity)),
-        undo=_("Use “Undrain…” in the node's menu."),
+        undo_text=_("Use “Undrain…” in the node's menu."),
         confirmation_name=facts.node,
-        touches=(*system_paths(facts.node, ()), MEMBERS_RESOURCE),
-        seconds=2.0,
-        cancel_effect=_("The current step is rolled back and earlier steps are kept."),
+        affected_resources=(*system_resource_paths(facts.node, ()), MEMBERS_RESOURCE),
+        estimated_seconds=2.0,
+        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
         icon="log-out",
     )
 
 
 def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
     """Plan to delete the drain record. Raises InvalidInput if there is none."""
-    if facts.key.drain is None:
+    if facts.drain_record.drain is None:
         raise AlreadyInEffect(_("{node} is not being drained.").format(node=facts.node), field="node")
     title = _("{node} accepts new bricks again").format(node=facts.node)
     text = _("Anything that was moved away is not moved back automatically.")
-    lifecycle_steps = facts.lifecycle_steps.steps_preserving(facts.key.drain.existing_settings)
+    lifecycle_steps = facts.lifecycle_steps.steps_preserving(facts.drain_record.drain.pre_drain_settings)
     return Plan(
         _("Undrain {node}").format(node=facts.node),
         cluster,
-        (drain_steps.undrain_step(facts.node, facts.key, facts.store), *lifecycle_steps),
+        (drain_steps.undrain_step(facts.node, facts.drain_record, facts.store), *lifecycle_steps),
         (
             Consequence(Severity.OK, title, text),
             *facts.lifecycle_steps.consequences,
-            Consequence(Severity.INFO, drain_note(facts.key.drain)),
+            Consequence(Severity.INFO, drain_note(facts.drain_record.drain)),
         ),
-        undo=_("Drain the node again."),
+        undo_text=_("Drain the node again."),
         confirmation_name=facts.node,
-        touches=system_paths(facts.node, ()),
-        seconds=1.0,
-        cancel_effect=_("The node stays drained."),
+        affected_resources=system_resource_paths(facts.node, ()),
+        estimated_seconds=1.0,
+        cancel_effect_text=_("The node stays drained."),
         icon="undo-2",
     )
 
 
-def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
+def drain_node_steps(facts: DrainFacts, drain: DrainMarker) -> Iterator[Step]:
     """Yield the steps of a drain. Also used as part of other plans."""
-    yield drain_steps.drain_step(replace(drain, existing_settings=facts.lifecycle_steps.existing_settings), facts.store)
+    yield drain_steps.drain_step(
+        replace(drain, pre_drain_settings=facts.lifecycle_steps.settings_set_before_drain), facts.store
+    )
     yield from facts.lifecycle_steps.steps
     if facts.etcd is None:
         return
@@ -333,7 +340,7 @@ def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
 
 def _next_leader(etcd: EtcdState, node: str) -> Member | None:
     """Return the best new etcd leader: a healthy voting member, preferably not draining and most up to date."""
-    candidates = [member for member in etcd.members if member.healthy and not member.learner and member.node != node]
+    candidates = [member for member in etcd.members if member.healthy and not member.is_learner and member.node != node]
     return max(
         candidates, key=lambda candidate: (candidate.node not in etcd.drains, candidate.raft_index or 0), default=None
     )
@@ -354,15 +361,15 @@ def _etcd_consequences(etcd: EtcdState, node: str) -> Iterator[Consequence]:
     member = next((member for member in etcd.members if member.node == node), None)
     if member is None:
         return
-    if member.leader and _next_leader(etcd, node) is not None:
+    if member.is_leader and _next_leader(etcd, node) is not None:
         text = _("Writes to etcd pause briefly, usually for less than a second.")
         yield Consequence(Severity.INFO, _("etcd leadership moves to another member"), text)
-    elif member.leader:
+    elif member.is_leader:
         text = _("No other member can take over. While the node is down, etcd accepts no writes.")
         yield Consequence(Severity.WARN, _("{node} remains the etcd leader").format(node=node), text)
-    if not member.learner:
+    if not member.is_learner:
         remaining = sum(
-            other_member.healthy and not other_member.learner
+            other_member.healthy and not other_member.is_learner
             for other_member in etcd.members
             if other_member is not member
         )
@@ -426,4 +433,4 @@ def _mount_consequences(facts: DrainFacts) -> Iterator[Consequence]:
         )
         yield Consequence(Severity.WARN, title, text)
     text = _("Machines outside this cluster may also mount through the node, but they cannot be checked.")
-    yield Consequence(Severity.INFO, _("Other clients are unknown"), text)
+    yield Consequence(Severity.INFO, _("Clients outside the cluster are not checked"), text)

@@ -8,22 +8,18 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from nasclustergui.cluster.membership.join.preflight import (
-    inspect_node,
-    inspection_failure,
-    profile_node,
-    read_lifecycle_steps,
-)
+from nasclustergui.cluster.membership.join.preflight import inspect_node, inspection_failure, require_profile_node
 from nasclustergui.cluster.membership.leave.bricks import candidate_paths, destinations_for, eligible_disks
 from nasclustergui.cluster.membership.leave.model import BrickDestination, DrainFacts, HostedBrick, NodeRemovalFacts
+from nasclustergui.cluster.membership.lifecycle_steps import read_lifecycle_steps
 from nasclustergui.core.command import Command
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import InvalidInput, NasError, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.store_kind import StoreKind, cluster_store, require_cluster_store
-from nasclustergui.keyvalue.nodes.drain import DrainKey, read_drain
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind, require_cluster_store_kind
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState, read_drain
 from nasclustergui.local.audit import local_user_name
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -32,7 +28,7 @@ from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.read import read_demotion_candidate
 from nasclustergui.subsystems.etcd.subsystem import ETCD
-from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending
+from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage
 from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick, inspect_destination
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
@@ -54,8 +50,8 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
 
     Raises InvalidInput, or StoreError if the store is unavailable.
     """
-    profile_node(session, node)
-    store = require_cluster_store(session.profile)
+    require_profile_node(session, node)
+    store = require_cluster_store_kind(session.profile)
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         store: session.managers()[store].read,
@@ -63,12 +59,12 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         "gluster": partial(_read_pool, session),
         "lifecycle": partial(read_lifecycle_steps, session, node, event),
     }
-    if session.has(ETCD):  # its leadership moves even if the drain is recorded in Consul
+    if session.has_subsystem(ETCD):  # its leadership moves even if the drain is recorded in Consul
         tasks[StoreKind.ETCD] = session.require_manager(ETCD).read
     for name in session.nodes:
         if name != node:
             tasks[f"mounts {name}"] = partial(session.nodes[name].run, LIST_MOUNTS)
-    answers = gather(tasks, job)
+    answers = gather_outcomes(tasks, job)
     results = _required_results(answers, (store, "drain", "lifecycle"))
     if not results[store].has_leader:
         raise StoreError(
@@ -87,8 +83,8 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         node=node,
         etcd=etcd if isinstance(etcd := answers.get(StoreKind.ETCD), EtcdState) else None,
         store=store,
-        has_gluster=session.has(GLUSTER),
-        key=results["drain"],
+        has_gluster=session.has_subsystem(GLUSTER),
+        drain_record=results["drain"],
         gluster=gluster,
         mounting_nodes=tuple(mounted),
         lifecycle_steps=results["lifecycle"],
@@ -97,7 +93,9 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
 
 def _read_pool(session: Session, job: Job) -> GlusterState:
     """Read the pool, which is empty in a cluster without GlusterFS."""
-    return session.require_manager(GLUSTER).pool.read(job) if session.has(GLUSTER) else GlusterState()
+    return (
+        session.require_manager(GLUSTER).pool.read_full_state(job) if session.has_subsystem(GLUSTER) else GlusterState()
+    )
 
 
 def _required_results(answers: Mapping[str, Any], needed: Iterable[str]) -> dict[str, Any]:
@@ -120,7 +118,7 @@ def _is_mounted_from(mounts: str, hosts: frozenset[str]) -> bool:
 
 def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFacts:
     """Read the facts for removing the node. Raises InvalidInput, or NasError if a service cannot be read."""
-    profile_node(session, node)
+    require_profile_node(session, node)
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         "inspection": partial(inspect_node, session, node),
@@ -128,15 +126,15 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
         "disks": session.connect_and_read_disks,
         "lifecycle": partial(read_lifecycle_steps, session, node, LifecycleEvent.LEAVE),
     }
-    if session.has(ETCD):
+    if session.has_subsystem(ETCD):
         tasks["demotion"] = lambda inner: read_demotion_candidate(session.require_manager(ETCD).store(), node, inner)
         tasks["users"] = lambda inner: (
             etcd_registration.read_users_and_roles(session.require_manager(ETCD).store(), inner) or ((), ())
         )
-    if cluster_store(session.profile):
+    if cluster_store_kind(session.profile):
         tasks["drain"] = lambda inner: read_drain(session.key_value_store(), node, inner)
-    job.report(_("Checking the services and the nodes"))
-    answers = gather(tasks, job)
+    job.report_progress(_("Checking the services and the nodes"))
+    answers = gather_outcomes(tasks, job)
     results = _required_results(answers, [name for name in tasks if name != "disks"])
     report = results["inspection"]
     demotion = results.get("demotion")
@@ -144,17 +142,17 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
     drains = store_facts.state.node_records.drains if store_facts is not None else {}
     state = _through_other_node(results["gluster"], node)
     disks = answers["disks"] if isinstance(answers["disks"], tuple) else ()
-    known = ClusterState(session.profile, states={GLUSTER.id: state})
+    known = ClusterState(session.profile, states_by_subsystem={GLUSTER.id: state})
     eligible = eligible_disks(known.with_disk_usage(disks), node, state, drains)
     login_error = inspection_failure(report).text if report.facts.machine is None and report.findings else ""
-    key = results.get("drain") or DrainKey()
+    key = results.get("drain") or DrainKeyState()
     # the result of "users" is the pair (user names, role names)
     own_user = etcd_registration.heartbeat_user(node) in results.get("users", ((), ()))[0]
     facts = NodeRemovalFacts(
         join_facts=report.facts,
-        state=state,
+        gluster=state,
         login_error=login_error,
-        demotion=demotion,
+        etcd_demotion=demotion,
         bricks=(),
         drain_record=key,
         drains=drains,
@@ -179,11 +177,11 @@ def _read_hosted_bricks(
     session: Session, facts: NodeRemovalFacts, disks: tuple[Disk, ...], job: Job
 ) -> tuple[HostedBrick, ...]:
     own_bricks = [
-        (volume, brick) for volume in facts.state.volumes for brick in volume.bricks if _is_on_node(facts, brick)
+        (volume, brick) for volume in facts.gluster.volumes for brick in volume.bricks if _is_on_node(facts, brick)
     ]
     if not own_bricks:
         return ()
-    job.report(_("Checking the bricks and their possible destinations"))
+    job.report_progress(_("Checking the bricks and their possible destinations"))
     is_reachable = facts.join_facts.machine is not None  # do not wait for an unreachable node a second time
     paths_by_node: dict[str, list[str]] = (
         {facts.node: [brick.path for _volume, brick in own_bricks]} if is_reachable else {}
@@ -193,7 +191,7 @@ def _read_hosted_bricks(
         paths_by_node.setdefault(disk.node, []).extend(path for name in by_name for path in candidate_paths(disk, name))
     inspected = inspect_paths(session.require_manager(GLUSTER).pool, paths_by_node, job)
     pending = {
-        name: read_pending(session.require_manager(GLUSTER).pool, volume, job) for name, volume in by_name.items()
+        name: read_pending_heals(session.require_manager(GLUSTER).pool, volume, job) for name, volume in by_name.items()
     }
     return tuple(
         _hosted_brick(facts, volume, brick, disks, inspected=inspected, pending=pending[volume.name])
@@ -209,21 +207,23 @@ def _hosted_brick(
     inspected: InspectedPaths,
     pending: Mapping[str, Any],
 ) -> HostedBrick:
-    unknown = BrickStorage(facts.node, brick.path, unknown_reason=facts.login_error or _("The node is not responding."))
+    unknown = BrickStorage(
+        facts.node, brick.path, inspection_error=facts.login_error or _("The node is not responding.")
+    )
     storage = inspected.get((facts.node, brick.path), unknown)
     only_copies = only_good_copies(volume, [brick.name], pending)
-    destinations = destinations_for(volume, brick, disks, facts.state, inspected=inspected)
+    destinations = destinations_for(volume, brick, disks, facts.gluster, inspected_storage=inspected)
     return HostedBrick(
         volume=volume,
         brick=brick,
-        diagnosis=diagnose_brick(facts.state, volume, brick, storage),
-        only_copy=only_copies[0] if only_copies else None,
+        diagnosis=diagnose_brick(facts.gluster, volume, brick, storage),
+        only_good_copy=only_copies[0] if only_copies else None,
         destinations=destinations,
     )
 
 
 def _is_on_node(facts: NodeRemovalFacts, brick: Brick) -> bool:
-    peer = facts.peer
+    peer = facts.gluster_peer
     if peer is not None and brick.host_uuid:
         return brick.host_uuid == peer.uuid
     return (brick.node or brick.host) == facts.node
@@ -233,7 +233,7 @@ def read_destinations(session: Session, facts: NodeRemovalFacts, names: list[str
     """Inspect destinations given as "node1:/bricks/d2/data". Raises InvalidInput or NasError."""
     destinations = []
     for name in names:
-        spec, storage = inspect_destination(session.require_manager(GLUSTER).pool, facts.state, name, job)
+        spec, storage = inspect_destination(session.require_manager(GLUSTER).pool, facts.gluster, name, job)
         if spec.node_or_host == facts.node:
             text = _("{brick} is on {node} itself.").format(brick=name, node=facts.node)
             raise InvalidInput(text, field="to", hint=_("Specify a disk on another node."))

@@ -21,14 +21,14 @@ def spare_node_suggestion(state: ClusterState) -> Iterator[Problem]:
     """Suggest one node for removal if the others could have handled last week's load, even with one more node down."""
     scaling = state.fresh_state_of(SCALING)
     swarm = state.fresh_state_of(DOCKER)
-    if scaling is None or swarm is None or not swarm.quorum or state.unread or state.errors:
+    if scaling is None or swarm is None or not swarm.has_quorum or state.never_read_subsystems or state.read_errors:
         return
     peak_usage_by_node = {
         item.node: item.peak_usage
         for item in scaling.engines
-        if item.in_swarm and item.peak_usage.hours >= MIN_HISTORY_HOURS
+        if item.in_swarm and item.peak_usage.history_hours >= MIN_HISTORY_HOURS
     }
-    members = {item.node: item for item in swarm.members}
+    members = {item.profile_node: item for item in swarm.members}
     if peak_usage_by_node.keys() != members.keys() or any(
         not member.ready or member.availability != "active" for member in members.values()
     ):
@@ -36,16 +36,19 @@ def spare_node_suggestion(state: ClusterState) -> Iterator[Problem]:
     smallest_first = sorted(
         peak_usage_by_node, key=lambda name: (peak_usage_by_node[name].cores, peak_usage_by_node[name].memory)
     )
-    nodes_with_data = {task.node_id for item in swarm.services if _keeps_data(item) for task in item.running}
+    nodes_with_data = {task.node_id for item in swarm.services if _keeps_data(item) for task in item.running_tasks}
     candidates = (
         n
         for n in smallest_first
-        if not members[n].manager and members[n].id not in nodes_with_data and not _has_local_duties(state, swarm, n)
+        if not members[n].is_manager and members[n].id not in nodes_with_data and not _has_local_duties(state, swarm, n)
     )
     node = next(candidates, "")  # evaluate only one candidate, because that is slow in a large swarm
     if node and _others_can_carry_load(peak_usage_by_node, swarm, node) and _can_leave(state, node):
         title = _("{node} could be removed: the other nodes can handle its load").format(node=node)
-        text = _("Over the last week they had enough capacity for everything, even with one more node down.")
+        text = _(
+            "Over the last week, the other nodes had enough capacity for the whole load, even if one of them had "
+            "failed."
+        )
         action = Action("node.remove", node, _("Remove from cluster…"))
         yield Problem("scaling/spare", Severity.INFO, title, text, action=action, subject=node)
 
@@ -60,7 +63,7 @@ def _others_can_carry_load(peak_usage_by_node: Mapping[str, PeakUsage], swarm: D
         sum(item) - max(item, default=0)
         for item in ([usage.cores for usage in others], [usage.memory for usage in others])
     )
-    reserved = [service.spec.reserved_resources for service in swarm.services for _task in service.running]
+    reserved = [service.spec.reserved_resources for service in swarm.services for _task in service.running_tasks]
     cpus = max(sum(usage.cores_used for usage in peak_usage_by_node.values()), sum(item.cpus for item in reserved))
     used = max(sum(usage.memory_used for usage in peak_usage_by_node.values()), sum(item.memory for item in reserved))
     return cpus <= MAX_UTILIZATION * cores and used <= MAX_UTILIZATION * memory
@@ -80,7 +83,7 @@ def _has_local_duties(state: ClusterState, swarm: DockerState, node: str) -> boo
     if engine is None or not engine.is_usable or any(item.state == "running" for item in engine.standalone_containers):
         return True
     parts = (part for part in state.components_on(node) if part.key != "docker")
-    return any(part.vital or part.removal_blocker or part.virtual_ip for part in parts)
+    return any(part.outage_affects_users or part.removal_blocker or part.is_virtual_ip for part in parts)
 
 
 def _can_leave(state: ClusterState, node: str) -> bool:

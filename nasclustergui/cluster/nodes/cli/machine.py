@@ -12,18 +12,18 @@ from nasclustergui.cluster.nodes.machine import status_text
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.table import print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.units import DASH, count, duration, percent, size
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.units import DASH, format_count, format_duration, format_percent, format_size
 from nasclustergui.machines.details.compare import WORKSTATION, clock_skews, compare_versions, newer_kernel
 from nasclustergui.machines.details.model import AvailableUpdates, MachineDetails, MachineFacts
 from nasclustergui.machines.details.network import mtu_differences
-from nasclustergui.machines.details.smart import Smart
+from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.session.session import Session
 
 CONNECT_TIMEOUT = 8.0
@@ -34,14 +34,14 @@ def show(session: Session, options: Namespace) -> Exit:
     """Print the details of one node. Return FAILED if one of its disks is failing."""
     name = options.name
     require_known_nodes(session, [name], field="name")
-    machines = session.machines.details
+    machines = session.nodes_manager.inspector
 
     def read(job: Job) -> MachineDetails:
         session.nodes.connect_all(wait=CONNECT_TIMEOUT)
         machines.read_facts(name, job)
         machines.read_smart(name, job)
         machines.read_updates(name, job)
-        return machines.latest(name) or MachineDetails()
+        return machines.cached_details(name) or MachineDetails()
 
     reading = run_without_progress("show", read)
     if options.json:
@@ -55,18 +55,19 @@ def show(session: Session, options: Namespace) -> Exit:
 
 def versions(session: Session, options: Namespace) -> Exit:
     """Print one line per program and version, mismatches first."""
-    readings, errors = _read_all_nodes(session, session.machines.details.read_facts)
+    readings, errors = _read_all_nodes(session, session.nodes_manager.inspector.read_facts)
     facts = {name: reading.facts for name, reading in readings.items() if reading.facts is not None}
     programs = sorted(compare_versions(facts), key=lambda item: not item.differs)
     if options.json:
         data = [
-            {"program": item.name, "differs": item.differs, "versions": _as_json_lists(item.nodes)} for item in programs
+            {"program": item.name, "differs": item.differs, "versions": _as_json_lists(item.nodes_by_version)}
+            for item in programs
         ]
         print_json({"versions": data, "mtu": _mtu_data(facts), "errors": errors})
     else:
         lines: TableRows = [(_("Program"), _("Version"), _("Nodes"), "")]
         for item in programs:
-            for version, nodes in item.nodes.items():
+            for version, nodes in item.nodes_by_version.items():
                 text = _("mismatch") if item.differs else ""
                 lines.append(
                     (status_text.program_label(item.name), version or _("not installed"), ", ".join(nodes), text)
@@ -77,14 +78,14 @@ def versions(session: Session, options: Namespace) -> Exit:
 
 def clocks(session: Session, options: Namespace) -> Exit:
     """Print one line per clock. Return FAILED if one is certainly off by more than half a second."""
-    readings, errors = _read_all_nodes(session, session.machines.details.read_clock)
+    readings, errors = _read_all_nodes(session, session.nodes_manager.inspector.read_clock)
     by_node = {name: reading.clock for name, reading in readings.items() if reading.clock is not None}
     offsets = clock_skews(by_node)
     if options.json:
         rows = [
             {
                 "clock": item.name or None,
-                "seconds": item.seconds,
+                "seconds": item.seconds_ahead,
                 "uncertainty": item.uncertainty,
                 "wrong": item.is_excessive,
             }
@@ -103,7 +104,7 @@ def clocks(session: Session, options: Namespace) -> Exit:
                 (
                     name,
                     local_offset,
-                    status_text.offset_text(item.seconds, item.uncertainty),
+                    status_text.offset_text(item.seconds_ahead, item.uncertainty),
                     _("skewed") if item.is_excessive else "",
                 )
             )
@@ -120,15 +121,15 @@ def _read_all_nodes(
     session: Session, read_node: Callable[[str, Job], None]
 ) -> tuple[dict[str, MachineDetails], dict[str, str]]:
     """Return the details of all nodes, and the errors of those that could not be read."""
-    machines = session.machines.details
+    machines = session.nodes_manager.inspector
 
     def read(job: Job) -> dict[str, str]:
         session.nodes.connect_all(wait=CONNECT_TIMEOUT)
-        answers = gather({name: partial(read_node, name) for name in session.nodes}, job)
+        answers = gather_outcomes({name: partial(read_node, name) for name in session.nodes}, job)
         return {name: str(answer) for name, answer in answers.items() if isinstance(answer, NasError)}
 
     errors = run_without_progress("machines", read)
-    latest = {name: machines.latest(name) for name in session.nodes if name not in errors}
+    latest = {name: machines.cached_details(name) for name in session.nodes if name not in errors}
     return {name: reading for name, reading in latest.items() if reading is not None}, errors
 
 
@@ -144,11 +145,11 @@ def _reading_data(name: str, reading: MachineDetails) -> dict[str, Any]:
     return {
         "name": name,
         "read_at": reading.facts_at,
-        **{key: value for key, value in to_plain(facts).items() if key != "missing"},
-        "not_read": list(facts.missing),
+        **{key: value for key, value in to_json_data(facts).items() if key != "missing"},
+        "not_read": list(facts.unreadable_sections),
         "newer_kernel": newer_kernel(facts.software) or None,
-        "smart": [to_plain(smart) | {"health": smart.health.value} for smart in reading.smart or ()],
-        "updates": to_plain(updates) | {"security": updates.security, "lists_age": updates.lists_age},
+        "smart": [to_json_data(smart) | {"health": smart.health.value} for smart in reading.smart or ()],
+        "updates": to_json_data(updates) | {"security": updates.security_count, "lists_age": updates.package_lists_age},
         "clock": None
         if reading.clock is None
         else {
@@ -166,10 +167,10 @@ def _print_reading(reading: MachineDetails) -> None:
     if facts.devices:
         print_line()
         print_table(_disk_rows(facts, reading.smart or ()))
-    if facts.mounted:
+    if facts.filesystems:
         print_line()
         print_table(_filesystem_rows(facts))
-    for array in facts.arrays:
+    for array in facts.raid_arrays:
         missing_members = DASH if array.missing_members is None else str(array.missing_members)
         text = _("Array {name}: {level} {state}, disks missing: {missing} {progress}").format(
             name=array.name, level=array.level, state=array.state, missing=missing_members, progress=array.progress
@@ -178,8 +179,8 @@ def _print_reading(reading: MachineDetails) -> None:
     if facts.interfaces:
         print_line()
         print_table(_interface_rows(facts))
-    if facts.missing:
-        print_note(_("Not reported by the node: {parts}").format(parts=", ".join(facts.missing)))
+    if facts.unreadable_sections:
+        print_stderr(_("Not reported by the node: {parts}").format(parts=", ".join(facts.unreadable_sections)))
 
 
 def _overview_rows(facts: MachineFacts, reading: MachineDetails) -> TableRows:
@@ -192,27 +193,29 @@ def _overview_rows(facts: MachineFacts, reading: MachineDetails) -> TableRows:
         (_("Machine"), f"{model or DASH}, {status_text.machine_type_text(hardware)}"),
         (_("Serial number"), hardware.serial or DASH),
         (_("CPU model"), hardware.cpu or DASH),
-        (_("Memory"), size(hardware.memory)),
+        (_("Memory"), format_size(hardware.memory)),
         (_("Hottest sensor"), DASH if hottest is None else f"{hottest:.0f} °C"),
-        (_("System"), software.system or DASH),
+        (_("System"), software.os_name or DASH),
         (_("Kernel"), software.kernel or DASH),
-        (_("Reboot"), status_text.reboot_text(facts)[0]),
-        (_("Updates"), status_text.updates_text(reading.updates)[0]),
+        (_("Reboot"), status_text.reboot_text_and_state(facts)[0]),
+        (_("Updates"), status_text.updates_text_and_state(reading.updates)[0]),
         (_("Package lists"), status_text.package_lists_text(reading.updates)),
         (_("Outdated processes"), ", ".join(software.outdated_programs) or _("None found")),
         (_("Failed units"), units),
         (_("Clock"), status_text.clock_offset_text(reading.clock)),
-        (_("Time service"), status_text.time_service_text(facts.time)),
+        (_("Time service"), status_text.time_service_text(facts.time_sync)),
     ]
 
 
-def _disk_rows(facts: MachineFacts, smart: tuple[Smart, ...]) -> TableRows:
+def _disk_rows(facts: MachineFacts, smart: tuple[SmartData, ...]) -> TableRows:
     by_device = {item.device: item for item in smart}
     first = (_("Disk"), _("Model"), _("Serial number"), _("Size"), _("Status"), _("Wear"), _("Power-on"), _("Note"))
     lines: TableRows = [first]
     for device in facts.devices or ():
-        disk_smart = by_device.pop(device.path, by_device.get("", Smart(device.path)))
-        lines.append(_disk_row(device.path, device.model, device.serial, capacity=size(device.size), smart=disk_smart))
+        disk_smart = by_device.pop(device.path, by_device.get("", SmartData(device.path)))
+        lines.append(
+            _disk_row(device.path, device.model, device.serial, capacity=format_size(device.size), smart=disk_smart)
+        )
     lines += [
         _disk_row(path=item.device, model="", serial="", capacity=DASH, smart=item)
         for name, item in by_device.items()
@@ -221,21 +224,21 @@ def _disk_rows(facts: MachineFacts, smart: tuple[Smart, ...]) -> TableRows:
     return lines
 
 
-def _disk_row(path: str, model: str, serial: str, capacity: str, smart: Smart) -> tuple[str, ...]:
+def _disk_row(path: str, model: str, serial: str, capacity: str, smart: SmartData) -> tuple[str, ...]:
     remark = ", ".join(status_text.warning_signs(smart)) or status_text.smart_unavailable_text(smart.unavailable_reason)
-    hours = DASH if smart.hours is None else duration(smart.hours * 3600)
-    wear = DASH if smart.wear is None else percent(smart.wear)
+    hours = DASH if smart.hours is None else format_duration(smart.hours * 3600)
+    wear = DASH if smart.wear is None else format_percent(smart.wear)
     state = status_text.health_label(smart).text
     return path, model or smart.model or DASH, serial or smart.serial or DASH, capacity, state, wear, hours, remark
 
 
 def _filesystem_rows(facts: MachineFacts) -> TableRows:
     lines: TableRows = [(_("File system"), _("Type"), _("Size"), _("Used"), _("Inodes used"), _("Note"))]
-    for item in facts.mounted or ():
+    for item in facts.filesystems or ():
         remark = _("read-only") if item.read_only else ""
-        used = percent(item.used_percent)
-        inodes = percent(item.inodes_percent)
-        lines.append((item.mount, item.type, size(item.size), used, inodes, remark))
+        used = format_percent(item.used_percent)
+        inodes = format_percent(item.inodes_percent)
+        lines.append((item.mount, item.type, format_size(item.size), used, inodes, remark))
     return lines
 
 
@@ -244,7 +247,7 @@ def _interface_rows(facts: MachineFacts) -> TableRows:
     for item in facts.interfaces or ():
         state = {True: _("Up"), False: _("Down"), None: DASH}[item.up]
         mtu = DASH if item.mtu is None else str(item.mtu)
-        speed = DASH if item.speed is None else f"{item.speed} Mbit/s"
+        speed = DASH if item.speed_mbps is None else f"{item.speed_mbps} Mbit/s"
         addresses = ", ".join(item.addresses) or DASH
-        lines.append((item.name, state, mtu, speed, addresses, count(item.errors), count(item.dropped)))
+        lines.append((item.name, state, mtu, speed, addresses, format_count(item.errors), format_count(item.dropped)))
     return lines

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, entry_count, time_span
+from nasclustergui.console.commands import CommandGroup, duration_in_seconds, non_negative_int
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeRole
 
@@ -58,19 +58,19 @@ def _add_disk_commands(commands: CommandGroup) -> None:
         "list",
         _("show which disks are blank and what the others hold"),
         "cluster.disks.cli:list_disks",
-        group_text=_("list disks, prepare them for bricks, or wipe them"),
+        group_help=_("list disks, prepare them for bricks, or wipe them"),
     )
     listing.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile (default: all)"))
     disk_help = _("a whole disk: its device, serial number or link in /dev/disk/by-id")
     prepare_help = _("format blank disks with XFS and mount them, or finish doing so")
-    prepare = commands.add_nested_command("disk", "prepare", prepare_help, "cluster.disks.cli:prepare", change=True)
+    prepare = commands.add_nested_command("disk", "prepare", prepare_help, "cluster.disks.cli:prepare", runs_plan=True)
     _with_node_argument(prepare).add_argument("disks", nargs="+", metavar="DISK", help=disk_help)
     mount_help = _("where to mount a single disk (default: /bricks/sdb for /dev/sdb)")
     prepare.add_argument("--mount-point", default="", metavar="PATH", help=mount_help)
     prepare.add_argument("--thin", action="store_true", help=_("use thin LVM, which snapshots need"))
     prepare.add_argument("--replace", action="store_true", help=_("take over a failed disk's entry in /etc/fstab"))
     wipe_help = _("make an unused disk blank; everything on it is lost")
-    wipe = commands.add_nested_command("disk", "wipe", wipe_help, "cluster.disks.cli:wipe", change=True)
+    wipe = commands.add_nested_command("disk", "wipe", wipe_help, "cluster.disks.cli:wipe", runs_plan=True)
     _with_node_argument(wipe).add_argument("disk", metavar="DISK", help=disk_help)
 
 
@@ -80,19 +80,19 @@ def _add_reboot_commands(commands: CommandGroup) -> None:
     parser = commands.add_command("may-reboot", check_help, "cluster.reboot.cli:may_reboot")
     parser.add_argument("names", nargs="+", metavar="NAME", help=names)
     exclusive = parser.add_mutually_exclusive_group()
-    hold = _("reserve a GO for 15 minutes; others get WAIT until the reboot has finished")
+    hold = _("on GO, reserve the reboot for 15 minutes; others get WAIT until the reboot has finished")
     exclusive.add_argument("--hold", action="store_true", help=hold)
     hold_for = _("like --hold, for this duration: 90s, 30m, 2h")
-    exclusive.add_argument("--hold-for", type=time_span, default=0.0, metavar="DURATION", help=hold_for)
+    exclusive.add_argument("--hold-for", type=duration_in_seconds, default=0.0, metavar="DURATION", help=hold_for)
     exclusive.add_argument("--release", action="store_true", help=_("release the reservation of these nodes"))
     prepare_help = _("fix what would prevent a node's services from starting after a reboot")
-    parser = commands.add_command("prepare-reboot", prepare_help, "cluster.reboot.cli:prepare", change=True)
+    parser = commands.add_command("prepare-reboot", prepare_help, "cluster.reboot.cli:prepare", runs_plan=True)
     parser.add_argument("names", nargs="+", metavar="NAME", help=names)
 
 
 def _add_maintain_command(commands: CommandGroup) -> None:
     help_text = _("reboot, upgrade or run a command on nodes one at a time, when it is safe; without names, resume")
-    parser = commands.add_command("maintain", help_text, "cluster.maintenance.cli:maintain", change=True)
+    parser = commands.add_command("maintain", help_text, "cluster.maintenance.cli:maintain", runs_plan=True)
     parser.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile, or “all”"))
     work_options = parser.add_argument_group(_("work to do on each node, in this order"))
     work_options.add_argument("--run", metavar="COMMAND", default="", help=_("run this shell command as root"))
@@ -125,21 +125,21 @@ def _add_join_commands(commands: CommandGroup) -> None:
     _add_machine_options(add)
     join_help = _("join a node of the profile to the cluster, or complete its join")
     _add_heartbeat_login_options(
-        _with_node_argument(commands.add_command("join", join_help, "cluster.membership.cli.join:join", change=True))
+        _with_node_argument(commands.add_command("join", join_help, "cluster.membership.cli.join:join", runs_plan=True))
     )
     _with_node_argument(
         commands.add_command(
             "undo-join",
             _("undo the join of a node that has no bricks and is not an etcd member"),
             "cluster.membership.cli.join:undo_join",
-            change=True,
+            runs_plan=True,
             aliases=("take-out",),
         )
     )
     help_text = _("manage the service that registers a node in etcd or Consul")
     status_help = _("show the heartbeat status of each node")
     status = commands.add_nested_command(
-        "heartbeat", "status", status_help, "cluster.membership.cli.join:heartbeat_status", group_text=help_text
+        "heartbeat", "status", status_help, "cluster.membership.cli.join:heartbeat_status", group_help=help_text
     )
     status.add_argument("name", metavar="NAME", nargs="?", default="", help=_("show only this node"))
     install = commands.add_nested_command(
@@ -147,7 +147,7 @@ def _add_join_commands(commands: CommandGroup) -> None:
         "install",
         _("install or update the heartbeat"),
         "cluster.membership.cli.join:install_heartbeat",
-        change=True,
+        runs_plan=True,
     )
     _add_heartbeat_login_options(_with_node_argument(install))
     _with_node_argument(
@@ -156,7 +156,7 @@ def _add_join_commands(commands: CommandGroup) -> None:
             "remove",
             _("stop the heartbeat and delete its files"),
             "cluster.membership.cli.join:remove_heartbeat",
-            change=True,
+            runs_plan=True,
         )
     )
 
@@ -215,7 +215,12 @@ def _add_logs_command(commands: CommandGroup) -> None:
     logs.add_argument("--since", default="", metavar="TIME", help=time_help)
     logs.add_argument("--until", default="", metavar="TIME", help=_("end time, in the same formats"))
     logs.add_argument(
-        "-n", "--number", type=entry_count, default=100, metavar="N", help=_("show the newest N entries (default: 100)")
+        "-n",
+        "--number",
+        type=non_negative_int,
+        default=100,
+        metavar="N",
+        help=_("show the newest N entries (default: 100)"),
     )
     logs.add_argument("--severity", choices=SEVERITIES, default="debug", help=_("minimum severity"))
     logs.add_argument(
@@ -228,7 +233,7 @@ def _add_logs_command(commands: CommandGroup) -> None:
 def _add_role_commands(commands: CommandGroup) -> None:
     promote_help = _("promote a worker to a manager, which is an etcd member")
     promote = _with_node_argument(
-        commands.add_command("promote", promote_help, "cluster.membership.cli.leave:promote", change=True)
+        commands.add_command("promote", promote_help, "cluster.membership.cli.leave:promote", runs_plan=True)
     )
     promote.add_argument(
         "--address", default="", help=_("the address on which its etcd should listen, if that is ambiguous")
@@ -243,8 +248,10 @@ def _add_role_commands(commands: CommandGroup) -> None:
     certificates.add_argument("--ca-cert", metavar="FILE", default="", help=_("issue a certificate with this CA"))
     key = _("the CA key, which is only used locally and never copied")
     certificates.add_argument("--ca-key", metavar="FILE", default="", help=key)
-    demote_help = _("demote a manager to a worker, undo a promotion, or clean up its remains")
-    _with_node_argument(commands.add_command("demote", demote_help, "cluster.membership.cli.leave:demote", change=True))
+    demote_help = _("demote a manager to a worker, undo a promotion, or clean up etcd leftovers")
+    _with_node_argument(
+        commands.add_command("demote", demote_help, "cluster.membership.cli.leave:demote", runs_plan=True)
+    )
 
 
 def _add_leave_commands(commands: CommandGroup) -> None:
@@ -253,18 +260,21 @@ def _add_leave_commands(commands: CommandGroup) -> None:
             "drain",
             _("move swarm tasks and etcd leadership off a node, and place nothing new on it"),
             "cluster.membership.cli.leave:drain",
-            change=True,
+            runs_plan=True,
         )
     )
     drain.add_argument("--reason", metavar="TEXT", default="", help=_("the reason, shown to other administrators"))
     _with_node_argument(
         commands.add_command(
-            "undrain", _("allow new placements on a drained node"), "cluster.membership.cli.leave:undrain", change=True
+            "undrain",
+            _("allow new placements on a drained node"),
+            "cluster.membership.cli.leave:undrain",
+            runs_plan=True,
         )
     )
     remove_help = _("move a node's bricks, remove it from etcd, Consul, the pool and the profile, and delete its keys")
     remove = _with_node_argument(
-        commands.add_command("remove", remove_help, "cluster.membership.cli.leave:remove", change=True)
+        commands.add_command("remove", remove_help, "cluster.membership.cli.leave:remove", runs_plan=True)
     )
     destination_help = _("the destination of a brick, given once per brick in order (default: selected automatically)")
     remove.add_argument("--to", metavar="NODE:/PATH", action="append", default=[], help=destination_help)

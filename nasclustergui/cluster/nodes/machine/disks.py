@@ -6,11 +6,19 @@ from nasclustergui.cluster.nodes.machine.health import components_on_disk
 from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_unavailable_text, warning_signs
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, NBSP, count, duration, percent, size, size_parts
+from nasclustergui.core.units import (
+    DASH,
+    NBSP,
+    format_count,
+    format_duration,
+    format_percent,
+    format_size,
+    format_size_pair,
+)
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.text import describe_contents, state_label
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts, MountedFileSystem, RaidArray
-from nasclustergui.machines.details.smart import Smart, SmartUnavailable
+from nasclustergui.machines.details.smart import SmartData, SmartUnavailable
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
@@ -40,10 +48,10 @@ class DisksView(TableWithNote):
         super().__init__(
             [*space_columns, *smart], right_aligned=(2, 5, 6, 7, 8, 9, 10), hide_below_width=hide_below_width, name=name
         )
-        self.tree.columns.protects_secondary_text = True
+        self.tree.columns.reserve_secondary_text_width = True
         self.survey: DiskSurvey | None = None
         self._general_note: tuple[str, str] = ("", "info")
-        self.tree.row_changed.connect(lambda _key: self._update_note())
+        self.tree.current_row_changed.connect(lambda _key: self._update_note())
 
     def _update_note(self) -> None:
         """Show the general note, or else the selected disk's full status text, which does not fit in its cell."""
@@ -67,34 +75,34 @@ class DisksView(TableWithNote):
 
 def _with_contents(row: Row, survey: DiskSurvey) -> Row:
     """Return a disk's row with whether the disk is blank or in use. Other rows are returned unchanged."""
-    device = survey.at_path(row.key.removeprefix("disk/"))
+    device = survey.device_at_path(row.key.removeprefix("disk/"))
     if device is None:
         return row
     cells = list(row.cells)
-    cells[_USED_COLUMN] = Cell(state_label(device.state), role="text_secondary", tip=describe_contents(device))
+    cells[_USED_COLUMN] = Cell(state_label(device.state), color_role="text_secondary", tip=describe_contents(device))
     return row._replace(cells=tuple(cells))
 
 
-def _general_note(facts: MachineFacts, smart: tuple[Smart, ...] | None) -> tuple[str, str]:
+def _general_note(facts: MachineFacts, smart: tuple[SmartData, ...] | None) -> tuple[str, str]:
     if smart is not None and any(item.unavailable_reason is SmartUnavailable.NOT_INSTALLED for item in smart):
         text = smart_unavailable_text(SmartUnavailable.NOT_INSTALLED)
         return text + " " + _("Install the smartmontools package to see disk health."), "warn"
-    if "lsblk" in facts.missing or "df" in facts.missing:
+    if "lsblk" in facts.unreadable_sections or "df" in facts.unreadable_sections:
         return _("Some disks or file systems could not be listed."), "warn"
     return "", "info"
 
 
-def disk_rows(state: ClusterState, node: str, facts: MachineFacts, smart: tuple[Smart, ...] | None) -> list[Row]:
+def disk_rows(state: ClusterState, node: str, facts: MachineFacts, smart: tuple[SmartData, ...] | None) -> list[Row]:
     """Return the disks with their file systems as children, then arrays, then the remaining file systems."""
     smart_by_device = {item.device: item for item in smart or ()}
     fallback = smart_by_device.get("")  # without smartctl, one entry applies to all disks
-    mounted = {item.mount: item for item in facts.mounted or ()}
+    mounted = {item.mount: item for item in facts.filesystems or ()}
     rows = [
         _disk_row(state, node, facts, device=device, smart=smart_by_device.get(device.path, fallback), mounted=mounted)
         for device in facts.devices or ()
     ]
     rows += [_controller_disk_row(item) for item in smart or () if " -d " in item.device]  # smartctl -d TYPE
-    rows += [_array_row(array) for array in facts.arrays]
+    rows += [_array_row(array) for array in facts.raid_arrays]
     placed = {mount for device in facts.devices or () for mount in device.mounts}
     rows += [_filesystem_row(item) for mount, item in mounted.items() if mount not in placed]
     return rows
@@ -105,7 +113,7 @@ def _disk_row(
     node: str,
     facts: MachineFacts,
     device: BlockDevice,
-    smart: Smart | None,
+    smart: SmartData | None,
     mounted: dict[str, MountedFileSystem],
 ) -> Row:
     name = device.path.removeprefix("/dev/")
@@ -115,11 +123,11 @@ def _disk_row(
     secondary_text = " · ".join(filter(None, (model, _disk_type(device), bricks)))
     serial = _("Serial number {serial}").format(serial=device.serial or (smart.serial if smart else "") or DASH)
     tip = "\n".join(filter(None, (device.path, secondary_text, serial)))
-    name_cell = Cell(name, CellKind.NAME, "hard-drive", secondary_text, strong=True, tip=tip)
+    name_cell = Cell(name, CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=tip)
     cells = (
         name_cell,
         _health_cell(smart),
-        Cell(size(device.size), CellKind.NUMBER),
+        Cell(format_size(device.size), CellKind.NUMBER),
         EMPTY_CELL,
         EMPTY_CELL,
         *_smart_cells(smart),
@@ -129,9 +137,9 @@ def _disk_row(
         key=f"disk/{device.path}",
         cells=cells,
         children=children,
-        sort=(name, None, device.size),
+        sort_values=(name, None, device.size),
         data=device.path,
-        open=True,
+        initially_expanded=True,
     )
 
 
@@ -144,9 +152,9 @@ def _disk_type(device: BlockDevice) -> str:
     return _("virtual") if virtual else " ".join(part for part in (bus, kind) if part)
 
 
-def _health_cell(smart: Smart | None) -> Cell:
+def _health_cell(smart: SmartData | None) -> Cell:
     if smart is None:
-        return Cell(DASH, role="text_muted")
+        return Cell(DASH, color_role="text_muted")
     state, status_label = health_label(smart)
     symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
     # already stated in the note above the table
@@ -160,24 +168,24 @@ def _health_cell(smart: Smart | None) -> Cell:
     )
 
 
-def _smart_cells(smart: Smart | None) -> tuple[Cell, ...]:
+def _smart_cells(smart: SmartData | None) -> tuple[Cell, ...]:
     if smart is None:
         return _EMPTY_SMART_CELLS
     temperature = DASH if smart.celsius is None else f"{smart.celsius}{NBSP}°C"
-    hours = duration(None if smart.hours is None else smart.hours * 3600)
+    hours = format_duration(None if smart.hours is None else smart.hours * 3600)
     unreadable = smart.uncorrectable if smart.media_errors is None else smart.media_errors
     error_counts = (smart.reallocated, smart.pending, unreadable)
     return (
-        *(number_cell(count(n), bool(n)) for n in error_counts),
-        *map(number_cell, (percent(smart.wear), hours, temperature)),
+        *(number_cell(format_count(n), bool(n)) for n in error_counts),
+        *map(number_cell, (format_percent(smart.wear), hours, temperature)),
     )
 
 
-def _controller_disk_row(smart: Smart) -> Row:
+def _controller_disk_row(smart: SmartData) -> Row:
     """Return the row of a disk behind a RAID controller, which the kernel does not list."""
     secondary_text = " · ".join(filter(None, (smart.model, _("behind the RAID controller"))))
     name = Cell(
-        smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", secondary_text, strong=True, tip=smart.device
+        smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=smart.device
     )
     return Row(
         f"disk/{smart.device}",
@@ -202,7 +210,7 @@ def _array_row(array: RaidArray) -> Row:
         status = Cell(_("Unknown"), CellKind.STATE, secondary_text=array.state, state=DisplayState.UNKNOWN)
     secondary_text = " · ".join(filter(None, (array.level, ", ".join(array.members))))
     cells = (
-        Cell(array.name, CellKind.NAME, "layers", secondary_text, strong=True),
+        Cell(array.name, CellKind.NAME, "layers", secondary_text, bold=True),
         status,
         EMPTY_CELL,
         EMPTY_CELL,
@@ -213,11 +221,11 @@ def _array_row(array: RaidArray) -> Row:
 
 
 def _filesystem_row(item: MountedFileSystem) -> Row:
-    writable = Cell(DASH if item.read_only is None else _("Writable"), role="text_secondary")
+    writable = Cell(DASH if item.read_only is None else _("Writable"), color_role="text_secondary")
     cells = (
         Cell(item.mount, CellKind.NAME, "database", f"{item.type} · {item.source}"),
         Cell(_("Read-only"), CellKind.STATE, state=DisplayState.WARNING) if item.read_only else writable,
-        Cell(size(item.size), CellKind.NUMBER),
+        Cell(format_size(item.size), CellKind.NUMBER),
         _usage_cell(item.used_percent, _usage_text(item)),
         _usage_cell(item.inodes_percent),
         *_EMPTY_SMART_CELLS,
@@ -228,14 +236,18 @@ def _filesystem_row(item: MountedFileSystem) -> Row:
 def _usage_text(item: MountedFileSystem) -> str:
     if item.used is None or item.size is None or item.free is None:
         return ""
-    used, total = size_parts(item.used, item.size)
-    return _("{used} of {size}, {free} free").format(used=used, size=total, free=size(item.free))
+    used, total = format_size_pair(item.used, item.size)
+    return _("{used} of {size}, {free} free").format(used=used, size=total, free=format_size(item.free))
 
 
 def _usage_cell(value: float | None, tip: str = "") -> Cell:
     if value is None:
-        return Cell(DASH, role="text_muted")
-    text = percent(value) if value >= 1 or not value else "<" + NBSP + percent(1)
+        return Cell(DASH, color_role="text_muted")
+    text = format_percent(value) if value >= 1 or not value else "<" + NBSP + format_percent(1)
     return Cell(
-        text, CellKind.METER, state="warn" if value >= HIGH_USAGE_PERCENT else "accent", value=value / 100, tip=tip
+        text,
+        CellKind.METER,
+        state="warn" if value >= HIGH_USAGE_PERCENT else "accent",
+        bar_fraction=value / 100,
+        tip=tip,
     )

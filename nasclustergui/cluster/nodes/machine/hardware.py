@@ -6,7 +6,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.machine.status_text import machine_type_text
 from nasclustergui.core.i18n import _, ngettext, pgettext
-from nasclustergui.core.units import DASH, NBSP, count, decimal, size
+from nasclustergui.core.units import DASH, NBSP, format_count, format_decimal, format_size
 from nasclustergui.machines.details.model import Hardware, MachineDetails, MachineFacts, Sensor
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
@@ -59,7 +59,7 @@ def processor_facts(hardware: Hardware) -> list[Fact]:
     state = ""
     if corrected is not None and uncorrected is not None:
         ecc = _("{corrected} corrected, {uncorrected} uncorrected")
-        ecc = ecc.format(corrected=count(corrected), uncorrected=count(uncorrected))
+        ecc = ecc.format(corrected=format_count(corrected), uncorrected=format_count(uncorrected))
         if uncorrected:
             state = "critical"
         elif corrected:
@@ -68,21 +68,21 @@ def processor_facts(hardware: Hardware) -> list[Fact]:
         Fact(_("CPU model"), hardware.cpu),
         Fact(_("Sockets"), _count_text(hardware.sockets)),
         Fact(_("Cores"), _cores_text(hardware)),
-        Fact(_("Memory"), size(hardware.memory)),
-        Fact(_("Swap"), pgettext("swap", "None") if hardware.swap == 0 else size(hardware.swap)),
+        Fact(_("Memory"), format_size(hardware.memory)),
+        Fact(_("Swap"), pgettext("swap", "None") if hardware.swap == 0 else format_size(hardware.swap)),
         Fact(_("Memory errors"), ecc if hardware.cpu else DASH, state),
     ]
 
 
 def _count_text(n: int | None) -> str:
-    return DASH if n is None else count(n)
+    return DASH if n is None else format_count(n)
 
 
 def _cores_text(hardware: Hardware) -> str:
     if hardware.cores is None or hardware.threads is None:
         return _count_text(hardware.cores or hardware.threads)
     text = ngettext("{cores}, {n} thread", "{cores}, {n} threads", hardware.threads)
-    return text.format(cores=count(hardware.cores), n=count(hardware.threads))
+    return text.format(cores=format_count(hardware.cores), n=format_count(hardware.threads))
 
 
 def temperature_facts(hardware: Hardware) -> list[Fact]:
@@ -94,8 +94,10 @@ def temperature_facts(hardware: Hardware) -> list[Fact]:
 
 
 def _sensor_fact(sensor: Sensor) -> Fact:
-    text = decimal(sensor.celsius, 0) + NBSP + "°C"
-    hot = sensor.critical is not None and sensor.celsius >= sensor.critical - TEMPERATURE_MARGIN
-    if sensor.critical is not None:
-        text = _("{current} (limit {limit})").format(current=text, limit=decimal(sensor.critical, 0) + NBSP + "°C")
+    text = format_decimal(sensor.celsius, 0) + NBSP + "°C"
+    hot = sensor.critical_celsius is not None and sensor.celsius >= sensor.critical_celsius - TEMPERATURE_MARGIN
+    if sensor.critical_celsius is not None:
+        text = _("{current} (limit {limit})").format(
+            current=text, limit=format_decimal(sensor.critical_celsius, 0) + NBSP + "°C"
+        )
     return Fact(" ".join(part for part in (sensor.chip, sensor.label) if part), text, "critical" if hot else "")

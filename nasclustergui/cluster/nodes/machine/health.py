@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.details.compare import WORKSTATION, ClockSkew, clock_skews
 from nasclustergui.machines.details.model import MachineDetails, MachineFacts, RaidArray
-from nasclustergui.machines.details.smart import DiskHealth, Smart, SmartUnavailable
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
@@ -20,23 +20,25 @@ from nasclustergui.subsystem import NodeComponent
 def machine_problems(state: ClusterState) -> tuple[Problem, ...]:
     """Return failing disks, degraded arrays and wrong clocks. Nodes that were never read are skipped."""
     problems: list[Problem] = []
-    for name, reading in state.machines.items():
+    for name, reading in state.machine_details.items():
         for smart in reading.smart or ():
             problems.extend(_disk_problems(state, name, reading, smart))
-        for array in reading.facts.arrays if reading.facts is not None else ():
+        for array in reading.facts.raid_arrays if reading.facts is not None else ():
             problems.extend(_array_problems(name, array))
     return (*problems, *_clock_problems(state))
 
 
-def known_facts(state: ClusterState) -> dict[str, MachineFacts]:
-    return {name: reading.facts for name, reading in state.machines.items() if reading.facts is not None}
+def machine_facts_by_node(state: ClusterState) -> dict[str, MachineFacts]:
+    return {name: reading.facts for name, reading in state.machine_details.items() if reading.facts is not None}
 
 
-def known_clocks(state: ClusterState) -> dict[str, ClockOffset]:
+def clock_offsets_by_node(state: ClusterState) -> dict[str, ClockOffset]:
     """Return the clocks of the online nodes."""
     online = {node.name for node in state.nodes.nodes if node.online}
     return {
-        name: reading.clock for name, reading in state.machines.items() if reading.clock is not None and name in online
+        name: reading.clock
+        for name, reading in state.machine_details.items()
+        if reading.clock is not None and name in online
     }
 
 
@@ -47,7 +49,7 @@ def components_on_disk(
     disk = next((item for item in (facts.devices or () if facts else ()) if item.path == device), None)
     if facts is None or disk is None:
         return ()
-    known = {item.mount for item in facts.mounted or ()} | {
+    known = {item.mount for item in facts.filesystems or ()} | {
         mount for device in facts.devices or () for mount in device.mounts
     }
     return tuple(
@@ -57,7 +59,7 @@ def components_on_disk(
     )
 
 
-def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: Smart) -> Iterator[Problem]:
+def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: SmartData) -> Iterator[Problem]:
     failing = smart.health is DiskHealth.FAILING
     if not failing and not smart.has_io_errors and smart.unavailable_reason is not SmartUnavailable.NO_ANSWER:
         return
@@ -87,7 +89,7 @@ def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smar
         severity=severity,
         title=title,
         text=text,
-        todo=_disk_advice(components),
+        advice=_disk_advice(components),
         action=_disk_action(node, components),
         subject=node,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if components else Urgency.NORMAL,
@@ -111,7 +113,7 @@ def _disk_action(node: str, components: tuple[NodeComponent, ...]) -> Action:
     """Return the repair action of an offline brick, else of the first movable one, else a link to the disks."""
     repairable = sorted(
         (component for component in components if component.repair_action),
-        key=lambda component: component.row_state != "critical",
+        key=lambda component: component.row_severity != "critical",
     )
     return (repairable[0].repair_action if repairable else None) or _show_disks_action(node)
 
@@ -139,7 +141,7 @@ def _array_problems(node: str, array: RaidArray) -> Iterator[Problem]:
         severity=Severity.CRITICAL if is_failed_zfs_pool else Severity.WARN,  # An inactive MD array may be unused
         title=title.format(array=array.name, node=node),
         text=join_sentences(rebuild, members),
-        todo=(advice,),
+        advice=(advice,),
         action=_show_disks_action(node),
         subject=node,
     )
@@ -147,7 +149,7 @@ def _array_problems(node: str, array: RaidArray) -> Iterator[Problem]:
 
 def _clock_problems(state: ClusterState) -> Iterator[Problem]:
     """Compare each clock with the majority, so that a wrong workstation clock does not flag every node."""
-    clocks = known_clocks(state)
+    clocks = clock_offsets_by_node(state)
     for skew in clock_skews(clocks) if clocks else ():
         if skew.is_excessive:
             yield _clock_problem(skew)
@@ -157,18 +159,18 @@ def _clock_problem(skew: ClockSkew) -> Problem:
     offset = skew_description(skew)
     if skew.name == WORKSTATION:
         title = _("The clock of this workstation is {offset}").format(offset=offset)
-        text = _("Node times and ages shown on this workstation are off by the same amount.")
+        text = _("The timestamps and elapsed times shown for the nodes are off by the same amount.")
     else:
         title = _("The clock of {node} is {offset}").format(node=skew.name, offset=offset)
         text = _("File and log timestamps are misleading, and leases and locks may expire too early or too late.")
     action = Action("nodes.software", skew.name, _("Show clock")) if skew.name != WORKSTATION else None
-    todo = (_("Check that chrony or systemd-timesyncd is running and can reach its time server."),)
+    advice = (_("Check that chrony or systemd-timesyncd is running and can reach its time server."),)
     return Problem(
         key=f"nodes/{skew.name or '@here'}/clock",
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=todo,
+        advice=advice,
         action=action,
         subject=skew.name,
     )

@@ -13,7 +13,7 @@ from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.poller import Poller
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 POLL_INTERVAL_MS = 600_000  # disks fail over days and clocks drift over hours, so this is often enough
 FIRST_POLL_DELAY_MS = 30_000  # delay after a node comes online, when it is still busy
@@ -29,7 +29,7 @@ class MachineMonitor(QObject):
 
     changed = Signal()
 
-    def __init__(self, machines: MachineInspector, jobs: Jobs, parent: QObject | None = None) -> None:
+    def __init__(self, machines: MachineInspector, jobs: JobRunner, parent: QObject | None = None) -> None:
         super().__init__(parent)
         self._inspector = machines
         self._reader: BackgroundReader[MachineInspector] = BackgroundReader(jobs, lambda: machines)
@@ -39,12 +39,12 @@ class MachineMonitor(QObject):
         self._closed = False
         read_all = lambda job: machines.read_all(sorted(self._online), job)  # noqa: E731
         self._poller = Poller(jobs, read_all, POLL_INTERVAL_MS, name="machines", deadline_ms=DEADLINE_MS, parent=self)
-        self._poller.state.connect(lambda _state: self.changed.emit())
-        self._delayed_poll = QTimer(self, singleShot=True, interval=FIRST_POLL_DELAY_MS)
+        self._poller.result_ready.connect(lambda _state: self.changed.emit())
+        self._delayed_poll = QTimer(self, singleShot=True)
         self._delayed_poll.timeout.connect(self.poll_all)
 
     def readings(self) -> dict[str, MachineDetails]:
-        latest = ((name, self._inspector.latest(name)) for name in self._names)
+        latest = ((name, self._inspector.cached_details(name)) for name in self._names)
         return {name: reading for name, reading in latest if reading is not None}
 
     def set_state(self, state: ClusterState) -> None:
@@ -52,7 +52,7 @@ class MachineMonitor(QObject):
         self._names = tuple(node.name for node in state.nodes.nodes)
         online = frozenset(node.name for node in state.nodes.nodes if node.online)
         if online - self._online and not self._delayed_poll.isActive():
-            self._delayed_poll.start()
+            self._delayed_poll.start(FIRST_POLL_DELAY_MS)
         self._online = online
 
     def reset(self) -> None:

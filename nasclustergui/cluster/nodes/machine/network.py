@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from nasclustergui.cluster.nodes.machine.health import known_facts
+from nasclustergui.cluster.nodes.machine.health import machine_facts_by_node
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, NBSP, count, decimal
+from nasclustergui.core.units import DASH, NBSP, format_count, format_decimal
 from nasclustergui.machines.details.model import Bond, MachineDetails, MachineFacts, NetworkInterface
 from nasclustergui.machines.details.network import mtu_differences
 from nasclustergui.machines.model import NodeState
@@ -35,7 +35,7 @@ class NetworkView(TableWithNote):
 
 def mtu_mismatches(state: ClusterState) -> Mapping[str, Mapping[int, tuple[str, ...]]]:
     """Return the networks in which the nodes read so far have different MTUs."""
-    return mtu_differences({name: facts.interfaces or () for name, facts in known_facts(state).items()})
+    return mtu_differences({name: facts.interfaces or () for name, facts in machine_facts_by_node(state).items()})
 
 
 def mtu_mismatch_text(mismatches: Mapping[str, Mapping[int, tuple[str, ...]]]) -> str:
@@ -80,20 +80,20 @@ def _interface_row(
     bond = bonds.get(interface.name)
     secondary_text = (bond.mode if bond else "") or interface.kind or interface.driver
     cells = (
-        Cell(interface.name, CellKind.NAME, "network", secondary_text, strong=True),
+        Cell(interface.name, CellKind.NAME, "network", secondary_text, bold=True),
         _status_cell(interface, bond, bonds),
         Cell(speed_text(interface)),
         Cell(
             DASH if interface.mtu is None else str(interface.mtu),
             CellKind.NUMBER,
-            role="warn" if has_mtu_mismatch else "",
+            color_role="warn" if has_mtu_mismatch else "",
         ),
         Cell(", ".join(interface.addresses) or DASH, CellKind.MONO, tip="\n".join(interface.addresses)),
         Cell(interface.mac or DASH, CellKind.MONO),
-        number_cell(count(interface.errors), bool(interface.errors)),
-        number_cell(count(interface.dropped)),
+        number_cell(format_count(interface.errors), bool(interface.errors)),
+        number_cell(format_count(interface.dropped)),
     )
-    return Row(f"interface/{interface.name}", cells, children, open=True)
+    return Row(f"interface/{interface.name}", cells, children, initially_expanded=True)
 
 
 def _status_cell(interface: NetworkInterface, bond: Bond | None, bonds: Mapping[str, Bond]) -> Cell:
@@ -105,7 +105,7 @@ def _status_cell(interface: NetworkInterface, bond: Bond | None, bonds: Mapping[
         state = "unknown"
     if bond is not None:
         down = [name for name, link in bond.slaves.items() if link != "up"]
-        secondary_text = _("{names} down").format(names=", ".join(down)) if down else bond.active
+        secondary_text = _("{names} down").format(names=", ".join(down)) if down else bond.active_slave
         state = "warn" if down and interface.up else state
     master = bonds.get(interface.master)
     if master is not None and master.slaves.get(interface.name, "up") != "up":
@@ -123,9 +123,11 @@ def link_status_label(interface: NetworkInterface) -> str:
 
 def speed_text(interface: NetworkInterface) -> str:
     """Format the link speed, such as "10 Gbit/s", and mention half duplex."""
-    if interface.speed is None or interface.up is False:
+    if interface.speed_mbps is None or interface.up is False:
         return DASH
-    text = f"{interface.speed}{NBSP}Mbit/s"
-    if interface.speed >= 1000:
-        text = decimal(interface.speed / 1000, 0 if interface.speed % 1000 == 0 else 1) + NBSP + "Gbit/s"
+    text = f"{interface.speed_mbps}{NBSP}Mbit/s"
+    if interface.speed_mbps >= 1000:
+        text = (
+            format_decimal(interface.speed_mbps / 1000, 0 if interface.speed_mbps % 1000 == 0 else 1) + NBSP + "Gbit/s"
+        )
     return _("{speed}, half duplex").format(speed=text) if interface.duplex == "half" else text

@@ -5,7 +5,7 @@ from __future__ import annotations
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.machine import status_text
-from nasclustergui.cluster.nodes.machine.health import known_clocks, known_facts
+from nasclustergui.cluster.nodes.machine.health import clock_offsets_by_node, machine_facts_by_node
 from nasclustergui.cluster.nodes.machine.widgets import as_stale
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH
@@ -34,7 +34,7 @@ class SoftwareView(QWidget):
         super().__init__()
         self.card = FactCard(_("This node"))
         columns = [(_("Program"), 150), (_("This node"), 176), (_("All nodes"), 112), (_("Other versions"), STRETCH)]
-        self.tree = Tree(columns, flat=True, name=_("Versions on all nodes"))
+        self.tree = Tree(columns, flat=True, accessible_name=_("Versions on all nodes"))
         self._coverage = ElidedLabel("", "caption", "text_muted")
         head = row(
             Label(_("Versions on all nodes"), "label", "text_muted"),
@@ -47,7 +47,7 @@ class SoftwareView(QWidget):
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
         self.card.show_facts(software_facts(state, node.name, reading, facts), stale=not node.online)
-        known = known_facts(state)
+        known = machine_facts_by_node(state)
         rows = [version_row(item, node.name, len(known)) for item in compare_versions(known)]
         self.tree.update_rows(rows if node.online else list(map(as_stale, rows)))
         n = len(state.nodes.nodes)
@@ -64,14 +64,14 @@ def software_facts(state: ClusterState, name: str, reading: MachineDetails, fact
     """Return the facts about the node's system, updates, services and clock."""
     software = facts.software
     updates = reading.updates
-    pending, pending_state = status_text.updates_text(updates)
+    pending, pending_state = status_text.updates_text_and_state(updates)
     newer = newer_kernel(software)
     kernel = _("{running} ({newer} is installed)") if newer else "{running}"
     tip = "" if updates is None or not updates.updates else _updates_tooltip(updates)
     return [
-        Fact(_("System"), software.system),
+        Fact(_("System"), software.os_name),
         Fact(_("Kernel"), kernel.format(running=software.kernel, newer=newer) if software.kernel else ""),
-        Fact(_("Reboot"), *status_text.reboot_text(facts)),
+        Fact(_("Reboot"), *status_text.reboot_text_and_state(facts)),
         Fact(_("Updates"), pending, pending_state, tip),
         Fact(_("Package lists"), status_text.package_lists_text(updates)),
         _outdated_services_fact(facts, updates),
@@ -83,7 +83,7 @@ def software_facts(state: ClusterState, name: str, reading: MachineDetails, fact
 def _updates_tooltip(updates: AvailableUpdates) -> str:
     """List the pending updates for the tooltip, security updates first."""
     ordered = sorted(updates.updates or (), key=lambda item: (not item.security, item.package))
-    lines = [f"{item.package} {item.installed} → {item.offered}" for item in ordered[:30]]
+    lines = [f"{item.package} {item.installed_version} → {item.available_version}" for item in ordered[:30]]
     return "\n".join([*lines, "…"] if len(ordered) > 30 else lines)
 
 
@@ -105,7 +105,7 @@ def _failed_units_fact(facts: MachineFacts) -> Fact:
 
 
 def _clock_facts(state: ClusterState, name: str, reading: MachineDetails, facts: MachineFacts) -> list[Fact]:
-    clocks = known_clocks(state)
+    clocks = clock_offsets_by_node(state)
     is_skewed = {skew.name: skew.is_excessive for skew in clock_skews(clocks)} if clocks else {}
     skew = (
         _("{skew} relative to this workstation").format(skew=status_text.clock_offset_text(reading.clock))
@@ -114,11 +114,11 @@ def _clock_facts(state: ClusterState, name: str, reading: MachineDetails, facts:
     )
     tip = _("Estimated from the connection's round-trip time. The true value is within the ± range.")
     own_clock = Fact(_("Clock"), skew, "warn" if is_skewed.get(name) else "", tip)
-    time_service = status_text.time_service_text(facts.time) if facts.software.kernel else DASH
+    time_service = status_text.time_service_text(facts.time_sync) if facts.software.kernel else DASH
     return [
         own_clock,
         _clock_spread_fact(clocks),
-        Fact(_("Time service"), time_service, "warn" if facts.time.synchronised is False else ""),
+        Fact(_("Time service"), time_service, "warn" if facts.time_sync.synchronised is False else ""),
     ]
 
 
@@ -134,27 +134,27 @@ def _clock_spread_fact(clocks: dict[str, ClockOffset]) -> Fact:
 
 def version_row(item: VersionComparison, node: str, node_count: int) -> Row:
     """Return the row of one program: its version here, whether all nodes agree, and which nodes differ."""
-    own_version = next((version for version, nodes in item.nodes.items() if node in nodes), "")
+    own_version = next((version for version, nodes in item.nodes_by_version.items() if node in nodes), "")
     others = (
         f"{short_version(version) or _('not installed')}: {', '.join(nodes)}"
-        for version, nodes in item.nodes.items()
+        for version, nodes in item.nodes_by_version.items()
         if version != own_version
     )
     elsewhere = " · ".join(others)
     if item.differs:
         agreement = Cell(_("Mismatch"), CellKind.STATE, state=DisplayState.WARNING)
     else:
-        installed_count = sum(len(nodes) for version, nodes in item.nodes.items() if version)
+        installed_count = sum(len(nodes) for version, nodes in item.nodes_by_version.items() if version)
         text = (
             _("Same on all {n}").format(n=node_count)
             if installed_count == node_count
             else _("Same on {count} of {n}").format(count=installed_count, n=node_count)
         )
-        agreement = Cell(text, role="text_secondary")
+        agreement = Cell(text, color_role="text_secondary")
     cells = (
-        Cell(status_text.program_label(item.name), CellKind.NAME, strong=item.differs),
-        Cell(short_version(own_version) or DASH, CellKind.MONO, role="" if own_version else "text_muted"),
+        Cell(status_text.program_label(item.name), CellKind.NAME, bold=item.differs),
+        Cell(short_version(own_version) or DASH, CellKind.MONO, color_role="" if own_version else "text_muted"),
         agreement,
-        Cell(elsewhere, role="text_secondary", tip=elsewhere.replace(" · ", "\n")),
+        Cell(elsewhere, color_role="text_secondary", tip=elsewhere.replace(" · ", "\n")),
     )
     return Row(f"version/{item.name}", cells)

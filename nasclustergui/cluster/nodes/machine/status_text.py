@@ -8,10 +8,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count, decimal, duration
+from nasclustergui.core.units import DASH, format_count, format_decimal, format_duration
 from nasclustergui.machines.details.compare import KERNEL, SYSTEM, ClockSkew, newer_kernel
 from nasclustergui.machines.details.model import AvailableUpdates, Hardware, MachineFacts, TimeSync
-from nasclustergui.machines.details.smart import DiskHealth, Smart, SmartUnavailable
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable
 from nasclustergui.machines.joining.model import ClockOffset
 
 MAX_PACKAGE_LIST_AGE = 3 * 86400.0  # seconds; with older package lists, "no updates" is not reliable
@@ -22,12 +22,12 @@ class HealthLabel(NamedTuple):
     text: str
 
 
-def health_label(smart: Smart) -> HealthLabel:
+def health_label(smart: SmartData) -> HealthLabel:
     if smart.unavailable_reason is SmartUnavailable.NO_ANSWER:
         return HealthLabel("warn", _("Not responding"))
     return {
         DiskHealth.GOOD: HealthLabel("ok", _("Healthy")),
-        DiskHealth.WATCH: HealthLabel("warn", _("Warning")),
+        DiskHealth.WARNING: HealthLabel("warn", _("Warning")),
         DiskHealth.FAILING: HealthLabel("critical", _("Failing")),
         DiskHealth.UNKNOWN: HealthLabel("unknown", _("Unknown")),
     }[smart.health]
@@ -50,7 +50,7 @@ def smart_unavailable_text(reason: SmartUnavailable) -> str:
     }[reason]
 
 
-def warning_signs(smart: Smart) -> list[str]:
+def warning_signs(smart: SmartData) -> list[str]:
     """Return the warning signs with their counts, most serious first."""
     messages = []
     if smart.passed is False:
@@ -59,14 +59,14 @@ def warning_signs(smart: Smart) -> list[str]:
         text = ngettext("{n} unreadable sector", "{n} unreadable sectors", n)
         if smart.reports_error_totals:
             text = ngettext("{n} uncorrected error", "{n} uncorrected errors", n)
-        messages.append(text.format(n=count(n)))
+        messages.append(text.format(n=format_count(n)))
     if n := smart.pending:
         text = ngettext("{n} sector pending reallocation", "{n} sectors pending reallocation", n)
-        messages.append(text.format(n=count(n)))
+        messages.append(text.format(n=format_count(n)))
     if n := smart.media_errors:
-        messages.append(ngettext("{n} media error", "{n} media errors", n).format(n=count(n)))
+        messages.append(ngettext("{n} media error", "{n} media errors", n).format(n=format_count(n)))
     if n := smart.reallocated:
-        messages.append(ngettext("{n} reallocated sector", "{n} reallocated sectors", n).format(n=count(n)))
+        messages.append(ngettext("{n} reallocated sector", "{n} reallocated sectors", n).format(n=format_count(n)))
     if smart.at_limit:
         messages.append(_("{names} reached the vendor's threshold").format(names=", ".join(smart.at_limit)))
     if smart.uncertain_counters:
@@ -82,11 +82,11 @@ def warning_signs(smart: Smart) -> list[str]:
 def offset_text(value: float, uncertainty: float) -> str:
     """Format an offset as "+2.1 s ± 0.03 s", with only as many digits as its uncertainty allows."""
     digits = next((n for n, limit in enumerate((0.5, 0.05, 0.005)) if uncertainty >= limit), 3)
-    rounded = decimal(abs(value), digits)
+    rounded = format_decimal(abs(value), digits)
     sign = "+" if value > 0 else "\N{MINUS SIGN}"
     if float(f"{value:.{digits}f}") == 0:
         sign = ""
-    return f"{sign}{rounded}\u00a0s ± {decimal(max(uncertainty, 10**-digits / 2), max(digits, 1))}\u00a0s"
+    return f"{sign}{rounded}\u00a0s ± {format_decimal(max(uncertainty, 10**-digits / 2), max(digits, 1))}\u00a0s"
 
 
 def clock_offset_text(clock: ClockOffset | None) -> str:
@@ -96,8 +96,8 @@ def clock_offset_text(clock: ClockOffset | None) -> str:
 
 def skew_description(skew: ClockSkew) -> str:
     """Format a clock skew as "2.1 s ± 0.1 s ahead" or "… behind"."""
-    text = _("{seconds} ahead") if skew.seconds > 0 else _("{seconds} behind")
-    offset = offset_text(abs(skew.seconds), skew.uncertainty).lstrip("+")
+    text = _("{seconds} ahead") if skew.seconds_ahead > 0 else _("{seconds} behind")
+    offset = offset_text(abs(skew.seconds_ahead), skew.uncertainty).lstrip("+")
     return text.format(seconds=offset)
 
 
@@ -108,7 +108,7 @@ def time_service_text(time: TimeSync) -> str:
     return f"{service}, " + (_("synchronized") if time.synchronised else _("not synchronized"))
 
 
-def updates_text(updates: AvailableUpdates | None) -> tuple[str, str]:
+def updates_text_and_state(updates: AvailableUpdates | None) -> tuple[str, str]:
     """Return a summary of the pending updates and its theme state.
 
     With outdated package lists, it never claims that no updates are pending.
@@ -117,13 +117,13 @@ def updates_text(updates: AvailableUpdates | None) -> tuple[str, str]:
         return DASH, "unknown"
     if updates.updates is None:
         return _("Unknown: {reason}").format(reason=updates.error or _("apt returned no result")), "unknown"
-    if updates.lists_age is None:
+    if updates.package_lists_age is None:
         return _("Unknown: this node has no package lists"), "unknown"
     n = len(updates.updates)
-    security = updates.security or 0
-    lists_outdated = updates.lists_age > MAX_PACKAGE_LIST_AGE
+    security = updates.security_count or 0
+    lists_outdated = updates.package_lists_age > MAX_PACKAGE_LIST_AGE
     if n:
-        text = ngettext("{n} update", "{n} updates", n).format(n=count(n))
+        text = ngettext("{n} update", "{n} updates", n).format(n=format_count(n))
         text += ", " + ngettext("including {n} security update", "including {n} security updates", security).format(
             n=security
         )
@@ -136,18 +136,18 @@ def updates_text(updates: AvailableUpdates | None) -> tuple[str, str]:
 
 
 def package_lists_text(updates: AvailableUpdates | None) -> str:
-    age = updates.lists_age if updates is not None else None
-    return DASH if age is None else _("Updated {age} ago").format(age=duration(round(age)))
+    age = updates.package_lists_age if updates is not None else None
+    return DASH if age is None else _("Updated {age} ago").format(age=format_duration(round(age)))
 
 
-def reboot_text(facts: MachineFacts) -> tuple[str, str]:
+def reboot_text_and_state(facts: MachineFacts) -> tuple[str, str]:
     """Return whether and why a reboot is required, and the theme state."""
     software = facts.software
     reasons = []
     if newer := newer_kernel(software):
         reasons.append(_("kernel {release} is installed").format(release=newer))
-    if software.reboot:
-        packages = ", ".join(software.reboot_for[:4])
+    if software.reboot_required:
+        packages = ", ".join(software.reboot_required_by[:4])
         reasons.append(
             _("requested by {packages}").format(packages=packages) if packages else _("requested by the system")
         )
@@ -159,14 +159,14 @@ def reboot_text(facts: MachineFacts) -> tuple[str, str]:
 
 
 def machine_type_text(hardware: Hardware) -> str:
-    if not hardware.virtual:
+    if not hardware.virtualization:
         return DASH
-    if hardware.virtual == "none":
+    if hardware.virtualization == "none":
         return _("Bare metal")
     containers = ("lxc", "docker", "podman", "container-other", "systemd-nspawn", "openvz", "wsl")
-    if hardware.virtual in containers:
-        return _("Container ({kind})").format(kind=hardware.virtual)
-    return _("Virtual machine ({kind})").format(kind=hardware.virtual)
+    if hardware.virtualization in containers:
+        return _("Container ({kind})").format(kind=hardware.virtualization)
+    return _("Virtual machine ({kind})").format(kind=hardware.virtualization)
 
 
 def program_label(name: str) -> str:

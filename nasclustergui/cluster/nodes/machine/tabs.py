@@ -51,13 +51,13 @@ class MachineTab(TabContent):
         self.view = view_class()
         if not isinstance(self.view, HardwareView):
             self.tree = self.view.tree
-            self.filter_hint = N_("Filter")
+            self.filter_placeholder = N_("Filter")
         self.read_at = ElidedLabel("", "caption", "text_muted")
         refresh = partial(self._refresh, force=True)
         self.refresh_button = button(_("Refresh"), "quiet", "rotate-cw", small=True, on_click=refresh)
         self.filter_controls = [self.read_at, self.refresh_button]
         self.stack = ContentStack(self.view, _("Reading machine details…"))
-        self.stack.retry.connect(refresh)
+        self.stack.retry_requested.connect(refresh)
         self._timer = QTimer(self, interval=REFRESH_INTERVAL_MS)
         self._timer.timeout.connect(self._read_details)
         self._layout = col(stretched(self.stack), gap=0)
@@ -100,20 +100,25 @@ class MachineTab(TabContent):
         node = self._node
         if state is None or node is None or not self.isVisible():
             return
-        reading = state.machines.get(node.name)
+        reading = state.machine_details.get(node.name)
         busy = self._monitor is not None and self._monitor.is_reading(node.name)
         self.refresh_button.set_enabled(
             node.online and not busy, _("A refresh is in progress.") if busy else _("The node is not responding.")
         )
         at = self._read_time(reading)
-        text, role = freshness_caption(at, node.online, reading.error if reading else "")
+        text, role = freshness_caption(at, node.online, self._read_error(reading) if reading else "")
         self.read_at.set_text(text or (_("Reading…") if busy else ""))
-        self.read_at.set_role(role)
+        self.read_at.set_color_role(role)
         if reading is None or reading.facts is None:
             self._show_placeholder(node, reading)
             return
         self.stack.show_content()
         self.view.show_reading(state, node, reading, reading.facts)
+
+    def _read_error(self, reading: MachineDetails) -> str:
+        """Return why some of the tab's data could not be read, or ""."""
+        errors_by_tab = {"disks": reading.smart_error, "software": reading.updates_error}
+        return reading.error or errors_by_tab.get(self._tab_id, "")
 
     def _read_time(self, reading: MachineDetails | None) -> float | None:
         """Return when the tab's data was read, using the oldest of its sources."""
@@ -124,7 +129,7 @@ class MachineTab(TabContent):
 
     def _show_placeholder(self, node: NodeState, reading: MachineDetails | None) -> None:
         if not node.online:
-            message = _("Its details were not read before it stopped responding.")
+            message = _("The node stopped responding before its details could be read.")
             self.stack.show_empty("unplug", _("{node} is not responding").format(node=node.name), message)
         elif reading is not None and reading.error:
             message = reading.error.removeprefix(f"{node.name}: ")
@@ -143,9 +148,9 @@ class DisksTab(MachineTab):
         self._disk_actions = disk_actions
         self.action_bar = disk_actions
         self._layout.insertWidget(0, disk_actions)
-        self.tree.row_changed.connect(lambda key: disk_actions.select(key.removeprefix("disk/")))
+        self.tree.current_row_changed.connect(lambda key: disk_actions.select(key.removeprefix("disk/")))
         disk_actions.surveyed.connect(self._on_surveyed)
-        disk_actions.reader.changed.connect(self._refresh)
+        disk_actions.reader.invalidated.connect(self._refresh)
 
     def _refresh(self, force: bool = False) -> None:
         if self._node is not None and self.isVisible():

@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.theme.manager import STATES
+from nasclustergui.ui.theme.manager import STATE_ICON_AND_COLOR
 from nasclustergui.ui.widgets.parts import Icon, Label, Tree, col, row, stretched
 
 
@@ -19,7 +19,7 @@ class TableNote(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self._icon = Icon("info", "text_secondary", 14)
-        self._text = Label("", "caption", "text_secondary", wrap=True, select=True)
+        self._text = Label("", "caption", "text_secondary", wrap=True, selectable=True)
         self.setLayout(row(self._icon, stretched(self._text), gap=8, margins=(14, 8, 14, 8)))
         self.hide()
 
@@ -29,7 +29,7 @@ class TableNote(QWidget):
 
     def show_message(self, text: str, state: str = "info") -> None:
         """Show the text, or hide the note if it is empty."""
-        icon, role = STATES[state]
+        icon, role = STATE_ICON_AND_COLOR[state]
         self._icon.set_icon(icon, role)
         self._text.set_text(text)
         self.setVisible(bool(text))
@@ -51,15 +51,15 @@ class TableWithNote(QWidget):
     ) -> None:
         super().__init__()
         self.note = TableNote()
-        self.tree = Tree(columns, right_aligned, hide_below_width=hide_below_width, name=name)
+        self.tree = Tree(columns, right_aligned, hide_below_width=hide_below_width, accessible_name=name)
         self.setLayout(col(self.note, stretched(self.tree), gap=0))
 
 
 def number_cell(text: str, highlight: bool = False) -> Cell:
     """Return a numeric cell, grey if the value is unknown."""
     if text == DASH:
-        return Cell(text, CellKind.NUMBER, role="text_muted")
-    return Cell(text, CellKind.NUMBER, role="warn" if highlight else "")
+        return Cell(text, CellKind.NUMBER, color_role="text_muted")
+    return Cell(text, CellKind.NUMBER, color_role="warn" if highlight else "")
 
 
 def as_stale(row: Row) -> Row:

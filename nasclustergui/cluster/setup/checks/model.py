@@ -22,7 +22,7 @@ class SetupCheck(StrEnum):
 
     LOGIN = "login"
     DISTRIBUTION = "distribution"
-    NAMES = "names"
+    NAME_RESOLUTION = "names"
     CLOCK = "clock"
     NETWORK = "network"
     PORTS = "ports"
@@ -34,7 +34,7 @@ def check_title(check: SetupCheck) -> str:
     return {
         SetupCheck.LOGIN: _("SSH login"),
         SetupCheck.DISTRIBUTION: _("Operating system"),
-        SetupCheck.NAMES: _("Names and addresses"),
+        SetupCheck.NAME_RESOLUTION: _("Names and addresses"),
         SetupCheck.CLOCK: _("Clock"),
         SetupCheck.NETWORK: _("Network"),
         SetupCheck.PORTS: _("Ports"),
@@ -64,15 +64,15 @@ class SetupFinding:
     error: NasError | None = None
 
     @property
-    def blocks(self) -> bool:
+    def is_blocking(self) -> bool:
         return self.severity is Severity.CRITICAL
 
 
-class PathStatus(StrEnum):
+class NetworkPathStatus(StrEnum):
     """What reaches an address, as printed by `resources/setup/paths.sh`."""
 
-    FULL_SIZE = "full-size"
-    SMALL_ONLY = "small-only"
+    FULL_MTU = "full-size"
+    SMALL_PACKETS_ONLY = "small-only"
     FILTERED = "filtered"  # It answers ARP, but nothing else.
     ABSENT = "absent"  # There is no route, or it does not answer ARP.
     UNKNOWN = "unknown"
@@ -113,15 +113,15 @@ class MachineSurvey:
         storage_address: Its address in the separate storage network, or "".
         distribution: The ID in /etc/os-release.
         tools: Which of systemd, apt-get, dnf, ip, ss and ntp (any time service but systemd's) it has.
-        free_bytes: The free space of the system's file systems, by mount point.
-        listeners: The program that listens on each TCP port.
+        free_bytes_by_mount: The free space of the system's file systems, by mount point.
+        programs_by_port: The program that listens on each TCP port.
         is_member: Whether it belongs to the described cluster, whose setup may be unfinished.
         is_set_up: Whether a run of the setup has completed it. Later runs do not repair it.
-        has_generated_hosts: Whether cloud-init rewrites /etc/hosts at every boot.
-        brick_ports: The first and the last port that glusterd may give to a brick.
+        cloud_init_manages_hosts: Whether cloud-init rewrites /etc/hosts at every boot.
+        brick_port_range: The first and the last port that glusterd may give to a brick.
         resolved_names: The addresses to which it resolves the machines' names.
-        paths: What it can send to each address of the other machines, and to the virtual IP.
-        connections: The result of connecting to each (address, port) of the other machines.
+        network_paths: What it can send to each address of the other machines, and to the virtual IP.
+        outbound_ports: The result of connecting to each (address, port) of the other machines.
     """
 
     name: str
@@ -132,23 +132,23 @@ class MachineSurvey:
     tools: frozenset[str] = frozenset()
     cores: int = 0
     memory_bytes: int = 0
-    free_bytes: Mapping[str, int] = field(default_factory=dict)
+    free_bytes_by_mount: Mapping[str, int] = field(default_factory=dict)
     interfaces: tuple[InterfaceAddress, ...] = ()
-    listeners: Mapping[int, str] = field(default_factory=dict)
-    clock: ClockOffset = field(default_factory=lambda: ClockOffset(0.0, 0.0))
+    programs_by_port: Mapping[int, str] = field(default_factory=dict)
+    clock_offset: ClockOffset = field(default_factory=lambda: ClockOffset(0.0, 0.0))
     glusterd: NodeConfig = field(default_factory=lambda: NodeConfig(""))
     firewall: FirewallFacts = field(default_factory=FirewallFacts)
     owner: ClusterOwner | None = None
     is_member: bool = False
     is_set_up: bool = False
-    has_generated_hosts: bool = False
+    cloud_init_manages_hosts: bool = False
     masked_units: frozenset[str] = frozenset()
-    brick_ports: tuple[int, int] = DEFAULT_BRICK_PORTS
+    brick_port_range: tuple[int, int] = DEFAULT_BRICK_PORTS
     resolved_names: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    paths: Mapping[str, PathStatus] = field(default_factory=dict)
-    connections: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)
+    network_paths: Mapping[str, NetworkPathStatus] = field(default_factory=dict)
+    outbound_ports: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)
 
-    def own_address(self, ip: str) -> InterfaceAddress | None:
+    def find_interface_address(self, ip: str) -> InterfaceAddress | None:
         return next((address for address in self.interfaces if address.ip == ip), None)
 
     def address_in(self, network: str) -> InterfaceAddress | None:
@@ -160,10 +160,14 @@ class MachineSurvey:
         address = self.address_in(network)
         return address.interface if address else ""
 
-    def links_to(self, other: MachineSurvey) -> list[tuple[InterfaceAddress, InterfaceAddress]]:
+    def address_pairs_with(self, other: MachineSurvey) -> list[tuple[InterfaceAddress, InterfaceAddress]]:
         """Return its own and the other machine's address in each network that the cluster uses."""
         pairs = dict.fromkeys([(self.address, other.address), (self.storage_address, other.storage_address)])
-        links = ((self.own_address(source), other.own_address(target)) for source, target in pairs if source != target)
+        links = (
+            (self.find_interface_address(source), other.find_interface_address(target))
+            for source, target in pairs
+            if source != target
+        )
         return [(source, target) for source, target in links if source and target]
 
 
@@ -175,11 +179,11 @@ class CheckReport:
     machines: Mapping[str, MachineSurvey] = field(default_factory=dict)
 
     @property
-    def obstacles(self) -> tuple[SetupFinding, ...]:
-        return tuple(finding for finding in self.findings if finding.blocks)
+    def blocking_findings(self) -> tuple[SetupFinding, ...]:
+        return tuple(finding for finding in self.findings if finding.is_blocking)
 
-    def raise_obstacles(self) -> None:
+    def raise_if_blocked(self) -> None:
         """Raise InvalidInput for the first finding that prevents the setup. Its details list all of them."""
-        lines = [f"{finding.node}: {finding.text}." for finding in self.obstacles]
+        lines = [f"{finding.node}: {finding.text}." for finding in self.blocking_findings]
         if lines:
-            raise InvalidInput(lines[0], hint=self.obstacles[0].remedy, details="\n".join(lines))
+            raise InvalidInput(lines[0], hint=self.blocking_findings[0].remedy, details="\n".join(lines))

@@ -10,7 +10,7 @@ from nasclustergui.cluster.membership.join.network_checks import (
     ETCD_PEER_PORT,
     GLUSTERD_PORT,
 )
-from nasclustergui.cluster.setup.checks.model import CheckResult, InterfaceAddress, MachineSurvey, PathStatus
+from nasclustergui.cluster.setup.checks.model import CheckResult, InterfaceAddress, MachineSurvey, NetworkPathStatus
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -33,7 +33,7 @@ def core_ports(role: NodeRole) -> dict[int, str]:
 
 def ports_to_probe(machine: MachineSurvey, role: NodeRole) -> dict[int, str]:
     """Return the core ports and both ends of the range from which each brick gets a random port."""
-    return core_ports(role) | dict.fromkeys(() if role is NodeRole.EDGE else machine.brick_ports, "glusterfsd")
+    return core_ports(role) | dict.fromkeys(() if role is NodeRole.EDGE else machine.brick_port_range, "glusterfsd")
 
 
 def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
@@ -55,14 +55,16 @@ def check_ports(
 ) -> Iterator[CheckResult]:
     role = description.machine(machine.name).role
     for port, program in (core_ports(role) | _optional_ports(description, role)).items():
-        listener = machine.listeners.get(port, program)
+        listener = machine.programs_by_port.get(port, program)
         if not listener.startswith(program):
             text = _("Port {port} is in use by {program}").format(port=port, program=listener or "?")
             remedy = _("{program} needs this port. Stop the other program, or give it another port.")
             yield CheckResult(Severity.CRITICAL, text, remedy.format(program=program))
-    if machine.firewall.problem:
+    if machine.firewall.unsupported_reason:
         yield CheckResult(
-            Severity.WARN, machine.firewall.problem.rstrip("."), _("Open the ports that the setup guide lists.")
+            Severity.WARN,
+            machine.firewall.unsupported_reason.rstrip("."),
+            _("Open the ports that the setup guide lists."),
         )
     elif machine.firewall.kind is not FirewallKind.NONE:
         text = _("The firewall {name} is active").format(name=machine.firewall.kind)
@@ -78,11 +80,13 @@ def check_names(
     yield from _check_addresses(description, machine, others)
     if machine.inspection.hostname.partition(".")[0] != machine.name:
         text = _("The host name is {name}").format(name=machine.inspection.hostname)
-        remedy = "" if machine.is_set_up else _("The setup changes it to {name}.").format(name=machine.name)
+        remedy = "" if machine.is_set_up else _("The setup changes the host name to {name}.").format(name=machine.name)
         yield CheckResult(Severity.INFO, text, remedy)
-    if machine.has_generated_hosts:
+    if machine.cloud_init_manages_hosts:
         text = _("cloud-init rewrites /etc/hosts at every boot, which removes the names of the nodes")
-        remedy = _("Put the names in DNS or in its template, or create /etc/cloud/cloud-init.disabled.")
+        remedy = _(
+            "Put the node names in DNS or in cloud-init's hosts template, or create /etc/cloud/cloud-init.disabled."
+        )
         yield CheckResult(Severity.WARN, text, remedy)
     for target in (machine, *others):
         if found := _wrong_addresses(machine, target):
@@ -105,14 +109,14 @@ def _wrong_addresses(machine: MachineSurvey, target: MachineSurvey) -> list[str]
     Next to a correct one, only IPv4 addresses count, because a machine's own name also yields its link-local ones.
     """
     found = machine.resolved_names.get(target.name, ())
-    wrong = [ip for ip in found if not target.own_address(ip)]
+    wrong = [ip for ip in found if not target.find_interface_address(ip)]
     return wrong if len(wrong) == len(found) else [ip for ip in wrong if ":" not in ip]
 
 
 def _check_addresses(
     description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
-    if machine.own_address(machine.address) is None:
+    if machine.find_interface_address(machine.address) is None:
         text = _("{address} is not one of the machine's own addresses ({addresses})")
         text = text.format(address=machine.address, addresses=", ".join(address.ip for address in machine.interfaces))
         yield CheckResult(
@@ -125,15 +129,16 @@ def _check_addresses(
         severity = Severity.WARN if description.machine(machine.name).role is NodeRole.EDGE else Severity.CRITICAL
         yield _no_address_in(network, severity)
     for ip in dict.fromkeys((machine.address, machine.storage_address)):
-        address = machine.own_address(ip)
+        address = machine.find_interface_address(ip)
         if address and address.is_dynamic:
             remedy = _(
-                "The node drops out of the cluster if it changes. Make it static, or reserve it in the DHCP server."
+                "The node drops out of the cluster if its address changes. "
+                "Make the address static, or reserve it in the DHCP server."
             )
             yield CheckResult(
                 Severity.WARN, _("The address {address} is assigned dynamically").format(address=ip), remedy
             )
-        if twins := [other.name for other in others if other.own_address(ip)]:
+        if twins := [other.name for other in others if other.find_interface_address(ip)]:
             text = _("{address} is also an address of {nodes}").format(address=ip, nodes=", ".join(twins))
             yield CheckResult(
                 Severity.CRITICAL, text, _("List each machine only once, and give each one its own address.")
@@ -152,11 +157,15 @@ def _check_virtual_ip(
     network = description.services.virtual_ip
     if description.machine(machine.name).role is NodeRole.MANAGER and not machine.address_in(network):
         yield _no_address_in(network, Severity.CRITICAL)
-    if machine.own_address(ip):
+    if machine.find_interface_address(ip):
         is_taken = not machine.is_member or ip in (machine.address, machine.storage_address)
     else:
-        has_answered = machine.paths.get(ip) in (PathStatus.FULL_SIZE, PathStatus.SMALL_ONLY, PathStatus.FILTERED)
-        is_taken = has_answered and not any(other.own_address(ip) for other in others)
+        has_answered = machine.network_paths.get(ip) in (
+            NetworkPathStatus.FULL_MTU,
+            NetworkPathStatus.SMALL_PACKETS_ONLY,
+            NetworkPathStatus.FILTERED,
+        )
+        is_taken = has_answered and not any(other.find_interface_address(ip) for other in others)
     if is_taken:
         yield CheckResult(
             Severity.CRITICAL,
@@ -168,7 +177,7 @@ def _check_virtual_ip(
 def check_network(
     description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
-    links = [(other, *link) for other in others for link in machine.links_to(other)]
+    links = [(other, *link) for other in others for link in machine.address_pairs_with(other)]
     for other, source, target in links:
         yield from _check_link(machine, other, source, target)
     if len({other.name for other, _source, _target in links}) < len(description.machines) - 1:
@@ -182,9 +191,9 @@ def check_network(
 def _check_link(
     machine: MachineSurvey, other: MachineSurvey, source: InterfaceAddress, target: InterfaceAddress
 ) -> Iterator[CheckResult]:
-    path = machine.paths.get(target.ip, PathStatus.UNKNOWN)
+    path = machine.network_paths.get(target.ip, NetworkPathStatus.UNKNOWN)
     values = {"node": other.name, "address": target.ip, "mtu": source.mtu, "other_mtu": target.mtu}
-    if path is PathStatus.ABSENT:
+    if path is NetworkPathStatus.ABSENT:
         yield CheckResult(
             Severity.CRITICAL,
             _("Cannot reach {node} at {address}").format(**values),
@@ -193,14 +202,16 @@ def _check_link(
         return
     yield from _check_blocked_ports(machine, other, target.ip)
     remedy = _("Set the same MTU on all machines and on the switch ports between them.")
-    if path is PathStatus.SMALL_ONLY:
+    if path is NetworkPathStatus.SMALL_PACKETS_ONLY:
         yield CheckResult(
             Severity.CRITICAL, _("Packets of {mtu} bytes do not reach {node} at {address}").format(**values), remedy
         )
     elif source.mtu != target.mtu:
         yield CheckResult(Severity.WARN, _("The MTU is {mtu}, but {other_mtu} on {node}").format(**values), remedy)
-    elif path is not PathStatus.FULL_SIZE:
-        remedy = _("A firewall probably drops them. If you use jumbo frames, test them with “ping -M do -s SIZE”.")
+    elif path is not NetworkPathStatus.FULL_MTU:
+        remedy = _(
+            "A firewall probably drops the test packets. If you use jumbo frames, test them with “ping -M do -s SIZE”."
+        )
         yield CheckResult(Severity.UNKNOWN, _("Test packets to other machines were not answered"), remedy)
 
 
@@ -208,17 +219,17 @@ def _check_blocked_ports(machine: MachineSurvey, other: MachineSurvey, address: 
     """Report the blocked ports of the other machine, unless the setup is going to open them."""
     blocked = sorted(
         port
-        for (ip, port), status in machine.connections.items()
-        if ip == address and status in (PortStatus.SILENT, PortStatus.UNREACHABLE)
+        for (ip, port), status in machine.outbound_ports.items()
+        if ip == address and status in (PortStatus.TIMED_OUT, PortStatus.UNREACHABLE)
     )
     are_set_up = machine.is_set_up and other.is_set_up
-    can_be_opened = other.firewall.kind is not FirewallKind.NONE and not other.firewall.problem
+    can_be_opened = other.firewall.kind is not FirewallKind.NONE and not other.firewall.unsupported_reason
     if not blocked or (can_be_opened and not are_set_up):
         return
     ports = ", ".join(map(str, blocked))
     text = _("The machine cannot reach port {port} on {nodes}").format(port=ports, nodes=other.name)
     remedy = _("Open the ports in the firewall or security group between the machines.")
-    first, last = other.brick_ports
+    first, last = other.brick_port_range
     if first in blocked or last in blocked:
         reason = _("Each brick uses a random port from {first} to {last}.").format(first=first, last=last)
         remedy = join_sentences(remedy, reason)

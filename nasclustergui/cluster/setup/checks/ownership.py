@@ -28,10 +28,12 @@ def ownership_steps(description: ClusterDescription, report: CheckReport) -> tup
     for name, machine in report.machines.items():
         if machine.owner is None:
             text = _("The machines are marked as members of {cluster}").format(cluster=cluster)
-            is_marked = command_succeeds(text, Command(("cat", OWNER_FILE)), output=f"{cluster}\n{name}")
+            is_marked = command_succeeds(text, Command(("cat", OWNER_FILE)), expected_output=f"{cluster}\n{name}")
             title = _("Mark the machine as a member of {cluster}").format(cluster=cluster)
             steps.append(
-                Step(title, name, shell(_WRITE_SCRIPT, OWNER_FILE, cluster, name), "nodes").verified_by(is_marked)
+                Step(title, name, shell(_WRITE_SCRIPT, OWNER_FILE, cluster, name), driver="nodes").with_postconditions(
+                    is_marked
+                )
             )
     return in_parallel(_("Prepare the nodes"), steps)
 
@@ -58,7 +60,7 @@ def check_leftovers(
         text = text.format(node=machine.owner.node, cluster=machine.owner.cluster)
         yield CheckResult(Severity.CRITICAL, text, remedy.format(file=OWNER_FILE))
     elif machine.is_member and machine.is_set_up:
-        text = _("Already part of {cluster}; what has been set up is not repaired")
+        text = _("Already part of {cluster}; the setup does not repair existing components")
         yield CheckResult(Severity.OK, text.format(cluster=description.name))
     elif machine.is_member:
         yield CheckResult(
@@ -105,10 +107,12 @@ def _check_foreign_services(machine: MachineSurvey) -> Iterator[CheckResult]:
         yield CheckResult(Severity.CRITICAL, text, gluster_remedy)
     if inspection.etcd_data_dir:
         text = _("{dir} contains old etcd data").format(dir=inspection.etcd_data_dir)
-        if "," in inspection.etcd.get("ETCD_INITIAL_CLUSTER", ""):
+        if "," in inspection.etcd_settings.get("ETCD_INITIAL_CLUSTER", ""):
             yield CheckResult(Severity.CRITICAL, text, remedy.format(unit="etcd", path=inspection.etcd_data_dir))
         else:
-            yield CheckResult(Severity.INFO, text, _("On a manager, the setup moves it aside if it holds no keys."))
+            yield CheckResult(
+                Severity.INFO, text, _("On a manager, the setup moves the old etcd data aside if it holds no keys.")
+            )
     if inspection.is_unit_active(HEARTBEAT_UNIT):
         text = _("The machine sends its heartbeat to another cluster")
         yield CheckResult(Severity.CRITICAL, text, remedy.format(unit=HEARTBEAT_UNIT, path="/etc/nascluster"))

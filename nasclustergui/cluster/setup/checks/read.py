@@ -13,7 +13,7 @@ from nasclustergui.cluster.setup.checks.model import (
     ClusterOwner,
     InterfaceAddress,
     MachineSurvey,
-    PathStatus,
+    NetworkPathStatus,
 )
 from nasclustergui.cluster.setup.checks.network import ports_to_probe, virtual_ip_of
 from nasclustergui.cluster.setup.checks.ownership import OWNER_FILE, is_member
@@ -24,16 +24,16 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.joining.read import measure_clock, probe_ports, read_join_facts, resolve_names
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.subsystems.gluster.peers.commands import parse_survey, survey_command
+from nasclustergui.subsystems.gluster.peers.commands import node_config_command, parse_node_config
 
-_SSH_CONNECTION = Command(("printenv", "SSH_CONNECTION"), root=False, only_reads=True)  # sudo would hide it
+_SSH_CONNECTION = Command(("printenv", "SSH_CONNECTION"), needs_root=False, read_only=True)  # sudo would hide it
 _HEADER_BYTES = {4: 28, 6: 48}  # IP and UDP, by IP version
 
 
@@ -48,20 +48,20 @@ def check_machines(
 
     `profile_nodes` are the nodes of the cluster's stored profile, which count as members if the setup created it.
     """
-    job.report(_("Inspecting the machines…"))
+    job.report_progress(_("Inspecting the machines…"))
     names = [machine.name for machine in description.machines if machine.name not in login_errors]
-    surveys = gather({name: partial(_survey_machine, description, nodes[name]) for name in names}, job)
+    surveys = gather_outcomes({name: partial(_survey_machine, description, nodes[name]) for name in names}, job)
     machines = [survey for survey in surveys.values() if isinstance(survey, MachineSurvey)]
     members = {machine.name for machine in machines if is_member(description.name, machine, machines)}
     if members:
         members |= {machine.name for machine in machines if machine.owner is None and machine.name in profile_nodes}
     machines = [replace(machine, is_member=machine.name in members) for machine in machines]
-    job.report(_("Testing the network between the machines…"))
+    job.report_progress(_("Testing the network between the machines…"))
     tasks = {
         machine.name: partial(_test_network, description, nodes[machine.name], machine, machines)
         for machine in machines
     }
-    return build_report(description, {**login_errors, **surveys, **gather(tasks, job)})
+    return build_report(description, {**login_errors, **surveys, **gather_outcomes(tasks, job)})
 
 
 def _survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
@@ -74,8 +74,8 @@ def _survey_machine(description: ClusterDescription, node: Node, job: Job) -> Ma
         address=str(ip_address(address)) if address else _default_address(survey, node.run(_SSH_CONNECTION, job)),
         storage_address=storage.ip if storage else "",
         inspection=read_join_facts(node, (), job),
-        clock=measure_clock(node, job),
-        glusterd=parse_survey(node.name, node.run(survey_command(), job)),
+        clock_offset=measure_clock(node, job),
+        glusterd=parse_node_config(node.name, node.run(node_config_command(), job)),
         firewall=read_firewall(node, job),
     )
 
@@ -103,14 +103,14 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             tools=frozenset(tags.get("tool", ())),
             cores=int(tags["cores"][0]),
             memory_bytes=int(tags["memory-kib"][0]) * 1024,
-            free_bytes={path: int(kib) * 1024 for kib, _space, path in free_space},
+            free_bytes_by_mount={path: int(kib) * 1024 for kib, _space, path in free_space},
             interfaces=tuple(_parse_address(line) for line in tags.get("address", ())),
-            listeners={int(port): program for port, _space, program in listeners},
+            programs_by_port={int(port): program for port, _space, program in listeners},
             owner=ClusterOwner(tags["owner"][0], tags["owner"][-1]) if "owner" in tags else None,
             is_set_up="set-up" in tags,
-            has_generated_hosts="generated-hosts" in tags,
+            cloud_init_manages_hosts="generated-hosts" in tags,
             masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),
-            brick_ports=(int(tags.get("base-port", [base_port])[-1]), int(tags.get("max-port", [max_port])[-1])),
+            brick_port_range=(int(tags.get("base-port", [base_port])[-1]), int(tags.get("max-port", [max_port])[-1])),
         )
     except (KeyError, ValueError) as error:
         raise unexpected_output_error(node, result) from error
@@ -128,7 +128,7 @@ def _test_network(
     payload_sizes = {}
     ports: list[tuple[str, int]] = []
     for other in machines:
-        for source, target in machine.links_to(other):
+        for source, target in machine.address_pairs_with(other):
             payload_sizes[target.ip] = source.mtu - _HEADER_BYTES[ip_address(target.ip).version]
             ports += [
                 (target.ip, port)
@@ -142,8 +142,8 @@ def _test_network(
     return replace(
         machine,
         resolved_names=_resolve_names(node, [other.name for other in machines], job),
-        paths=_probe_paths(node, payload_sizes, job),
-        connections=probe_ports(node, ports, job),
+        network_paths=_probe_paths(node, payload_sizes, job),
+        outbound_ports=probe_ports(node, ports, job),
     )
 
 
@@ -154,10 +154,12 @@ def _resolve_names(node: Node, names: Sequence[str], job: Job) -> dict[str, tupl
         return {}
 
 
-def _probe_paths(node: Node, payload_sizes: Mapping[str, int], job: Job) -> dict[str, PathStatus]:
+def _probe_paths(node: Node, payload_sizes: Mapping[str, int], job: Job) -> dict[str, NetworkPathStatus]:
     arguments = (str(word) for pair in payload_sizes.items() for word in pair)
     result = node.run(shell(resource_text("setup", "paths.sh"), *arguments, timeout=60.0), job)
     try:
-        return {ip: PathStatus(status) for ip, status in map(str.split, parse_tagged_lines(result).get("path", ()))}
+        return {
+            ip: NetworkPathStatus(status) for ip, status in map(str.split, parse_tagged_lines(result).get("path", ()))
+        }
     except ValueError as error:
         raise unexpected_output_error(node.name, result) from error

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 # Each function's OK result is shown only if none of its other results is worse than INFO.
 _CHECK_FUNCTIONS = {
     SetupCheck.DISTRIBUTION: check_distribution,
-    SetupCheck.NAMES: check_names,
+    SetupCheck.NAME_RESOLUTION: check_names,
     SetupCheck.CLOCK: check_clock,
     SetupCheck.NETWORK: check_network,
     SetupCheck.PORTS: check_ports,

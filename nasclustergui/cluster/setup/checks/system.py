@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from statistics import mode
 
-from nasclustergui.cluster.membership.join.checks import CLOCK_SKEW_CRITICAL, CLOCK_SKEW_WARNING
+from nasclustergui.cluster.membership.join.checks import CLOCK_SKEW_CRITICAL_SECONDS, CLOCK_SKEW_WARNING_SECONDS
 from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.core.units import decimal, size
+from nasclustergui.core.units import format_decimal, format_size
 from nasclustergui.machines.heartbeat.files import UNIT as HEARTBEAT_UNIT
 
 TESTED_RELEASE = ("debian", "13")
@@ -79,10 +79,10 @@ def check_clock(
     _description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
     """Compare the clock with that of this workstation, which dates the certificates."""
-    offset = machine.clock.seconds_ahead
-    skew = abs(offset) - machine.clock.uncertainty
-    if skew < CLOCK_SKEW_WARNING:
-        seconds = decimal(max(abs(offset), machine.clock.uncertainty, 0.01), 2)
+    offset = machine.clock_offset.seconds_ahead
+    skew = abs(offset) - machine.clock_offset.uncertainty
+    if skew < CLOCK_SKEW_WARNING_SECONDS:
+        seconds = format_decimal(max(abs(offset), machine.clock_offset.uncertainty, 0.01), 2)
         yield CheckResult(Severity.OK, _("The clock is within {seconds} s of this workstation").format(seconds=seconds))
         return
     text = (
@@ -90,19 +90,19 @@ def check_clock(
         if offset > 0
         else _("The clock is {seconds} s behind this workstation")
     )
-    if others and all(abs(other.clock.seconds_ahead - offset) < skew / 2 for other in others):
+    if others and all(abs(other.clock_offset.seconds_ahead - offset) < skew / 2 for other in others):
         remedy = _("The machines agree with each other, so check the clock of this workstation.")
-    elif skew >= CLOCK_SKEW_CRITICAL:
+    elif skew >= CLOCK_SKEW_CRITICAL_SECONDS:
         remedy = _("Certificates and package lists may be rejected. Set the clock with “date --set” or enable NTP.")
     else:
         remedy = _("The setup enables time synchronization. Make sure that the machine can reach a time server.")
-    severity = Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL else Severity.WARN
-    yield CheckResult(severity, text.format(seconds=decimal(abs(offset), 1)), remedy)
+    severity = Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL_SECONDS else Severity.WARN
+    yield CheckResult(severity, text.format(seconds=format_decimal(abs(offset), 1)), remedy)
 
 
 def describe_hardware(machine: MachineSurvey) -> str:
     text = ngettext("{n} core, {memory} of memory", "{n} cores, {memory} of memory", machine.cores)
-    return text.format(n=machine.cores, memory=size(machine.memory_bytes))
+    return text.format(n=machine.cores, memory=format_size(machine.memory_bytes))
 
 
 def check_sizing(
@@ -114,8 +114,8 @@ def check_sizing(
             describe_hardware(machine),
             _("For production, give each machine 4 cores and 8 GB of memory."),
         )
-    for mount_point, free in machine.free_bytes.items():
-        values = {"free": size(free), "path": mount_point}
+    for mount_point, free in machine.free_bytes_by_mount.items():
+        values = {"free": format_size(free), "path": mount_point}
         remedy = _("Free up space. Packages, etcd and logs should have 10 GiB.")
         if free < REQUIRED_FREE_SPACE:
             severity = Severity.WARN if machine.is_member else Severity.CRITICAL

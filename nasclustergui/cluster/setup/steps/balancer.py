@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Step
@@ -16,7 +16,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.balancer import edits, plans, postconditions
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.presets import PRESETS, free_router_id
-from nasclustergui.subsystems.balancer.proxies import balancers
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.specs import ServerSpec, VirtualIpSpec, join_host_port
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip, read_vip_spec, strip_prefix_length
 
@@ -44,13 +44,16 @@ def balancer_steps(facts: SetupFacts) -> LifecycleSteps:
     state = facts.balancer
     if state is None:
         return LifecycleSteps()
-    pending = facts.pending(SetupPart.VIRTUAL_IP)
+    pending = facts.machines_needing(SetupPart.VIRTUAL_IP)
     new_hosts = [machine.name for machine in pending if state.host(machine.name)]
     address = facts.description.services.virtual_ip
     bind = join_host_port(strip_prefix_length(address), FRONTEND_PORT)
     steps = (*_virtual_ip_steps(state, address, new_hosts), *_config_steps(state, bind, pending, new_hosts))
     title = _("The load balancers at {address} expect your web UI and API on port {port} of each node")
-    text = _("The setup does not install them. A server is reported as down until it answers at /health.")
+    text = _(
+        "The setup does not install your web UI or API. "
+        "A backend server is reported as down until it responds at /health."
+    )
     note = Consequence(Severity.WARN, title.format(address=bind, port=BACKEND_PORT), text)
     return LifecycleSteps(steps, (note,))
 
@@ -70,35 +73,37 @@ def _virtual_ip_steps(state: BalancerState, address: str, nodes: Sequence[str]) 
 
 
 def _config_steps(
-    state: BalancerState, bind: str, servers: Sequence[MachineFacts], new_hosts: Sequence[str]
+    state: BalancerState, bind: str, servers: Sequence[SetupMachineFacts], new_hosts: Sequence[str]
 ) -> Iterator[Step]:
     title = _("Add the new nodes to the load balancers")
     confirm_title = _("Confirm the configuration")
-    blank = [host.node for host in state.hosts if host.node in new_hosts and not balancers(host.text)]
+    blank = [host.node for host in state.hosts if host.node in new_hosts and not parse_balancers(host.raw_config)]
     configured = [host for host in state.usable_hosts if host.node not in blank]
     for index, host in enumerate(configured):
         if host.pending_config and host.pending_config.title == title:  # left by an interrupted run
-            yield plans.confirm_step(confirm_title, host.node, host.text)
+            yield plans.confirm_step(confirm_title, host.node, host.raw_config)
             configured[index] = replace(host, pending_config=None)
     is_first = all(host.node in new_hosts for host in state.hosts)
-    extended = tuple(replace(host, text=_extend(host.text, bind, servers, create=is_first)) for host in configured)
+    extended = tuple(
+        replace(host, raw_config=_extend(host.raw_config, bind, servers, create=is_first)) for host in configured
+    )
     if extended:
-        config = plans.common_config(replace(state, hosts=extended))
+        config = plans.require_common_config(replace(state, hosts=extended))
     else:
         config = _extend(resource_text("setup", "haproxy.cfg").encode(), bind, servers, create=True)
-    if outdated := tuple(host for host in configured if host.text != config):
+    if outdated := tuple(host for host in configured if host.raw_config != config):
         yield from plans.config_steps(replace(state, hosts=outdated), config, title)
         yield from (plans.confirm_step(confirm_title, host.node, config) for host in outdated)
     for node in blank:
         command = shell(_WRITE_FIRST_CONFIG, stdin=config, timeout=60.0)
-        step = Step(_("Configure the load balancers"), node, command, plans.DRIVER, args=SHOW_STDIN)
-        yield step.verified_by(postconditions.config_is_confirmed(node, config), unit_is_enabled("haproxy"))
+        step = Step(_("Configure the load balancers"), node, command, plans.DRIVER, driver_args=SHOW_STDIN)
+        yield step.with_postconditions(postconditions.config_is_confirmed(node, config), unit_is_enabled("haproxy"))
 
 
-def _extend(config: bytes, bind: str, machines: Sequence[MachineFacts], *, create: bool) -> bytes:
+def _extend(config: bytes, bind: str, machines: Sequence[SetupMachineFacts], *, create: bool) -> bytes:
     """Add the machines as servers of the two load balancers. One that does not exist is added only with `create`."""
     servers = tuple(ServerSpec(machine.name, join_host_port(machine.address, BACKEND_PORT)) for machine in machines)
-    existing = {balancer.name: {server.name for server in balancer.servers} for balancer in balancers(config)}
+    existing = {balancer.name: {server.name for server in balancer.servers} for balancer in parse_balancers(config)}
     for spec in (replace(_WEB_UI, binds=(bind,)), _API):
         if spec.name in existing:
             for server in servers:

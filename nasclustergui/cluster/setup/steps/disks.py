@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts
 from nasclustergui.core.disks import Disk
 from nasclustergui.machines.block_devices.model import BrickDiskSpec, DeviceState
 
 
-def disk_specs(facts: SetupFacts, machine: MachineFacts) -> tuple[BrickDiskSpec, ...]:
+def disk_specs(facts: SetupFacts, machine: SetupMachineFacts) -> tuple[BrickDiskSpec, ...]:
     """Return the machine's disks that no run has completed. Raises InvalidInput if one does not exist."""
-    survey = machine.disks
+    survey = machine.disk_survey
     return tuple(
-        BrickDiskSpec(name, survey.default_mount_point(survey.find(name)), thin=facts.description.storage.thin_lvm)
+        BrickDiskSpec(
+            name, survey.default_mount_point(survey.require_device(name)), thin=facts.description.storage.thin_lvm
+        )
         for name in machine.pending_disks
     )
 
@@ -22,12 +24,12 @@ def brick_filesystems(facts: SetupFacts) -> Iterator[Disk]:
     """Yield the file systems that are mounted once the disks are prepared."""
     for machine in facts.storage_machines:
         for name in machine.description.disks:
-            device = machine.disks.find(name)
+            device = machine.disk_survey.require_device(name)
             if name in machine.pending_disks or device.state is DeviceState.PREPARED:
                 yield Disk(
                     node=machine.name,
                     device=device.path,
-                    mount=machine.disks.default_mount_point(device),
+                    mount=machine.disk_survey.default_mount_point(device),
                     filesystem="xfs",
                     size=device.size,
                     free=device.size,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.cluster.setup.steps.balancer import BACKEND_PORT, FRONTEND_PORT
 from nasclustergui.cluster.setup.steps.monitoring import log_collector
 from nasclustergui.core.events import Severity
@@ -19,18 +19,18 @@ _FRONTEND = replace(catalog.HAPROXY, client_ports=(PortRule(FRONTEND_PORT),))
 _BACKEND = replace(catalog.HAPROXY, peer_ports=(PortRule(BACKEND_PORT),))
 
 
-def open_ports_steps(facts: SetupFacts, machine: MachineFacts) -> tuple[Step, ...]:
+def open_ports_steps(facts: SetupFacts, machine: SetupMachineFacts) -> tuple[Step, ...]:
     return firewall_steps(machine.name, machine.firewall, port_rules(facts, machine))
 
 
-def firewall_consequences(facts: SetupFacts, machine: MachineFacts) -> Iterator[Consequence]:
+def firewall_consequences(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[Consequence]:
     yield from firewall_warnings(machine.name, machine.firewall, port_rules(facts, machine))
-    if SetupPart.BASE in machine.pending and machine.is_storage and open_ports_steps(facts, machine):
-        text = _("Whoever can reach them can mount a volume, unless its option auth.allow restricts that.")
+    if SetupPart.BASE in machine.pending_parts and machine.is_storage and open_ports_steps(facts, machine):
+        text = _("Anyone who can reach these ports can mount a volume, unless its auth.allow option restricts access.")
         yield Consequence(Severity.WARN, _("The ports of GlusterFS are opened to all addresses"), text)
 
 
-def port_rules(facts: SetupFacts, machine: MachineFacts) -> Iterator[PortRule]:
+def port_rules(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[PortRule]:
     """Yield the machine's rules. A service that is already set up there is only opened to the new nodes."""
     services = (
         (SetupPart.BASE, catalog.GLUSTERFS, machine.is_storage),
@@ -45,7 +45,7 @@ def port_rules(facts: SetupFacts, machine: MachineFacts) -> Iterator[PortRule]:
     for part, service, runs_here in services:
         if not runs_here:
             continue
-        if part in machine.pending:
+        if part in machine.pending_parts:
             yield from service.port_rules([other.address for other in facts.machines])
         else:
-            yield from service.peer_rules([other.address for other in facts.pending(part)])
+            yield from service.peer_rules([other.address for other in facts.machines_needing(part)])

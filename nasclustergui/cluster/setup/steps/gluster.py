@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.description_validation import REPLICA_COUNT
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.cluster.setup.steps.disks import brick_filesystems
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -19,7 +19,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, VolumeType
-from nasclustergui.subsystems.gluster.peers.commands import START_SCRIPT
+from nasclustergui.subsystems.gluster.peers.commands import START_GLUSTERD_SCRIPT
 from nasclustergui.subsystems.gluster.placement import arrange_disks, brick_on_disk
 from nasclustergui.subsystems.gluster.plans.steps import start_step
 from nasclustergui.subsystems.gluster.postconditions import bricks_respond, volume_started
@@ -37,14 +37,14 @@ _PROBE = 'gluster --mode=script --timeout=60 peer probe "$2" || exit 1\n' + _WAI
 _TIMEOUT = 180.0
 
 
-def glusterd_steps(machine: MachineFacts) -> Iterator[Step]:
-    if machine.is_storage and not machine.system.runs("glusterd"):
-        command = shell("systemctl enable glusterd || exit 1\n" + START_SCRIPT, timeout=_TIMEOUT)
-        step = Step(_("Start glusterd"), machine.name, command, "nodes")
-        yield step.verified_by(unit_is_active("glusterd"), unit_is_enabled("glusterd"))
+def glusterd_steps(machine: SetupMachineFacts) -> Iterator[Step]:
+    if machine.is_storage and not machine.system.is_active_and_enabled("glusterd"):
+        command = shell("systemctl enable glusterd || exit 1\n" + START_GLUSTERD_SCRIPT, timeout=_TIMEOUT)
+        step = Step(_("Start glusterd"), machine.name, command, driver="nodes")
+        yield step.with_postconditions(unit_is_active("glusterd"), unit_is_enabled("glusterd"))
 
 
-def _pool_member(facts: SetupFacts) -> MachineFacts:
+def _pool_member(facts: SetupFacts) -> SetupMachineFacts:
     """Return the machine that runs the gluster commands: one that is in the pool, or else the first."""
     return max(facts.storage_machines, key=lambda machine: len(machine.system.peer_uuids))
 
@@ -59,14 +59,16 @@ def pool_steps(facts: SetupFacts) -> Iterator[Step]:
     peers = member.system.peer_uuids
     joining = [
         machine
-        for machine in facts.pending(SetupPart.BASE)
+        for machine in facts.machines_needing(SetupPart.BASE)
         if machine.is_storage and machine is not member and machine.system.gluster_uuid not in peers
     ]
     for peer_count, machine in enumerate(joining, len(peers) + 1):
         title = _("Add {host} to the pool").format(host=machine.name)
         probe = shell(_PROBE, str(peer_count), machine.storage_address, timeout=_TIMEOUT)
-        yield Step(title, member.name, probe, "nodes").verified_by(_is_connected(machine.name, peer_count))
-    if any(machine.is_storage for machine in facts.pending(SetupPart.BASE)):
+        yield Step(title, member.name, probe, driver="nodes").with_postconditions(
+            _is_connected(machine.name, peer_count)
+        )
+    if any(machine.is_storage for machine in facts.machines_needing(SetupPart.BASE)):
         yield from _wait_steps(facts, peer_count=len(peers) + len(joining))
 
 
@@ -74,7 +76,7 @@ def _wait_steps(facts: SetupFacts, peer_count: int) -> tuple[Step, ...]:
     """Wait on every machine. Each direction connects by itself, and creating a volume needs all of them."""
     title = _("Wait until all peers are connected")
     wait = shell(_WAIT_FOR_PEERS, str(peer_count), timeout=_TIMEOUT)
-    return in_parallel(title, [Step(title, machine.name, wait, "nodes") for machine in facts.storage_machines])
+    return in_parallel(title, [Step(title, machine.name, wait, driver="nodes") for machine in facts.storage_machines])
 
 
 def _is_connected(node: str, peer_count: int) -> Postcondition:
@@ -84,12 +86,12 @@ def _is_connected(node: str, peer_count: int) -> Postcondition:
 
 def volume_steps(facts: SetupFacts) -> LifecycleSteps:
     """Create and start the first volume on as many of the disks as form complete replica sets."""
-    if len(facts.pending(SetupPart.VOLUME)) < len(facts.storage_machines):
+    if len(facts.machines_needing(SetupPart.VOLUME)) < len(facts.storage_machines):
         return LifecycleSteps()
     name = facts.description.services.volume
     member = _pool_member(facts)
     if name in member.system.never_started_volumes:
-        return LifecycleSteps((start_step(name, member.name, "volume_not_started"),))
+        return LifecycleSteps((start_step(name, member.name, precondition="volume_not_started"),))
     if name in member.system.volumes:
         return LifecycleSteps()
     pool = _expected_pool(facts)
@@ -101,10 +103,10 @@ def volume_steps(facts: SetupFacts) -> LifecycleSteps:
     spec = VolumeSpec(name, VolumeType.REPLICATE, bricks, set_size=REPLICA_COUNT)
     plan = plan_create_volume(spec, pool, facts.description.name)
     # Cancelling keeps the volume, because its brick directories could not be used again.
-    create, start = (replace(step, undo=None, undo_text="", undo_postconditions=()) for step in plan.steps)
+    create, start = (replace(step, undo_command=None, undo_text="", undo_postconditions=()) for step in plan.steps)
     # A postcondition waits for the bricks instead of `follow`, so that the exported script does not stop to ask.
     is_up = (volume_started(name), bricks_respond(name, [brick.name for brick in bricks]))
-    return LifecycleSteps((create, replace(start, follow="", postconditions=is_up)), plan.consequences)
+    return LifecycleSteps((create, replace(start, background_task="", postconditions=is_up)), plan.consequences)
 
 
 def _expected_pool(facts: SetupFacts) -> GlusterState:

@@ -11,7 +11,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.logs.collect.model import DEFAULT_RETENTION_DAYS, address_of
 from nasclustergui.subsystems.logs.collect.plans import plan_collect
 from nasclustergui.subsystems.monitoring import plans as prometheus
-from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
+from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 
 
 def prometheus_steps(facts: SetupFacts) -> LifecycleSteps:
@@ -24,7 +24,11 @@ def prometheus_steps(facts: SetupFacts) -> LifecycleSteps:
         plan = prometheus.plan_setup(state, central_node, days, facts.description.name, state.retention_size)
     except AlreadyInEffect:
         return LifecycleSteps()
-    nodes = {central_node, *alerting_pair(state), *(machine.name for machine in facts.pending(SetupPart.PROMETHEUS))}
+    nodes = {
+        central_node,
+        *central_and_standby(state),
+        *(machine.name for machine in facts.machines_needing(SetupPart.PROMETHEUS)),
+    }
     steps = (step for step in plan.steps if step.node in nodes)
     return LifecycleSteps(in_parallel(plan.title, steps), plan.consequences)
 
@@ -38,7 +42,7 @@ def log_steps(facts: SetupFacts) -> LifecycleSteps:
     if facts.logs is None:
         return LifecycleSteps()
     collector = log_collector(facts)
-    nodes = {collector, *(machine.name for machine in facts.pending(SetupPart.LOGS))}
+    nodes = {collector, *(machine.name for machine in facts.machines_needing(SetupPart.LOGS))}
     state = replace(facts.logs, setups=tuple(setup for setup in facts.logs.setups if setup.role or setup.node in nodes))
     address = address_of(state, collector) if state.collector else facts.machines[0].address
     days = state.collector.retention_days if state.collector else DEFAULT_RETENTION_DAYS

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.cluster.membership.join.postconditions import names_resolve
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.machines.joining.prepare import add_hosts
+from nasclustergui.machines.joining.prepare import add_hosts_command
 from nasclustergui.machines.scripts import shell
 
 # hostnamectl needs D-Bus, which a minimal installation lacks.
@@ -26,23 +26,27 @@ mv /etc/hosts.new /etc/hosts"""
 _IS_NOT_LOOPBACK = r'''! getent ahostsv4 "$1" | grep "^127\."'''
 
 
-def name_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+def hostname_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[Step]:
     """Yield the steps for one machine. One that is already set up only learns the names of the new ones."""
     node = machine.name
-    is_new = SetupPart.BASE in machine.pending
-    others = facts.machines if is_new else facts.pending(SetupPart.BASE)
+    is_new = SetupPart.BASE in machine.pending_parts
+    others = facts.machines if is_new else facts.machines_needing(SetupPart.BASE)
     addresses = {other.name: other.address for other in others}
-    missing = {name: address for name, address in addresses.items() if (address, name) not in machine.system.hosts}
+    missing = {
+        name: address for name, address in addresses.items() if (address, name) not in machine.system.etc_hosts_entries
+    }
     if missing:
-        step = Step(_("Add the nodes to /etc/hosts"), node, add_hosts(missing), "nodes")
-        yield step.verified_by(names_resolve(node, missing))
-    loopback_names = {name for address, name in machine.system.hosts if address.startswith("127.")}
+        step = Step(_("Add the nodes to /etc/hosts"), node, add_hosts_command(missing), driver="nodes")
+        yield step.with_postconditions(names_resolve(node, missing))
+    loopback_names = {name for address, name in machine.system.etc_hosts_entries if address.startswith("127.")}
     for name in sorted(loopback_names.intersection(addresses)):
         title = _("Remove {node} from the loopback addresses in /etc/hosts").format(node=name)
         expected = _("{node} does not resolve to a loopback address").format(node=name)
-        step = Step(title, node, shell(_REMOVE_LOOPBACK_NAME, name), "nodes")
-        yield step.verified_by(command_succeeds(expected, shell(_IS_NOT_LOOPBACK, name)))
+        step = Step(title, node, shell(_REMOVE_LOOPBACK_NAME, name), driver="nodes")
+        yield step.with_postconditions(command_succeeds(expected, shell(_IS_NOT_LOOPBACK, name)))
     if is_new and any(node not in (name, name.partition(".")[0]) for name in machine.system.hostnames):
-        step = Step(_("Set the host name to {node}").format(node=node), node, shell(_SET_HOSTNAME, node), "nodes")
+        step = Step(
+            _("Set the host name to {node}").format(node=node), node, shell(_SET_HOSTNAME, node), driver="nodes"
+        )
         expected = _("The host name is {node}").format(node=node)
-        yield step.verified_by(command_succeeds(expected, Command(("uname", "-n")), output=node))
+        yield step.with_postconditions(command_succeeds(expected, Command(("uname", "-n")), expected_output=node))

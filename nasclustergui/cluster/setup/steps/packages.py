@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.cluster.setup.steps.disks import disk_specs
 from nasclustergui.cluster.setup.steps.time_sync import TIMESYNCD, time_packages
 from nasclustergui.core.plan import Step
@@ -26,16 +26,19 @@ ALL_PACKAGES = (
 )
 
 
-def package_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+def package_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[Step]:
     needed: list[str] = []
-    if SetupPart.BASE in machine.pending:
+    if SetupPart.BASE in machine.pending_parts:
         needed += time_packages(machine)
         needed += GLUSTERFS.packages if machine.is_storage else (_GLUSTER_CLIENT,)
         needed += etcd_packages(machine.description.role)
-    if SetupPart.VIRTUAL_IP in machine.pending and machine.is_manager:
+    if SetupPart.VIRTUAL_IP in machine.pending_parts and machine.is_manager:
         needed += _BALANCER_PACKAGES
-    if SetupPart.SWARM in machine.pending:
+    if SetupPart.SWARM in machine.pending_parts:
         needed += DOCKER.packages
-    missing = (*machine.packages.missing(needed), *missing_disk_packages(machine.disks, disk_specs(facts, machine)))
+    missing = (
+        *machine.packages.missing(needed),
+        *missing_disk_packages(machine.disk_survey, disk_specs(facts, machine)),
+    )
     if missing:
         yield install_step(machine.name, tuple(dict.fromkeys(missing)))

@@ -16,14 +16,14 @@ def smb_steps(facts: SetupFacts) -> LifecycleSteps:
         return LifecycleSteps()
     services = facts.description.services
     volumes = dict(facts.smb.volumes)
-    if len(facts.pending(SetupPart.VOLUME)) == len(facts.storage_machines):
+    if len(facts.machines_needing(SetupPart.VOLUME)) == len(facts.storage_machines):
         volumes[services.volume] = VolumeFacts()
     nodes = dict(facts.smb.nodes)
-    pending = facts.pending(SetupPart.SMB)
+    pending = facts.machines_needing(SetupPart.SMB)
     for machine in pending:
-        if machine.name in nodes and not nodes[machine.name].is_member:
-            nodes[machine.name] = replace(nodes[machine.name], address=machine.address, volumes=volumes)
+        if machine.name in nodes and not nodes[machine.name].is_ctdb_member:
+            nodes[machine.name] = replace(nodes[machine.name], private_address=machine.address, volumes=volumes)
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in pending))
-    if not facts.smb.members:
+    if not facts.smb.ctdb_members:
         spec = replace(spec, volume=services.volume, addresses=services.smb_addresses)
     return smb_setup_steps(replace(facts.smb, nodes=nodes), spec)

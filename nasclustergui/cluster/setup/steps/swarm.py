@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -13,26 +13,26 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState
-from nasclustergui.subsystems.docker.plans import command_node, require_engine
+from nasclustergui.subsystems.docker.plans import require_engine, require_manager_node
 from nasclustergui.subsystems.docker.plans.swarm import join_step, plan_init
 
 
-def docker_steps(machine: MachineFacts) -> Iterator[Step]:
-    if SetupPart.SWARM in machine.pending and not machine.system.runs("docker"):
+def docker_steps(machine: SetupMachineFacts) -> Iterator[Step]:
+    if SetupPart.SWARM in machine.pending_parts and not machine.system.is_active_and_enabled("docker"):
         command = Command(("systemctl", "enable", "--now", "docker"), timeout=180.0)
-        step = Step(_("Start Docker"), machine.name, command, "nodes")
-        yield step.verified_by(unit_is_active("docker"), unit_is_enabled("docker"))
+        step = Step(_("Start Docker"), machine.name, command, driver="nodes")
+        yield step.with_postconditions(unit_is_active("docker"), unit_is_enabled("docker"))
 
 
 def swarm_steps(facts: SetupFacts) -> LifecycleSteps:
     state = facts.docker
     if state is None:
         return LifecycleSteps()
-    joining = [machine for machine in facts.pending(SetupPart.SWARM) if not _is_member(state, machine)]
+    joining = [machine for machine in facts.machines_needing(SetupPart.SWARM) if not _is_member(state, machine)]
     joining.sort(key=lambda machine: not machine.is_manager)
     steps: list[Step] = []
     if state.swarm_id or len(joining) < len(facts.machines):
-        address = require_engine(state, command_node(state)).address
+        address = require_engine(state, require_manager_node(state)).address
     else:
         first = joining.pop(0)
         address = first.address
@@ -42,12 +42,12 @@ def swarm_steps(facts: SetupFacts) -> LifecycleSteps:
     return LifecycleSteps(tuple(steps))
 
 
-def _is_member(state: DockerState, machine: MachineFacts) -> bool:
+def _is_member(state: DockerState, machine: SetupMachineFacts) -> bool:
     """Return whether the machine is in the cluster's swarm. Raises InvalidInput if it is in another one."""
     engine = state.engine(machine.name)
     if engine is None or engine.local_node_state == "inactive":
         return False
-    if engine.id not in state.members_by_id:
+    if engine.swarm_node_id not in state.members_by_id:
         text = _("{node} is in another swarm, or is still joining this one.").format(node=machine.name)
         raise InvalidInput(text, hint=_("Try again in a moment, or run “docker swarm leave” there."))
     return True

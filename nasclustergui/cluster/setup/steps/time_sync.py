@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from nasclustergui.cluster.setup.model import MachineFacts
+from nasclustergui.cluster.setup.model import SetupMachineFacts
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step
@@ -24,32 +24,36 @@ _START = 'systemctl enable "$1" && systemctl restart "$1"'
 _IS_RUNNING = 'systemctl is-active "$1" || [ "$(systemctl show -p ConditionResult --value "$1")" = no ]'
 
 
-def _time_unit(machine: MachineFacts) -> str:
+def _time_unit(machine: SetupMachineFacts) -> str:
     """Return the time service that runs, or else one that is installed, or else the one to install."""
     system = machine.system
     candidates = (unit for units in (system.active_units, system.installed_units) for unit in _UNITS if unit in units)
     return next(candidates, TIMESYNCD)
 
 
-def time_packages(machine: MachineFacts) -> tuple[str, ...]:
+def time_packages(machine: SetupMachineFacts) -> tuple[str, ...]:
     return (TIMESYNCD,) if _time_unit(machine) == TIMESYNCD else ()
 
 
-def time_steps(machine: MachineFacts, servers: Sequence[str]) -> Iterator[Step]:
+def time_steps(machine: SetupMachineFacts, servers: Sequence[str]) -> Iterator[Step]:
     unit = _time_unit(machine)
     if servers and unit in _SERVER_FILES:
         path, header, line = _SERVER_FILES[unit]
         text = header + "".join(line.format(server) for server in servers)
         yield verified_write_step(machine.name, _("Set the time servers"), path, text)
-    elif machine.system.runs(unit):
+    elif machine.system.is_active_and_enabled(unit):
         return
     expected = _("{unit} is running, unless the machine is a container").format(unit=unit)
-    step = Step(_("Start time synchronisation"), machine.name, shell(_START, unit), "nodes")
-    yield step.verified_by(unit_is_enabled(unit), command_succeeds(expected, shell(_IS_RUNNING, unit)))
+    step = Step(_("Start time synchronization"), machine.name, shell(_START, unit), driver="nodes")
+    yield step.with_postconditions(unit_is_enabled(unit), command_succeeds(expected, shell(_IS_RUNNING, unit)))
 
 
-def time_warnings(machine: MachineFacts, servers: Sequence[str]) -> Iterator[Consequence]:
+def time_warnings(machine: SetupMachineFacts, servers: Sequence[str]) -> Iterator[Consequence]:
     unit = _time_unit(machine)
     if servers and unit not in _SERVER_FILES:
         title = _("{node} keeps its own time servers").format(node=machine.name)
-        yield Consequence(Severity.WARN, title, _("Enter them in the configuration of {unit}.").format(unit=unit))
+        yield Consequence(
+            Severity.WARN,
+            title,
+            _("Enter the cluster's time servers in the configuration of {unit}.").format(unit=unit),
+        )

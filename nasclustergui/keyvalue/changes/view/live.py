@@ -8,13 +8,13 @@ from PySide6.QtWidgets import QCheckBox, QWidget
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.keyvalue.changes.feed import (
     MAX_VALUE_BYTES,
     ChangeFeed,
     ChangeKind,
     KeyChange,
-    coverage_note,
+    feed_limitations_note,
     gap_text,
 )
 from nasclustergui.keyvalue.changes.view import widgets
@@ -35,7 +35,7 @@ from nasclustergui.ui.widgets.parts import (
     ContentStack,
     ElidedLabel,
     Row,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -55,7 +55,7 @@ class LiveFeedView(KeySection):
         restore_requested: (key, revision to restore)
     """
 
-    filter_hint = N_("Filter changes")
+    filter_placeholder = N_("Filter changes")
 
     history_requested = Signal(object)
     compare_requested = Signal(object, int)
@@ -92,8 +92,8 @@ class LiveFeedView(KeySection):
             buttons=[button(_("Dismiss"), small=True, on_click=self._dismiss_gap_banner)],
         )
         self.banner.hide()
-        self.tree = build_table(_("Changes"), widgets.change_columns(self.location), flat=True, severity_first=False)
-        self.tree.row_changed.connect(lambda _key: self._show_detail())
+        self.tree = build_table(_("Changes"), widgets.change_columns(self.location), flat=True, sort_by_severity=False)
+        self.tree.current_row_changed.connect(lambda _key: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
         self.summary_label = ElidedLabel("", "caption", "text_muted")
         self.history_button = tool_button(_("History…"), "history", self._on_history)
@@ -103,27 +103,27 @@ class LiveFeedView(KeySection):
             _("Compare all keys under the prefix just before this change with their current state")
         )
         change_buttons = (self.history_button, self.restore_button, self.compare_button)
-        self.tree.set_menu(lambda _row: self.row_menu(change_buttons))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(change_buttons))
         self.diff = DiffView(with_title=True)
         self.diff.hide()
-        listed = box(
+        listed = as_widget(
             col(
                 stretched(self.tree),
                 row(stretched(self.summary_label, factor=100), FLEXIBLE_SPACE, margins=(12, 4, 12, 4)),
                 gap=0,
             )
         )
-        body = box(
+        body = as_widget(
             col(row(self.banner, margins=(12, 0, 12, 6)), stretched(build_splitter({listed: 3, self.diff: 1})), gap=0)
         )
         watch_button = tool_button(_("Watch"), "eye", self._on_prefix)
         self.action_bar = ActionBar(
             [self.pause_button, self.history_button],
             menu=lambda: [change_buttons, [self.pause_button, clear]],
-            leading=[self.prefix_edit, watch_button, self.heartbeats_checkbox, self.badge, self.status_label],
+            left_widgets=[self.prefix_edit, watch_button, self.heartbeats_checkbox, self.badge, self.status_label],
         )
         self.stack = ContentStack(body, _("Connecting to {store}…").format(store=self.location.label))
-        self.stack.retry.connect(self.open)
+        self.stack.retry_requested.connect(self.open)
         self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self._show_detail()
         self.setFocusProxy(self.tree)
@@ -162,14 +162,14 @@ class LiveFeedView(KeySection):
             return
         feed = self.feed
         prefix = self.location.full_key(self.prefix)
-        start = feed.restart() or None
+        start = feed.prepare_restart() or None
         if start is None:
             self.stack.show_loading(_("Waiting for {store}").format(store=self.location.label))
 
         def begin(store: KeySpace, job: Job) -> Watch:
             if store.location.is_consul:
                 store.require_readable(prefix, job)  # Consul would silently leave out what the token may not read
-            return store.client.watch_prefix(prefix, feed.on_events, feed.on_state, start, prev=True)
+            return store.client.watch_prefix(prefix, feed.on_events, feed.on_state, start, with_previous=True)
 
         job = self.reader.read(self, begin, lambda watch: self._on_open(watch, feed), self._on_failed)
         if self.reader.connected:
@@ -208,7 +208,7 @@ class LiveFeedView(KeySection):
 
     def _on_tick(self) -> None:
         if self._watch is not None and self._watch.ended and not self._closed:
-            self.feed.end()
+            self.feed.mark_ended()
             self._watch = None
             self.open()
         if not self.isVisible():
@@ -216,7 +216,7 @@ class LiveFeedView(KeySection):
         self._show_status()
         if not self.paused:
             self._show()
-        notes = (coverage_note(self.location), widgets.feed_summary(self.feed))
+        notes = (feed_limitations_note(self.location), widgets.feed_summary(self.feed))
         self.summary_label.set_text(" ".join(filter(None, notes)))
 
     def _show_status(self) -> None:
@@ -227,26 +227,26 @@ class LiveFeedView(KeySection):
             waiting = self.feed.change_count - self._count_when_paused
             state = "stopped"
             badge_text = _("Paused")
-            pending_text = ngettext("{n} new change.", "{n} new changes.", waiting).format(n=count(waiting))
+            pending_text = ngettext("{n} new change.", "{n} new changes.", waiting).format(n=format_count(waiting))
             text = f"{pending_text} {text}"
         self.badge.set_state(state, badge_text)
         self.status_label.set_text(text)
 
     def _show(self) -> None:
-        position = (self.feed.last_number, self.heartbeats_checkbox.isChecked())
+        position = (self.feed.last_sequence_number, self.heartbeats_checkbox.isChecked())
         if position == self._shown:
             return
         self._shown = position
-        changes = self.feed.changes(heartbeats=position[1])
+        changes = self.feed.changes(include_heartbeats=position[1])
         cached = self._rows
         new = build_rows(
             widgets.change_columns(self.location),
-            [c for c in changes if c.number not in cached],
-            lambda c: str(c.number),
+            [c for c in changes if c.sequence_number not in cached],
+            lambda c: str(c.sequence_number),
         )
         cached = cached | {int(new_row.key): new_row for new_row in new}
-        self._rows = {c.number: cached[c.number] for c in changes}
-        self.tree.update_rows([self._rows[c.number] for c in reversed(changes)])
+        self._rows = {c.sequence_number: cached[c.sequence_number] for c in changes}
+        self.tree.update_rows([self._rows[c.sequence_number] for c in reversed(changes)])
         self._show_gap(changes)
         self._show_detail()
 
@@ -255,7 +255,10 @@ class LiveFeedView(KeySection):
         last = next((change for change in reversed(changes) if change.kind is ChangeKind.GAP), None)
         if last is None or gaps <= self._gaps_seen:
             return
-        text = _("Compare revision {last} with the current state to see later changes. Earlier ones are lost.")
+        text = _(
+            "Compare revision {last} with the current state to see later changes. "
+            "Earlier changes can no longer be shown."
+        )
         advice = text.format(last=last.revision) if self.location.kind.has_history else ""
         self.banner.set_message(DisplayState.WARNING, gap_text(last, self.location), advice)
         self.banner.show()
@@ -305,8 +308,8 @@ class LiveFeedView(KeySection):
             control.set_enabled(change is not None and not no_history, no_history or _("Select a change."))
         blocker = _("Select a change.")
         if change is not None:
-            is_lost = bool(no_history) and change.full_sizes[0] > MAX_VALUE_BYTES
-            blocker = "" if change.old_known and not is_lost else _("The old value is no longer available.")
+            is_lost = bool(no_history) and change.untruncated_sizes[0] > MAX_VALUE_BYTES
+            blocker = "" if change.is_old_value_known and not is_lost else _("The old value is no longer available.")
             blocker = _("The key did not exist before.") if change.kind is ChangeKind.CREATED else blocker
         self.restore_button.set_enabled(not blocker, blocker)
         self.diff.setVisible(change is not None)
@@ -316,7 +319,7 @@ class LiveFeedView(KeySection):
         n = change.revision
         headings = (_("Before revision {n}").format(n=n), _("As of revision {n}").format(n=n))
         unknown = _("No longer available: the history was compacted.")
-        before = _("The key did not exist.") if change.old_known else unknown
+        before = _("The key did not exist.") if change.is_old_value_known else unknown
         self.diff.show_values(change.old_value, change.new_value, headings, (before, _("The key was deleted.")))
 
     def _on_history(self) -> None:
@@ -333,7 +336,7 @@ class LiveFeedView(KeySection):
 
     def _propose_value(self, key: bytes, value: bytes, flags: int) -> None:
         """Propose writing back a value that only this feed remembers."""
-        cluster = self.reader.cluster
+        cluster = self.reader.cluster_name
         self.run_query(
             lambda store, job: plan_save(
                 key, store.client.get(key, job=job), value, cluster, store=store.location, flags=flags

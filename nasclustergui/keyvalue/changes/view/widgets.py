@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QLineEdit, QPlainTextEdit, QTextEdit, QWidget
 
 from nasclustergui.core.clock import is_playback, live_label
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, short_time, size
+from nasclustergui.core.units import format_count, format_size, short_time
 from nasclustergui.keyvalue.changes.diff import DiffMark, DiffRow, diff_values, summarize_value
 from nasclustergui.keyvalue.changes.feed import (
     MAX_CHANGES,
@@ -20,7 +20,7 @@ from nasclustergui.keyvalue.changes.feed import (
     KeyChange,
     gap_text,
 )
-from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
 from nasclustergui.remote.keyvalue.types import WatchKind
 from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -31,7 +31,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     OutputView,
     Separator,
-    box,
+    as_widget,
     col,
     row,
     state_column_width,
@@ -47,17 +47,17 @@ class DiffView(QWidget):
 
     def __init__(self, with_title: bool = False) -> None:
         super().__init__()
-        self.title = ElidedLabel("", "strong", "text", middle=True)
+        self.title = ElidedLabel("", "strong", "text", elide_middle=True)
         self.diff_rows: tuple[DiffRow, ...] = ()
         self._has_differences = False  # both values exist and differ
         self._headings = (ElidedLabel("", "label", "text_secondary"), ElidedLabel("", "label", "text_secondary"))
         self.sides = (OutputView(_("Before")), OutputView(_("After")))
         columns = [
-            box(col(head, stretched(side), gap=4)) for head, side in zip(self._headings, self.sides, strict=True)
+            as_widget(col(head, stretched(side), gap=4)) for head, side in zip(self._headings, self.sides, strict=True)
         ]
         both = row(stretched(columns[0]), Separator(vertical=True), stretched(columns[1]), gap=8)
         head = [row(stretched(self.title, factor=100), FLEXIBLE_SPACE)] if with_title else []
-        self.setLayout(col(*head, stretched(box(both)), gap=6, margins=(12, 8, 12, 0)))
+        self.setLayout(col(*head, stretched(as_widget(both)), gap=6, margins=(12, 8, 12, 0)))
         for one, other in (self.sides, self.sides[::-1]):
             one.verticalScrollBar().valueChanged.connect(other.verticalScrollBar().setValue)
             one.horizontalScrollBar().valueChanged.connect(other.horizontalScrollBar().setValue)
@@ -126,7 +126,7 @@ def _side_text(lines: Sequence[tuple[DiffMark, str | None]]) -> str:
 def _truncate(line: str) -> str:
     if (more := len(line) - _MAX_LINE_LENGTH) <= 0:
         return line
-    rest = ngettext("… {n} more character", "… {n} more characters", more).format(n=count(more))
+    rest = ngettext("… {n} more character", "… {n} more characters", more).format(n=format_count(more))
     return f"{line[:_MAX_LINE_LENGTH]} {rest}"
 
 
@@ -151,7 +151,7 @@ def without_scheme(endpoint: str) -> str:
     return endpoint.partition("://")[2] or endpoint
 
 
-def feed_status_texts(status: FeedStatus, store: StoreLocation = IN_ETCD) -> tuple[str, str, str]:
+def feed_status_texts(status: FeedStatus, store: StoreLocation = ETCD_LOCATION) -> tuple[str, str, str]:
     """Return (state, badge label, description) for the feed's connection."""
     if is_playback() and status.is_live:
         return "info", live_label(), ""
@@ -168,7 +168,7 @@ def feed_status_texts(status: FeedStatus, store: StoreLocation = IN_ETCD) -> tup
     if status.kind is WatchKind.LOST:
         if status.first_connected_at is None:
             return DisplayState.WARNING, _("No connection"), _("{reason}. Retrying.").format(reason=error)
-        text = store.wording(
+        text = store.choose_text(
             etcd=_("{time}: {reason}. The feed will resume at revision {n} without a gap."),
             consul=_("{time}: {reason}. Keys that differ afterwards will be listed."),
         )
@@ -181,7 +181,7 @@ def feed_status_texts(status: FeedStatus, store: StoreLocation = IN_ETCD) -> tup
             "reconnected {n} times without a gap",
             status.reconnections,
         )
-        parts.append(reconnections_text.format(n=count(status.reconnections)))
+        parts.append(reconnections_text.format(n=format_count(status.reconnections)))
     return "ok", live_label(), "; ".join(parts) + "."
 
 
@@ -189,41 +189,41 @@ def feed_summary(feed: ChangeFeed) -> str:
     """Return the footer of the feed: the counts, including unlisted entries, and the buffer limits."""
     n = feed.change_count
     heartbeats = feed.heartbeat_counts()
-    parts = [ngettext("{n} change", "{n} changes", n).format(n=count(n))]
+    parts = [ngettext("{n} change", "{n} changes", n).format(n=format_count(n))]
     if heartbeat_count := sum(heartbeats.values()):
-        beats = ngettext("{n} heartbeat", "{n} heartbeats", heartbeat_count).format(n=count(heartbeat_count))
+        beats = ngettext("{n} heartbeat", "{n} heartbeats", heartbeat_count).format(n=format_count(heartbeat_count))
         node_count = feed.heartbeat_node_count()
-        nodes = ngettext("{n} node", "{n} nodes", node_count).format(n=count(node_count))
+        nodes = ngettext("{n} node", "{n} nodes", node_count).format(n=format_count(node_count))
         parts.append(_("{heartbeats} from {nodes}").format(heartbeats=beats, nodes=nodes))
     if feed.dropped_count:
         text = ngettext("{n} older change dropped", "{n} older changes dropped", feed.dropped_count)
-        parts.append(text.format(n=count(feed.dropped_count)))
+        parts.append(text.format(n=format_count(feed.dropped_count)))
     limit = _("keeps the newest {n} changes and at most {size} of values")
-    return " · ".join([*parts, limit.format(n=count(MAX_CHANGES), size=size(MAX_TOTAL_BYTES))])
+    return " · ".join([*parts, limit.format(n=format_count(MAX_CHANGES), size=format_size(MAX_TOTAL_BYTES))])
 
 
 def change_columns(store: StoreLocation) -> list[Column[KeyChange]]:
     def key(change: KeyChange) -> Cell:
         gap = change.kind is ChangeKind.GAP
-        return Cell(_("Unavailable changes"), role="text_secondary") if gap else Cell(change.name, CellKind.MONO)
+        return Cell(_("Gap in the history"), color_role="text_secondary") if gap else Cell(change.name, CellKind.MONO)
 
     def values(change: KeyChange) -> Cell:
         if change.kind is ChangeKind.GAP:
-            return Cell(gap_text(change, store), role="text_secondary")
-        new = summarize_value(change.new_value, full_size=change.full_sizes[1], max_length=120)
-        old = summarize_value(change.old_value, change.old_known, change.full_sizes[0], 120)
+            return Cell(gap_text(change, store), color_role="text_secondary")
+        new = summarize_value(change.new_value, full_size=change.untruncated_sizes[1], max_length=120)
+        old = summarize_value(change.old_value, change.is_old_value_known, change.untruncated_sizes[0], 120)
         return Cell(
-            new if change.kind is ChangeKind.CREATED else f"{old} → {new}", CellKind.MONO, role="text_secondary"
+            new if change.kind is ChangeKind.CREATED else f"{old} → {new}", CellKind.MONO, color_role="text_secondary"
         )
 
     def revision(change: KeyChange) -> Cell:
-        return Cell(str(change.revision), CellKind.NUMBER, role="text_secondary")
+        return Cell(str(change.revision), CellKind.NUMBER, color_role="text_secondary")
 
     states = state_column_width([change_kind_label(kind) for kind in ChangeKind])
     return [
         Column(
             _("Time"),
-            lambda change: Cell(short_time(change.at), role="text_secondary"),
+            lambda change: Cell(short_time(change.at), color_role="text_secondary"),
             width=116,
             sort_by=lambda change: change.at,
         ),

@@ -1,7 +1,7 @@
 """The context menus of keys and prefixes.
 
 To add an action, add a line to `key_actions`. It then appears in the row's menu and under "Actions".
-Choosing it emits the section's `command` signal with "PAGE.ACTION_ID:KEY". For example,
+Choosing it emits the section's `command_requested` signal with "PAGE.ACTION_ID:KEY". For example,
 "config.changes:history:/a/b" opens the key's history. Prefixes end in "/".
 """
 
@@ -25,7 +25,7 @@ from nasclustergui.keyvalue.keys.read import read_value_file, require_key, write
 from nasclustergui.keyvalue.keys.view.editor import KeyEditor
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.section import KeySection
-from nasclustergui.remote.keyvalue.types import KeyValue, decoded, printable
+from nasclustergui.remote.keyvalue.types import KeyValue, decode_escaping_invalid, printable
 from nasclustergui.ui.pages.menus import MenuEntry
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -67,12 +67,14 @@ class KeyMenus:
 
     # ---- Menus
 
-    def key_groups(self, key: bytes) -> list[list[MenuEntry]]:
+    def key_menu_groups(self, key: bytes) -> list[list[MenuEntry]]:
         folder = key[: key.rfind(b"/") + 1]
         return [
             [
-                MenuEntry("copy", _("Copy key"), partial(QGuiApplication.clipboard().setText, decoded(key))),
-                MenuEntry("plus", _("New sibling key…"), partial(self.new_key, folder)),
+                MenuEntry(
+                    "copy", _("Copy key"), partial(QGuiApplication.clipboard().setText, decode_escaping_invalid(key))
+                ),
+                MenuEntry("plus", _("New sibling key…"), partial(self.open_new_key_dialog, folder)),
                 MenuEntry("copy", _("Duplicate…"), partial(self.duplicate_key, key)),
                 MenuEntry("pencil", _("Rename…"), partial(self.rename_key, key)),
             ],
@@ -84,30 +86,36 @@ class KeyMenus:
             [MenuEntry("trash-2", _("Delete…"), partial(self._editor.propose_delete, key), destructive=True)],
         ]
 
-    def folder_groups(self, prefix: bytes) -> list[list[MenuEntry]]:
+    def folder_menu_groups(self, prefix: bytes) -> list[list[MenuEntry]]:
         return [
             [
-                MenuEntry("copy", _("Copy prefix"), partial(QGuiApplication.clipboard().setText, decoded(prefix))),
-                MenuEntry("plus", _("New key here…"), partial(self.new_key, prefix)),
+                MenuEntry(
+                    "copy",
+                    _("Copy prefix"),
+                    partial(QGuiApplication.clipboard().setText, decode_escaping_invalid(prefix)),
+                ),
+                MenuEntry("plus", _("New key here…"), partial(self.open_new_key_dialog, prefix)),
                 MenuEntry("refresh-cw", _("Refresh"), partial(self._reload_folder, prefix)),
             ],
             [self._entry(action, prefix) for action in key_actions() if action.for_prefixes],
         ]
 
     def _entry(self, action: KeyAction, path: bytes) -> MenuEntry:
-        run = partial(self._section.command.emit, f"{self._reader.page_id}.{action.id}:{decoded(path)}")
+        run = partial(
+            self._section.command_requested.emit, f"{self._reader.page_id}.{action.id}:{decode_escaping_invalid(path)}"
+        )
         reason = self._store.no_history_reason() if action.needs_history else ""
         return MenuEntry(action.icon, action.title, run, disabled_reason=reason, destructive=action.danger)
 
     # ---- Creating, renaming and duplicating keys
 
-    def new_key(self, prefix: bytes) -> None:
+    def open_new_key_dialog(self, prefix: bytes) -> None:
         subtitle = _("The key is created only if it does not exist yet.")
 
         def make_plan(key: bytes, value: bytes) -> Plan:
-            return plans.plan_create(key, value, self._reader.cluster, store=self._store)
+            return plans.plan_create(key, value, self._reader.cluster_name, store=self._store)
 
-        self._ask_name(_("New key"), subtitle, make_plan, decoded(prefix))
+        self._ask_name(_("New key"), subtitle, make_plan, decode_escaping_invalid(prefix))
 
     def rename_key(self, key: bytes) -> None:
         subtitle = _("The new key is written and the old one deleted in one transaction.")
@@ -117,7 +125,7 @@ class KeyMenus:
             self._ask_name(
                 title,
                 subtitle,
-                make_plan=lambda name: plans.plan_rename(kv, name, self._reader.cluster, store=self._store),
+                plan_factory=lambda name: plans.plan_rename(kv, name, self._reader.cluster_name, store=self._store),
                 name=kv.name,
                 with_value=False,
             )
@@ -128,13 +136,15 @@ class KeyMenus:
         def on_read(kv: KeyValue) -> None:
             title = _("Duplicate {key}").format(key=kv.name)
             name = kv.name + "-copy"
-            without_lease = self._store.wording(etcd=_("The copy has no lease."), consul=_("The copy is not locked."))
+            without_lease = self._store.choose_text(
+                etcd=_("The copy has no lease."), consul=_("The copy is not locked.")
+            )
             subtitle = without_lease if kv.lease else _("Copies the value to a new key.")
             self._ask_name(
                 title,
                 subtitle,
-                make_plan=lambda name: plans.plan_create(
-                    name, kv.value, self._reader.cluster, store=self._store, flags=kv.flags
+                plan_factory=lambda name: plans.plan_create(
+                    name, kv.value, self._reader.cluster_name, store=self._store, flags=kv.flags
                 ),
                 name=name,
                 with_value=False,
@@ -148,14 +158,14 @@ class KeyMenus:
         )
 
     def _ask_name(
-        self, title: str, subtitle: str, make_plan: Callable[..., Plan], name: str, with_value: bool = True
+        self, title: str, subtitle: str, plan_factory: Callable[..., Plan], name: str, with_value: bool = True
     ) -> None:
         window = self._section.window()
         self._section.open_plan_dialog(
             KeyNameDialog(
                 title=title,
                 subtitle=subtitle,
-                make_plan=make_plan,
+                plan_factory=plan_factory,
                 name=name,
                 profile=self._reader.profile,
                 with_value=with_value,
@@ -169,7 +179,9 @@ class KeyMenus:
             self._editor.resolve_conflict(conflict, None, take_mine=True)
             return
         dialog = MergeDialog(conflict, self._reader.profile, self._section.window())
-        dialog.decided.connect(lambda text, mine: self._editor.resolve_conflict(conflict, text, take_mine=mine))
+        dialog.conflict_resolved.connect(
+            lambda text, mine: self._editor.resolve_conflict(conflict, text, take_mine=mine)
+        )
         self._section.show_dialog(dialog)
 
     def save_to_file(self, key: bytes) -> None:
@@ -184,7 +196,7 @@ class KeyMenus:
 
         section = self._section
         self._reader.read(
-            section, work, lambda message: section.notice.emit(DisplayState.OK, message), section.report_error
+            section, work, lambda message: section.toast_requested.emit(DisplayState.OK, message), section.report_error
         )
 
     def load_from_file(self, key: bytes, name: str = "") -> None:
@@ -201,7 +213,7 @@ class KeyMenus:
             original = values.to_editable_text(content, form)
             return ValueDraft(
                 key=key,
-                base=kv,
+                base_kv=kv,
                 original=start_draft(kv, form).original if kv is not None else original,
                 text=original.text,
                 imported_value=content,

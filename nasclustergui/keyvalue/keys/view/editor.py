@@ -40,7 +40,7 @@ class KeyEditor(QObject):
         self.drafts: dict[bytes, ValueDraft] = {}
         self.saving = False
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self.refresh)
-        self._reader.changed.connect(self.refresh_soon)
+        self._reader.invalidated.connect(self.refresh_soon)
 
     # ---- Reading
 
@@ -108,7 +108,7 @@ class KeyEditor(QObject):
         draft = self.drafts.get(self.key or b"")
         if draft is None or self.details is None:
             return False
-        base_revision = draft.base.mod_revision if draft.base is not None else 0
+        base_revision = draft.base_kv.mod_revision if draft.base_kv is not None else 0
         return base_revision != (self.details.kv.mod_revision if self.details.kv is not None else 0)
 
     # ---- Saving
@@ -154,14 +154,14 @@ class KeyEditor(QObject):
 
     def _propose_save(self, draft: ValueDraft) -> None:
         left = self.details.remaining_ttl if self.details is not None and self.details.key == draft.key else None
-        cluster = self._reader.cluster
+        cluster = self._reader.cluster_name
         self._section.propose(
             lambda: plans.plan_save(
                 draft.key,
-                before=draft.base,
+                before=draft.base_kv,
                 value=draft.value,
                 cluster=cluster,
-                lease_left=left,
+                remaining_ttl=left,
                 store=self._reader.location,
             )
         )
@@ -170,7 +170,7 @@ class KeyEditor(QObject):
         """Read the key and propose deleting it."""
 
         def on_read(kv: KeyValue) -> None:
-            self._section.propose(lambda: plans.plan_delete(kv, self._reader.cluster, store=self._reader.location))
+            self._section.propose(lambda: plans.plan_delete(kv, self._reader.cluster_name, store=self._reader.location))
 
         self._reader.read(self, lambda store, job: require_key(store, key, job), on_read, self._section.report_error)
 
@@ -189,6 +189,6 @@ def _check_before_save(draft: ValueDraft, store: KeySpace, job: Job) -> tuple[Ke
         values.syntax_error(draft.text, draft.original.value_format) if draft.imported_value is None else ""
     ) or draft.validation_error()
     current_revision = details.kv.mod_revision if details.kv is not None else 0
-    if current_revision == (draft.base.mod_revision if draft.base is not None else 0):
+    if current_revision == (draft.base_kv.mod_revision if draft.base_kv is not None else 0):
         return details, problem, None
     return details, problem, build_conflict(draft, details.kv)

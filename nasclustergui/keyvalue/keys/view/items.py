@@ -19,7 +19,7 @@ class ItemKind(Enum):
     KEY = 2
 
 
-class ItemMark(Enum):
+class ItemHighlight(Enum):
     NONE = ""
     ADDED = "added"
     CHANGED = "changed"
@@ -44,8 +44,8 @@ class TreeItem:
     error: NasError | None = None  # why the last page failed to load
     key_count: int | None = None  # number of keys under it, None if unknown
     count_revision: int = 0  # the store revision of that count
-    mark: ItemMark = ItemMark.NONE  # a temporary highlight
-    marked_until: float = 0.0  # monotonic time
+    highlight: ItemHighlight = ItemHighlight.NONE  # a temporary highlight
+    highlighted_until: float = 0.0  # monotonic time
     placeholder: TreeItem | None = None
 
     def __post_init__(self) -> None:
@@ -61,7 +61,7 @@ class TreeItem:
         return self.path, self.kind.value
 
     @property
-    def folder(self) -> bool:
+    def is_folder(self) -> bool:
         return self.kind is ItemKind.FOLDER
 
     @property

@@ -14,8 +14,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.keys import read, schema
-from nasclustergui.keyvalue.keys.read import LevelPage
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.read import ChildrenPage
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.preview_cache import PreviewCache
 from nasclustergui.keyvalue.keys.view.table import KeyTable
 from nasclustergui.keyvalue.keys.view.tree import KeyTree
@@ -103,7 +103,7 @@ class KeyTreeLoader(QObject):
             failed,
         )
 
-    def _on_page(self, folder: TreeItem, generation: int, page: LevelPage) -> None:
+    def _on_page(self, folder: TreeItem, generation: int, page: ChildrenPage) -> None:
         """Insert the page in slices, since 25,000 rows at once would freeze the UI noticeably."""
         if generation != self._generation:
             return
@@ -135,9 +135,11 @@ class KeyTreeLoader(QObject):
         for entry in visible:
             if entry.kind is ItemKind.PLACEHOLDER and entry.parent is not None and entry.parent.error is None:
                 self.load(entry.parent)
-        self._count([entry.path for entry in visible if entry.folder and entry.key_count is None])
+        self._count([entry.path for entry in visible if entry.is_folder and entry.key_count is None])
         if not any(entry.parent is not None and entry.parent.loading for entry in visible):  # names come first
-            self._previews.request(entry.kv for entry in visible if entry.kv and entry.mark is not ItemMark.DELETED)
+            self._previews.request(
+                entry.kv for entry in visible if entry.kv and entry.highlight is not ItemHighlight.DELETED
+            )
 
     def _count(self, prefixes: list[bytes]) -> None:
         if self._counting or self.readable_ranges is None or not prefixes:
@@ -170,8 +172,8 @@ _Message = tuple[_Origin, "tuple[WatchEvent, ...] | WatchState"]
 class KeyWatcher(QObject):
     """Watches key ranges between `start` and `stop`. A restart resumes where it stopped, so no change is missed."""
 
-    events = Signal(object)  # a tuple of WatchEvents, in order and each only once
-    missed = Signal(object)  # the revision up to which changes were compacted (too large for Qt's int)
+    events_received = Signal(object)  # a tuple of WatchEvents, in order and each only once
+    events_missed = Signal(object)  # the revision up to which changes were compacted (too large for Qt's int)
     state_changed = Signal()  # disconnected or live again
     _arrived = Signal()
 
@@ -201,7 +203,7 @@ class KeyWatcher(QObject):
         self.last_contact = wall_time()
 
     @property
-    def live(self) -> bool:
+    def is_connected(self) -> bool:
         """Whether all watches are connected."""
         return len(self._connected) == len(self._ranges) > 0 and not self._disconnected
 
@@ -286,7 +288,7 @@ class KeyWatcher(QObject):
             self._messages.appendleft(((generation, range_index), rest))
         else:
             self._next_revisions[range_index] = batch[-1].kv.mod_revision + 1
-        self.events.emit(batch)
+        self.events_received.emit(batch)
         return len(batch)
 
     def _handle_state(self, range_index: int, state: WatchState) -> None:
@@ -296,11 +298,11 @@ class KeyWatcher(QObject):
             return
         if state.kind is WatchKind.COMPACTED:
             self._next_revisions[range_index] = state.revision + 1
-            self.missed.emit(state.revision)
+            self.events_missed.emit(state.revision)
             return
         self._connected.add(range_index)
         self._disconnected.pop(range_index, None)
-        if self.live:
+        if self.is_connected:
             self.disconnected_since = 0.0
             self.error = ""
             self.state_changed.emit()

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QComboBox, QPlainTextEdit, QStackedWidget, QWidget
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count, duration, size
+from nasclustergui.core.units import DASH, format_count, format_duration, format_size
 from nasclustergui.keyvalue.keys import schema, values
 from nasclustergui.keyvalue.keys.dialogs import exact_text
 from nasclustergui.keyvalue.keys.drafts import ValueDraft
@@ -35,7 +35,7 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     TextArea,
-    box,
+    as_widget,
     col,
     row,
     set_invalid,
@@ -51,11 +51,11 @@ class KeyPanel(QWidget):
         super().__init__()
         self.key_editor = key_editor
         self._folder: TreeItem | None = None
-        self.title = ElidedLabel("", "heading", middle=True)
+        self.title = ElidedLabel("", "heading", elide_middle=True)
         self.metadata_label = ElidedLabel("", "caption", "text_muted")
         self.node_badge = Badge(DisplayState.INFO, _("Written by the node"))
         self.lease_badge = Badge(DisplayState.INFO, label="")
-        self._badges = box(row(self.node_badge, self.lease_badge, FLEXIBLE_SPACE, gap=8))
+        self._badges = as_widget(row(self.node_badge, self.lease_badge, FLEXIBLE_SPACE, gap=8))
         self.help_label = Label("", "caption", "text_secondary", wrap=True)
         self.merge_button = tool_button(_("Merge…"), "merge", key_editor.save)
         self.retry_button = tool_button(_("Try again"), icon="", callback=key_editor.refresh)
@@ -70,10 +70,10 @@ class KeyPanel(QWidget):
             "folder", title="", text="", buttons=[button(_("New key here…"), icon="plus", on_click=create_new)]
         )
         header = row(Icon("key-round", "text_secondary", 18), stretched(self.title, factor=100), FLEXIBLE_SPACE, gap=8)
-        editor_area = box(col(stretched(self.value_editor), gap=0))  # keeps the space while the editor is hidden
+        editor_area = as_widget(col(stretched(self.value_editor), gap=0))  # keeps the space while the editor is hidden
         footer = row(stretched(self.save_status_label), self.buttons, gap=8)
         above = (header, self.metadata_label, self._badges, self.help_label, self.banner)
-        self._key_page = box(col(*above, stretched(editor_area), footer, gap=8, margins=(16, 12, 16, 8)))
+        self._key_page = as_widget(col(*above, stretched(editor_area), footer, gap=8, margins=(16, 12, 16, 8)))
         self._pages = QStackedWidget()
         for page in (self._no_selection, self._folder_page, self._key_page):
             self._pages.addWidget(page)
@@ -130,7 +130,7 @@ class KeyPanel(QWidget):
             self._pages.setCurrentWidget(self._no_selection)
             return
         text = ngettext("{n} key has this prefix.", "{n} keys have this prefix.", folder.key_count or 0).format(
-            n=count(folder.key_count)
+            n=format_count(folder.key_count)
         )
         self._folder_page.set_message("folder", "text_muted", printable(folder.path), text)
         self._pages.setCurrentWidget(self._folder_page)
@@ -157,7 +157,7 @@ class KeyPanel(QWidget):
             self.lease_badge.setToolTip(session_lock_text(kv))
         elif kv is not None and leased:
             text = _("Lease {id}").format(id=f"{kv.lease:x}")
-            left = ", " + _("{time} left").format(time=duration(seconds)) if seconds is not None else ""
+            left = ", " + _("{time} left").format(time=format_duration(seconds)) if seconds is not None else ""
             self.lease_badge.set_state(DisplayState.INFO, text + left)
             self.lease_badge.setToolTip(_("The key is deleted when its lease expires. Saving keeps the lease."))
         self.help_label.set_text(_help_text(definition))
@@ -197,12 +197,12 @@ class KeyPanel(QWidget):
 
 
 def _key_facts(kv: KeyValue, store: StoreLocation) -> list[str]:
-    facts = [size(len(kv.value))]
+    facts = [format_size(len(kv.value))]
     if kv.flags:
         facts.append(_("flags {n}").format(n=kv.flags))
-    facts.append(_("version {n}").format(n=count(kv.version)) if store.kind.has_history else _("no history"))
-    facts.append(_("modified at revision {n}").format(n=count(kv.mod_revision)))
-    facts.append(_("created at revision {n}").format(n=count(kv.create_revision)))
+    facts.append(_("version {n}").format(n=format_count(kv.version)) if store.kind.has_history else _("no history"))
+    facts.append(_("modified at revision {n}").format(n=format_count(kv.mod_revision)))
+    facts.append(_("created at revision {n}").format(n=format_count(kv.create_revision)))
     return facts
 
 
@@ -244,7 +244,7 @@ class ValueEditor(QWidget):
         self.text_area.setAccessibleName(_("Value"))
         self.text_area.textChanged.connect(self._on_text)
         self._error_label = Label("", "caption", "critical", wrap=True)
-        self._error_row = box(row(Icon("octagon-x", "critical", 14), stretched(self._error_label), gap=6))
+        self._error_row = as_widget(row(Icon("octagon-x", "critical", 14), stretched(self._error_label), gap=6))
         self._error_row.hide()
         self._validate_timer = single_shot_timer(self, _VALIDATE_DELAY_MS, self._validate)
         self.tools = row(Label(_("Show as"), "caption", "text_secondary"), self.format_box, self.format_button, gap=8)
@@ -277,9 +277,11 @@ class ValueEditor(QWidget):
 
     def _note(self, draft: ValueDraft) -> str:
         if draft.imported_value is not None:
-            return _("Loaded from a file, {size}").format(size=size(len(draft.imported_value)))
+            return _("Loaded from a file, {size}").format(size=format_size(len(draft.imported_value)))
         if draft.original.truncated:
-            return _("Showing the first {size}; load a file to change it").format(size=size(values.MAX_HEX_BYTES))
+            return _("Showing the first {size}; load a file to change it").format(
+                size=format_size(values.MAX_HEX_BYTES)
+            )
         if draft.original.json_separators is not None:
             return _("Stored as one line")
         if draft.original.value_format is ValueFormat.BINARY:

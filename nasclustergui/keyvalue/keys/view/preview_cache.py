@@ -7,7 +7,7 @@ from functools import partial
 
 from PySide6.QtCore import QObject, Signal
 
-from nasclustergui.core.masking import HIDDEN
+from nasclustergui.core.masking import SECRET_MASK
 from nasclustergui.core.units import DASH
 from nasclustergui.keyvalue.keys.previews import ValuePreview, has_secret_name, preview_of, read_previews
 from nasclustergui.keyvalue.section import AnyKeyReader
@@ -35,7 +35,7 @@ class PreviewCache(QObject):
     def text(self, kv: KeyValue) -> str:
         """Return the preview of this version of the key, or "" if it has not been loaded."""
         if has_secret_name(kv.key):
-            return HIDDEN
+            return SECRET_MASK
         preview = self._previews.get(kv.key)
         return preview.text if preview is not None and preview.mod_revision >= kv.mod_revision else ""
 

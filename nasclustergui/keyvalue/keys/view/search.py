@@ -10,8 +10,8 @@ from PySide6.QtWidgets import QCheckBox
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import HIDDEN
-from nasclustergui.core.units import count, size
+from nasclustergui.core.masking import SECRET_MASK
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keys.read import MAX_SEARCH_BYTES, MAX_SEARCH_HITS, SearchHit, SearchProgress, search_keys
 from nasclustergui.keyvalue.keys.view.preview_cache import PreviewCache
 from nasclustergui.keyvalue.keyspace import KeyRange, KeySpace
@@ -23,7 +23,7 @@ from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_r
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Row, Separator, box, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Row, Separator, as_widget, col, row, stretched
 
 _DEBOUNCE_MS = 350  # delay after the last keystroke
 _PROGRESS_INTERVAL_MS = 120
@@ -45,24 +45,24 @@ class KeySearchView(KeySection):
         self._ranges: tuple[KeyRange, ...] = ()
         self._latest_progress: list[SearchProgress] = []  # the latest progress, written by the search thread
         self.values_box = QCheckBox(_("Search values too"))
-        self.values_box.setToolTip(_("Reads at most {size} of values.").format(size=size(MAX_SEARCH_BYTES)))
+        self.values_box.setToolTip(_("Reads at most {size} of values.").format(size=format_size(MAX_SEARCH_BYTES)))
         self.values_box.toggled.connect(lambda _on: self.start())
         self.status_label = ElidedLabel("", "caption", "text_secondary")
         self.stop_button = tool_button(_("Stop"), "x", self.stop, "quiet")
         self.stop_button.hide()
         self.tree = build_table(_("Search results"), self._columns(), flat=True)
         self.banner = Banner(DisplayState.CRITICAL, title="")
-        self._banner_row = box(row(stretched(self.banner), margins=(8, 4, 8, 4)))
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(8, 4, 8, 4)))
         self._banner_row.hide()
         tools = row(self.values_box, stretched(self.status_label), self.stop_button, gap=10, margins=(12, 4, 8, 4))
         self.setLayout(col(tools, Separator(), self._banner_row, stretched(self.tree), gap=0))
-        self.tree.row_changed.connect(lambda _key: self._emit_current_key(self.key_selected))
+        self.tree.current_row_changed.connect(lambda _key: self._emit_current_key(self.key_selected))
         self.tree.row_activated.connect(lambda _key: self._emit_current_key(self.key_activated))
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self.start)
         self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._show_previews)
         previews.changed.connect(self._preview_timer.start)
         scroll_bar = self.tree.verticalScrollBar()
-        for signal in (scroll_bar.valueChanged, scroll_bar.rangeChanged, self.tree.rows.layoutChanged):
+        for signal in (scroll_bar.valueChanged, scroll_bar.rangeChanged, self.tree.tree_model.layoutChanged):
             signal.connect(lambda *_args: self._preview_timer.start())
         self._progress_timer = QTimer(self)
         self._progress_timer.setInterval(_PROGRESS_INTERVAL_MS)
@@ -148,15 +148,15 @@ class KeySearchView(KeySection):
 
     def _visible_hits(self) -> list[SearchHit]:
         positions = range(0, self.tree.viewport().height() + theme.size("row"), theme.size("row"))
-        rows = (self.tree.rows.row(self.tree.indexAt(QPoint(1, y))) for y in positions)
+        rows = (self.tree.tree_model.row(self.tree.indexAt(QPoint(1, y))) for y in positions)
         return [row.data for row in rows if row is not None and row.data in self._rows]
 
     def _columns(self) -> list[Column[SearchHit]]:
         def value(hit: SearchHit) -> Cell:
-            return Cell(HIDDEN if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
+            return Cell(SECRET_MASK if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
 
         def revision(hit: SearchHit) -> Cell:
-            return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text_muted")
+            return Cell(format_count(hit.kv.mod_revision), CellKind.NUMBER, color_role="text_muted")
 
         return [
             Column(_("Key"), lambda hit: Cell(printable(hit.kv.key), CellKind.NAME, "key-round"), width=STRETCH),
@@ -171,15 +171,18 @@ class KeySearchView(KeySection):
 
 def _progress_text(progress: SearchProgress) -> str:
     n = len(progress.hits)
-    hits = ngettext("{n} key found", "{n} keys found", n).format(n=count(n))
-    if progress.limit == "hits":
-        return _("Showing the first {n} keys; refine the search").format(n=count(MAX_SEARCH_HITS))
-    if progress.limit == "bytes":
+    hits = ngettext("{n} key found", "{n} keys found", n).format(n=format_count(n))
+    if progress.exceeded_limit == "hits":
+        return _("Showing the first {n} keys; refine the search").format(n=format_count(MAX_SEARCH_HITS))
+    if progress.exceeded_limit == "bytes":
         text = _("{hits}; stopped after {size} of values, {searched} of {total} keys")
         return text.format(
-            hits=hits, size=size(MAX_SEARCH_BYTES), searched=count(progress.scanned), total=count(progress.total)
+            hits=hits,
+            size=format_size(MAX_SEARCH_BYTES),
+            searched=format_count(progress.scanned),
+            total=format_count(progress.total),
         )
     if progress.done:
         return hits
     text = _("{hits}, {searched} of {total} searched")
-    return text.format(hits=hits, searched=count(progress.scanned), total=count(progress.total))
+    return text.format(hits=hits, searched=format_count(progress.scanned), total=format_count(progress.total))

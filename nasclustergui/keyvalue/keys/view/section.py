@@ -33,16 +33,16 @@ _INITIALLY_EXPANDED = (b"/cluster/", _CONFIG_PREFIX)  # the cluster's own keys a
 
 
 class KeysSection(KeySection):
-    filter_hint = N_("Search keys")
+    filter_placeholder = N_("Search keys")
 
     def __init__(self, reader: AnyKeyReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.model = KeyTableModel(self.location, self)
-        self.model.tree.is_quiet = schema.is_heartbeat_key
+        self.model.tree.skips_folder_highlight = schema.is_heartbeat_key
         self.table = KeyTable(self.model)
         self.table_menu = self.table.table_menu
         self.previews = PreviewCache(reader, self)
-        self.model.value_text = self.previews.text
+        self.model.get_value_preview = self.previews.text
         self.loader = KeyTreeLoader(reader, self.model.tree, self.table, self.previews)
         self.watcher = KeyWatcher(reader, self)
         self.key_editor = KeyEditor(self)
@@ -50,7 +50,7 @@ class KeysSection(KeySection):
         self.model.unsaved_keys = self.key_editor.drafts
         self.panel = KeyPanel(self.key_editor, self.create_new)
         self.search = KeySearchView(reader, self.previews)
-        self.live_badge = Badge(DisplayState.UNKNOWN, _("Connecting"), tint=False)
+        self.live_badge = Badge(DisplayState.UNKNOWN, _("Connecting"), tinted_background=False)
         self.new_button = tool_button(_("New key…"), "plus", self.create_new)
         self._compose()
         self._to_expand: list[bytes] = list(_INITIALLY_EXPANDED)  # folders to expand once they are loaded
@@ -70,7 +70,7 @@ class KeysSection(KeySection):
         )
         refresh_button = tool_button(_("Refresh"), "refresh-cw", self.loader.restart, "quiet")
         self.action_bar: ActionBar = ActionBar(
-            [refresh_button, self.new_button], menu=self._menu_groups, leading=[self.live_badge]
+            [refresh_button, self.new_button], menu=self._menu_groups, left_widgets=[self.live_badge]
         )
         self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.table)
@@ -79,25 +79,25 @@ class KeysSection(KeySection):
         table = self.table
         panel = self.panel
         key_editor = self.key_editor
-        table.toggled.connect(self._toggle)
+        table.folder_toggled.connect(self._toggle)
         table.retry_requested.connect(self.loader.load)
         table.current_changed.connect(self._on_current_changed)
-        table.activated_key.connect(lambda _entry: panel.value_editor.setFocus())
-        table.delete_requested.connect(lambda entry: None if entry.folder else key_editor.propose_delete(entry.path))
+        table.key_activated.connect(lambda _entry: panel.value_editor.setFocus())
+        table.delete_requested.connect(lambda entry: None if entry.is_folder else key_editor.propose_delete(entry.path))
         table.menu_requested.connect(self._on_menu)
         self.loader.ranges_read.connect(self._on_ranges_read)
         self.loader.failed.connect(lambda error: self.stack.show_failed(error, self.watcher.last_contact or None))
         self.loader.loaded.connect(self._on_loaded)
         self.loader.page_failed.connect(self._on_page_failed)
-        self.watcher.events.connect(self._on_events)
-        self.watcher.missed.connect(self._on_missed)
+        self.watcher.events_received.connect(self._on_events)
+        self.watcher.events_missed.connect(self._on_missed)
         self.watcher.state_changed.connect(self._show_state)
         self.search.key_selected.connect(key_editor.select)
-        self.search.tree.set_menu(lambda _row: build_menu(self._menu_groups(), self))
+        self.search.tree.set_context_menu_factory(lambda _row: build_menu(self._menu_groups(), self))
         self.search.key_activated.connect(self.go_to)
         key_editor.changed.connect(self.table.viewport().update)
         panel.value_editor.edited.connect(self.table.viewport().update)
-        self.stack.retry.connect(self.loader.restart)
+        self.stack.retry_requested.connect(self.loader.restart)
 
     # ---- Called by the page
 
@@ -135,7 +135,7 @@ class KeysSection(KeySection):
         """Ask for a new key in the selected folder."""
         entry = self.table.current()
         path = _CONFIG_PREFIX if entry is None else entry.path
-        self.menus.new_key(path[: path.rfind(b"/") + 1])
+        self.menus.open_new_key_dialog(path[: path.rfind(b"/") + 1])
 
     def go_to(self, key: bytes) -> None:
         """Expand the folders above a key and select it."""
@@ -178,7 +178,7 @@ class KeysSection(KeySection):
         if self._sections_expanded or config is None or config.children is None:
             return
         self._sections_expanded = True
-        for folder in [child for child in config.children if child.folder][:_MAX_EXPANDED_SECTIONS]:
+        for folder in [child for child in config.children if child.is_folder][:_MAX_EXPANDED_SECTIONS]:
             if not folder.expanded:
                 self._toggle(folder)
 
@@ -186,9 +186,9 @@ class KeysSection(KeySection):
         """Show the tree, or the empty state if there are no keys."""
         root = self.model.tree.root
         if root.children or root.next_page_start is not None:
-            if self.stack.showing() != "content":
+            if self.stack.current_view_name() != "content":
                 self.stack.show_content()
-        elif root.children is not None and self.stack.showing() != "empty":
+        elif root.children is not None and self.stack.current_view_name() != "empty":
             self._show_empty()
 
     def _show_empty(self) -> None:
@@ -229,7 +229,7 @@ class KeysSection(KeySection):
         target = self._target_key
         if target is None:
             return
-        entry = (tree.folder(target) if target.endswith(b"/") else None) or tree.find(target)
+        entry = (tree.folder(target) if target.endswith(b"/") else None) or tree.find_nearest(target)
         if entry is None:
             return
         is_target = entry.path == target
@@ -272,11 +272,11 @@ class KeysSection(KeySection):
     def _show_state(self) -> None:
         if since := self.watcher.disconnected_since:
             self.live_badge.set_state(
-                DisplayState.STALE, _("No updates since {time}").format(time=short_time(since)), tint=True
+                DisplayState.STALE, _("No updates since {time}").format(time=short_time(since)), tinted_background=True
             )
             self.live_badge.setToolTip(self.watcher.error)
-        elif self.watcher.live:
-            self.live_badge.set_state(DisplayState.OK, live_label(), tint=False)
+        elif self.watcher.is_connected:
+            self.live_badge.set_state(DisplayState.OK, live_label(), tinted_background=False)
             self.live_badge.setToolTip(_("Changes appear here as they happen."))
         readable = self.loader.readable_ranges
         self.action_bar.set_status(readable.restriction_text() if readable is not None else "")
@@ -288,7 +288,7 @@ class KeysSection(KeySection):
             return
         if entry is not None:  # a cleared selection does not cancel a pending `go_to`
             self._target_key = None
-        folder = entry if entry is not None and entry.folder else None
+        folder = entry if entry is not None and entry.is_folder else None
         self.panel.show_folder(folder)
         self.key_editor.select(entry.path if entry is not None and entry.kind is ItemKind.KEY else None)
 
@@ -302,7 +302,7 @@ class KeysSection(KeySection):
         """Return the actions on the selected key or folder."""
         entry = self.table.current()
         if self.key_editor.key is not None:
-            return self.menus.key_groups(self.key_editor.key)
-        if entry is not None and entry.folder and self.left_pane.currentWidget() is self.table:
-            return self.menus.folder_groups(entry.path)
+            return self.menus.key_menu_groups(self.key_editor.key)
+        if entry is not None and entry.is_folder and self.left_pane.currentWidget() is self.table:
+            return self.menus.folder_menu_groups(entry.path)
         return [[MenuEntry("plus", _("New key…"), self.create_new)]]

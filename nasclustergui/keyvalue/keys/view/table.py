@@ -10,9 +10,9 @@ from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QKeyEvent, QKeySeq
 from PySide6.QtWidgets import QAbstractItemView, QStyleOptionViewItem, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.table_model import REVISION_COLUMN, KeyTableModel
-from nasclustergui.remote.keyvalue.types import decoded
+from nasclustergui.remote.keyvalue.types import decode_escaping_invalid
 from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.flat_table import FlatTable
@@ -24,7 +24,7 @@ from nasclustergui.ui.theme.manager import draw_icon, role_color
 Index = QModelIndex | QPersistentModelIndex
 _WIDTHS = (280, -1, 96)  # of the key, value and revision columns; -1 takes the remaining space
 _OPTIONAL_COLUMNS = {REVISION_COLUMN: 760}  # column → table width below which it is hidden
-_TINTS = {ItemMark.ADDED: "ok_bg", ItemMark.CHANGED: "warn_bg", ItemMark.DELETED: "critical_bg"}
+_TINTS = {ItemHighlight.ADDED: "ok_bg", ItemHighlight.CHANGED: "warn_bg", ItemHighlight.DELETED: "critical_bg"}
 
 
 class KeyDelegate(CellDelegate):
@@ -32,7 +32,7 @@ class KeyDelegate(CellDelegate):
 
     def __init__(self, model: KeyTableModel, view: KeyTable) -> None:
         # the base class only calls `cell` on the model
-        super().__init__(cast(TreeModel, model), flat=False, row="row", parent=view)
+        super().__init__(cast(TreeModel, model), flat=False, row_height_token="row", parent=view)
         self._key_model = model
         self._view = view
 
@@ -43,7 +43,7 @@ class KeyDelegate(CellDelegate):
         self._paint_background(painter, rect, index, entry)
         if index.column() == 0:
             rect.setLeft(rect.left() + self._view.indent(entry))
-            if entry.folder:
+            if entry.is_folder:
                 side = theme.px(14)
                 name = "chevron-down" if entry.expanded else "chevron-right"
                 draw_icon(
@@ -60,7 +60,7 @@ class KeyDelegate(CellDelegate):
     def _paint_background(self, p: QPainter, rect: QRect, index: Index, entry: TreeItem) -> None:
         if selected := self._view.currentIndex().row() == index.row():
             p.fillRect(rect, role_color("selected"))
-        elif tint := _TINTS.get(entry.mark):
+        elif tint := _TINTS.get(entry.highlight):
             p.fillRect(rect, role_color(tint))
         elif self._view.hovered_row == index.row():
             p.fillRect(rect, role_color("hover"))
@@ -76,8 +76,8 @@ class KeyTable(FlatTable):
     """
 
     current_changed = Signal(object)  # the current item, or None
-    toggled = Signal(object)  # a folder to expand or collapse
-    activated_key = Signal(object)  # Enter or double click on a key
+    folder_toggled = Signal(object)  # a folder to expand or collapse
+    key_activated = Signal(object)  # Enter or double click on a key
     retry_requested = Signal(object)  # a folder whose failed page should be loaded again
     delete_requested = Signal(object)
     menu_requested = Signal(object, QPoint)  # with the screen position
@@ -100,7 +100,7 @@ class KeyTable(FlatTable):
             self,
             header,
             headers,
-            sample=self._sample_rows,
+            sample_rows=self._sample_rows,
             right_aligned=(REVISION_COLUMN,),
             hide_below_width=_OPTIONAL_COLUMNS,
         )
@@ -146,12 +146,12 @@ class KeyTable(FlatTable):
         if (entry := self.current()) is None or event.modifiers() & Qt.KeyboardModifier.AltModifier:
             super().keyPressEvent(event)
         elif event.matches(QKeySequence.StandardKey.Copy):
-            QGuiApplication.clipboard().setText(decoded(entry.path))
+            QGuiApplication.clipboard().setText(decode_escaping_invalid(entry.path))
         elif event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter):
             self._activate(entry)
         elif event.key() == Qt.Key.Key_Delete and entry.kind is not ItemKind.PLACEHOLDER:
             self.delete_requested.emit(entry)
-        elif event.key() == Qt.Key.Key_Right and entry.folder:
+        elif event.key() == Qt.Key.Key_Right and entry.is_folder:
             self._expand_or_enter(entry)
         elif event.key() == Qt.Key.Key_Left:
             self._collapse_or_leave(entry)
@@ -160,21 +160,21 @@ class KeyTable(FlatTable):
 
     def _expand_or_enter(self, entry: TreeItem) -> None:
         if not entry.expanded:
-            self.toggled.emit(entry)
+            self.folder_toggled.emit(entry)
         elif self.currentIndex().row() + 1 < len(self.key_model.tree.rows):
             self.select(self.key_model.tree.rows[self.currentIndex().row() + 1])
 
     def _collapse_or_leave(self, entry: TreeItem) -> None:
-        if entry.folder and entry.expanded:
-            self.toggled.emit(entry)
+        if entry.is_folder and entry.expanded:
+            self.folder_toggled.emit(entry)
         elif entry.parent is not None:
             self.select(entry.parent)
 
     def _activate(self, entry: TreeItem) -> None:
-        if entry.folder:
-            self.toggled.emit(entry)
+        if entry.is_folder:
+            self.folder_toggled.emit(entry)
         elif entry.kind is ItemKind.KEY:
-            self.activated_key.emit(entry)
+            self.key_activated.emit(entry)
         elif entry.parent is not None and entry.parent.error is not None:
             self.retry_requested.emit(entry.parent)
 
@@ -197,10 +197,10 @@ class KeyTable(FlatTable):
             return
         if entry.kind is ItemKind.PLACEHOLDER:
             self._activate(entry)
-        elif entry.folder and index.column() == 0:
+        elif entry.is_folder and index.column() == 0:
             right = self.columnViewportPosition(0) + self.indent(entry)
             if right - theme.size("indent") <= event.position().x() <= right:
-                self.toggled.emit(entry)
+                self.folder_toggled.emit(entry)
 
     def mouseDoubleClickEvent(self, event: QMouseEvent) -> None:
         """Activate the item. On the chevron, treat it as another single click."""

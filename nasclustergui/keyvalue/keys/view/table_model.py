@@ -7,9 +7,9 @@ from collections.abc import Callable, Container, Iterator
 from PySide6.QtCore import QAbstractTableModel, QModelIndex, QObject, QPersistentModelIndex, Qt
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.keys.schema import row_note
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.tree import KeyTree
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
@@ -34,7 +34,7 @@ class KeyTableModel(QAbstractTableModel):
         self.store = store
         self.tree = KeyTree(self)
         self.unsaved_keys: Container[bytes] = ()  # keys with an unsaved draft
-        self.value_text: Callable[[KeyValue], str] = lambda _kv: ""  # returns a key's preview
+        self.get_value_preview: Callable[[KeyValue], str] = lambda _kv: ""  # returns a key's preview
         self._titles = column_titles()
 
     # ---- Called by the tree
@@ -68,18 +68,22 @@ class KeyTableModel(QAbstractTableModel):
         return tuple(self._cell(entry, column) for column in range(len(self._titles)))
 
     def _cell(self, entry: TreeItem, column: int) -> Cell:
-        if column == VALUE_COLUMN and entry.kv is not None and entry.mark is not ItemMark.DELETED:
-            return Cell(self.value_text(entry.kv), CellKind.MONO)
+        if column == VALUE_COLUMN and entry.kv is not None and entry.highlight is not ItemHighlight.DELETED:
+            return Cell(self.get_value_preview(entry.kv), CellKind.MONO)
         return item_cell(entry, column, self.store, entry.path in self.unsaved_keys)
 
     def exported_rows(self) -> Iterator[Row]:
         """Return the keys of the expanded folders with their full names, for iterating in a worker thread."""
-        keys = [entry.kv for entry in self.tree.rows if entry.kv is not None and entry.mark is not ItemMark.DELETED]
+        keys = [
+            entry.kv
+            for entry in self.tree.rows
+            if entry.kv is not None and entry.highlight is not ItemHighlight.DELETED
+        ]
         return map(self._exported_row, keys)
 
     def _exported_row(self, kv: KeyValue) -> Row:
         name = printable(kv.key)
-        return Row(name, (Cell(name), Cell(self.value_text(kv) or _("not loaded")), Cell(str(kv.mod_revision))))
+        return Row(name, (Cell(name), Cell(self.get_value_preview(kv) or _("not loaded")), Cell(str(kv.mod_revision))))
 
     def row(self, _index: Index) -> Row | None:
         """Return None. The delegate uses this only for tooltips about hidden columns."""
@@ -116,7 +120,7 @@ class KeyTableModel(QAbstractTableModel):
 
 
 NAME_COLUMN, VALUE_COLUMN, REVISION_COLUMN = range(3)
-_STATES = {ItemMark.ADDED: "ok", ItemMark.CHANGED: "info", ItemMark.DELETED: "critical"}
+_STATES = {ItemHighlight.ADDED: "ok", ItemHighlight.CHANGED: "info", ItemHighlight.DELETED: "critical"}
 
 
 def column_titles() -> tuple[str, str, str]:
@@ -131,10 +135,11 @@ def item_cell(entry: TreeItem, column: int, store: StoreLocation, unsaved: bool 
         if entry.key_count is None:
             return EMPTY_CELL
         return Cell(
-            ngettext("{n} key", "{n} keys", entry.key_count).format(n=count(entry.key_count)), role="text_muted"
+            ngettext("{n} key", "{n} keys", entry.key_count).format(n=format_count(entry.key_count)),
+            color_role="text_muted",
         )
     if entry.kind is ItemKind.KEY and entry.kv is not None:
-        return Cell(count(entry.kv.mod_revision), CellKind.NUMBER, role="text_muted")
+        return Cell(format_count(entry.kv.mod_revision), CellKind.NUMBER, color_role="text_muted")
     return Cell()
 
 
@@ -142,24 +147,28 @@ def _name_cell(entry: TreeItem, store: StoreLocation, unsaved: bool = False) -> 
     if entry.kind is ItemKind.PLACEHOLDER:
         return _placeholder_cell(entry)
     mark_texts = ("", _("just added"), _("just changed"), _("just deleted"))
-    notes = [dict(zip(ItemMark, mark_texts, strict=True))[entry.mark]]
+    notes = [dict(zip(ItemHighlight, mark_texts, strict=True))[entry.highlight]]
     if entry.kind is ItemKind.KEY:
-        leased = store.wording(etcd=_("leased"), consul=_("locked")) if entry.kv is not None and entry.kv.lease else ""
+        leased = (
+            store.choose_text(etcd=_("leased"), consul=_("locked")) if entry.kv is not None and entry.kv.lease else ""
+        )
         notes += [_("unsaved") if unsaved else "", row_note(entry.path) or leased]
     secondary_text = " · ".join(filter(None, notes))
     if entry.kind is ItemKind.KEY and not entry.name:
-        return Cell(_("(same name as its folder)"), CellKind.NAME, "key-round", secondary_text, role="text_secondary")
+        return Cell(
+            _("(same name as its folder)"), CellKind.NAME, "key-round", secondary_text, color_role="text_secondary"
+        )
     folder_icon = "folder-open" if entry.expanded else "folder"
-    icon = folder_icon if entry.folder else "key-round"
-    state = _STATES.get(entry.mark, "")
-    deleted = entry.mark is ItemMark.DELETED
+    icon = folder_icon if entry.is_folder else "key-round"
+    state = _STATES.get(entry.highlight, "")
+    deleted = entry.highlight is ItemHighlight.DELETED
     return Cell(
         text=entry.name,
         kind=CellKind.NAME,
         icon=icon,
         secondary_text=secondary_text,
         state=state,
-        role="text_muted" if deleted else "",
+        color_role="text_muted" if deleted else "",
         stale=deleted,
     )
 
@@ -168,16 +177,16 @@ def _placeholder_cell(entry: TreeItem) -> Cell:
     if (folder := entry.parent) is not None and folder.error is not None:
         text = join_sentences(_("Failed to load: {reason}").format(reason=folder.error), _("Press Enter to retry."))
         return Cell(text, CellKind.NAME, "octagon-x", state=DisplayState.CRITICAL)
-    return Cell(_("Reading…"), CellKind.NAME, "loader", role="text_muted")
+    return Cell(_("Reading…"), CellKind.NAME, "loader", color_role="text_muted")
 
 
 def accessible_text(entry: TreeItem, store: StoreLocation) -> str:
     """Describe the row for screen readers."""
     name_cell = _name_cell(entry, store)
     parts = [name_cell.text, name_cell.secondary_text]
-    if entry.folder:
+    if entry.is_folder:
         parts.append(_("folder, expanded") if entry.expanded else _("folder, collapsed"))
         if entry.key_count is not None:
-            parts.append(ngettext("{n} key", "{n} keys", entry.key_count).format(n=count(entry.key_count)))
+            parts.append(ngettext("{n} key", "{n} keys", entry.key_count).format(n=format_count(entry.key_count)))
     parts.append(_("level {n}").format(n=entry.depth + 1))
     return ", ".join(part for part in parts if part)

@@ -8,8 +8,8 @@ from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from typing import Protocol
 
-from nasclustergui.keyvalue.keys.read import LevelPage, TreeEntry, child_of
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem, rank
+from nasclustergui.keyvalue.keys.read import ChildrenPage, TreeEntry, child_of
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem, rank
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 
 MARK_SECONDS = 6.0
@@ -33,13 +33,15 @@ class RowListener(Protocol):
 class KeyTree:
     """The rows of all expanded folders. Not thread-safe. `root` contains everything and has no row itself.
 
-    `is_quiet` selects keys, such as heartbeats, whose changes do not highlight their folders.
+    `skips_folder_highlight` selects keys, such as heartbeats, whose changes do not highlight their folders.
     """
 
-    def __init__(self, listener: RowListener, is_quiet: Callable[[bytes], bool] = lambda _key: False) -> None:
+    def __init__(
+        self, listener: RowListener, skips_folder_highlight: Callable[[bytes], bool] = lambda _key: False
+    ) -> None:
         self.rows: list[TreeItem] = []
         self.root = self._new_root()
-        self.is_quiet = is_quiet
+        self.skips_folder_highlight = skips_folder_highlight
         self._listener = listener
         # (key, metadata, is put)
         self._events: deque[tuple[bytes, KeyValue, bool]] = deque(maxlen=MAX_REMEMBERED_EVENTS)
@@ -58,7 +60,7 @@ class KeyTree:
         index = bisect_left(self.rows, entry.rank, key=rank) if entry is not None else len(self.rows)
         return index if index < len(self.rows) and self.rows[index] is entry else -1
 
-    def find(self, key: bytes) -> TreeItem | None:
+    def find_nearest(self, key: bytes) -> TreeItem | None:
         """Return the key's item if it is loaded, else the innermost loaded folder that would contain it, else None."""
         folder = self.root
         while True:
@@ -132,7 +134,7 @@ class KeyTree:
         folder.error = error  # type: ignore[assignment]  # reads raise only NasError
         self._notify_changed(folder.placeholder)
 
-    def apply_page(self, folder: TreeItem, page: LevelPage) -> bool:
+    def apply_page(self, folder: TreeItem, page: ChildrenPage) -> bool:
         """Merge a page into the folder, removing items that it lacks.
 
         Return False if it is too old and must be re-read.
@@ -165,7 +167,7 @@ class KeyTree:
         return True
 
     def _item_for(self, folder: TreeItem, child: TreeEntry, known: dict[tuple[bytes, int], TreeItem]) -> TreeItem:
-        kind = ItemKind.FOLDER if child.folder else ItemKind.KEY
+        kind = ItemKind.FOLDER if child.is_folder else ItemKind.KEY
         if (entry := known.get((child.path, kind.value))) is None:
             return TreeItem(kind, child.path, folder, child.kv)
         if child.kv is not None and (entry.kv is None or entry.kv.mod_revision < child.kv.mod_revision):
@@ -255,7 +257,7 @@ class KeyTree:
     def _invalidate_folders(self, folder: TreeItem) -> list[TreeItem]:
         folders = []
         for child in folder.children or ():
-            if child.folder:
+            if child.is_folder:
                 child.key_count = None
                 if child.children is not None:
                     folders += [child, *self._invalidate_folders(child)]
@@ -264,7 +266,7 @@ class KeyTree:
     def _apply(self, key: bytes, kv: KeyValue, is_put: bool, silent: bool = False) -> None:
         """Apply one event. `silent` replays it on a freshly loaded page, without highlighting or recounting."""
         folder = self.root
-        highlight = not silent and not self.is_quiet(key)
+        highlight = not silent and not self.skips_folder_highlight(key)
         while True:
             path, is_folder = child_of(folder.path, key)
             if not folder.has_loaded(path):
@@ -278,8 +280,8 @@ class KeyTree:
                     self._add(folder, TreeItem(ItemKind.FOLDER, path, folder), silent)
                 return
             self._recount(child, kv, is_put, silent)
-            if highlight and not child.expanded and child.mark is ItemMark.NONE:
-                self._mark(child, ItemMark.CHANGED)
+            if highlight and not child.expanded and child.highlight is ItemHighlight.NONE:
+                self._mark(child, ItemHighlight.CHANGED)
             folder = child
 
     def _recount(self, folder: TreeItem, kv: KeyValue, is_put: bool, silent: bool) -> None:
@@ -288,9 +290,9 @@ class KeyTree:
         if folder.key_count is not None and kv.mod_revision > folder.count_revision:
             folder.key_count += _count_delta(kv)
             if folder.key_count <= 0:
-                self._mark(folder, ItemMark.DELETED)
-            elif folder.mark is ItemMark.DELETED:
-                folder.mark = ItemMark.CHANGED
+                self._mark(folder, ItemHighlight.DELETED)
+            elif folder.highlight is ItemHighlight.DELETED:
+                folder.highlight = ItemHighlight.CHANGED
             self._notify_changed(folder)
         elif not is_put:
             folder.key_count = None  # count again, since it may be empty now
@@ -302,14 +304,14 @@ class KeyTree:
             return
         if entry.kv is not None and entry.kv.mod_revision >= kv.mod_revision:
             return
-        recreated = entry.mark is ItemMark.DELETED
+        recreated = entry.highlight is ItemHighlight.DELETED
         entry.kv = kv
         if is_put:
-            self._mark(entry, ItemMark.ADDED if recreated or kv.version == 1 else ItemMark.CHANGED, silent)
+            self._mark(entry, ItemHighlight.ADDED if recreated or kv.version == 1 else ItemHighlight.CHANGED, silent)
         elif silent:
             self._drop(entry)
         else:
-            self._mark(entry, ItemMark.DELETED)
+            self._mark(entry, ItemHighlight.DELETED)
 
     def _add(self, folder: TreeItem, entry: TreeItem, silent: bool) -> None:
         children = folder.children
@@ -317,7 +319,7 @@ class KeyTree:
         children.insert(bisect_left(children, entry.rank, key=rank), entry)
         if folder.expanded and folder.is_visible():
             self._insert(bisect_left(self.rows, entry.rank, key=rank), [entry])
-        self._mark(entry, ItemMark.ADDED, silent)
+        self._mark(entry, ItemHighlight.ADDED, silent)
 
     def _drop(self, entry: TreeItem) -> None:
         if (folder := entry.parent) is None or folder.children is None:
@@ -329,13 +331,13 @@ class KeyTree:
 
     # ---- Highlights
 
-    def _mark(self, entry: TreeItem, mark: ItemMark, silent: bool = False) -> None:
+    def _mark(self, entry: TreeItem, mark: ItemHighlight, silent: bool = False) -> None:
         if not silent:
-            if entry.mark is ItemMark.NONE:
+            if entry.highlight is ItemHighlight.NONE:
                 self._marked.append(entry)
-            if not (mark is ItemMark.CHANGED and entry.mark is ItemMark.ADDED):
-                entry.mark = mark
-            entry.marked_until = time.monotonic() + MARK_SECONDS
+            if not (mark is ItemHighlight.CHANGED and entry.highlight is ItemHighlight.ADDED):
+                entry.highlight = mark
+            entry.highlighted_until = time.monotonic() + MARK_SECONDS
         self._notify_changed(entry)
 
     def _notify_changed(self, entry: TreeItem | None) -> None:
@@ -345,12 +347,12 @@ class KeyTree:
     def expire_highlights(self, now: float | None = None) -> bool:
         """Clear expired highlights and remove the rows of deleted keys. Return whether any highlights remain."""
         now = time.monotonic() if now is None else now
-        expired = [entry for entry in self._marked if entry.marked_until <= now]
+        expired = [entry for entry in self._marked if entry.highlighted_until <= now]
         if expired:
-            self._marked = [entry for entry in self._marked if entry.marked_until > now]
-        removed = [entry for entry in expired if entry.mark is ItemMark.DELETED]
+            self._marked = [entry for entry in self._marked if entry.highlighted_until > now]
+        removed = [entry for entry in expired if entry.highlight is ItemHighlight.DELETED]
         for entry in expired:
-            entry.mark = ItemMark.NONE
+            entry.highlight = ItemHighlight.NONE
             self._notify_changed(entry)
         self._drop_all(removed)
         return bool(self._marked)

@@ -24,18 +24,18 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     commands.add_command("show", _("show a load balancer and its servers"), "run:show", name)
     create = commands.add_command(
-        "create", _("create a load balancer on all HAProxy nodes"), "run:create", name, change=True
+        "create", _("create a load balancer on all HAProxy nodes"), "run:create", name, runs_plan=True
     )
     text = _("start from the settings for a web UI, an API, SMB or NFS")
     create.add_argument("--preset", choices=PRESETS, default="", help=text)
     _add_spec_options(create)
     _add_spec_options(
         commands.add_command(
-            "change", _("change the given settings and keep the rest"), "run:change", name, change=True
+            "change", _("change the given settings and keep the rest"), "run:change", name, runs_plan=True
         )
     )
     commands.add_command(
-        "delete", _("delete a load balancer; its clients are no longer served"), "run:delete", name, change=True
+        "delete", _("delete a load balancer; its clients are no longer served"), "run:delete", name, runs_plan=True
     )
     _add_server_commands(commands, name | {"server": _("the name of the backend server")})
     _add_follow_commands(commands, name)
@@ -48,10 +48,16 @@ def add(parser: argparse.ArgumentParser) -> None:
 def _add_follow_commands(commands: CommandGroup, name: dict[str, str]) -> None:
     text = _("send clients only to the healthy instances of a registered service")
     arguments = name | {"service": _("the name of the service")}
-    follow = commands.add_command("follow", text, "following:follow", arguments, change=True)
-    text = _("where the service is registered (default: the store of the cluster's keys)")
+    follow = commands.add_command("follow", text, "following:follow", arguments, runs_plan=True)
+    text = _("where the service is registered (default: the cluster's key-value store)")
     follow.add_argument("--store", choices=("consul", "etcd"), help=text)
-    commands.add_command("unfollow", _("return to the servers in haproxy.cfg"), "following:unfollow", name, change=True)
+    commands.add_command(
+        "unfollow",
+        _("stop following a registered service and use only the servers in haproxy.cfg"),
+        "following:unfollow",
+        name,
+        runs_plan=True,
+    )
 
 
 def _add_spec_options(parser: argparse.ArgumentParser) -> None:
@@ -88,7 +94,7 @@ def _add_spec_options(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_server_commands(commands: CommandGroup, names: dict[str, str]) -> None:
-    change = partial(commands.add_command, change=True)
+    change = partial(commands.add_command, runs_plan=True)
     add = change(
         "add-server",
         _("add a backend server"),
@@ -106,7 +112,7 @@ def _add_server_commands(commands: CommandGroup, names: dict[str, str]) -> None:
 
 
 def _add_version_commands(commands: CommandGroup) -> None:
-    change = partial(commands.add_command, change=True)
+    change = partial(commands.add_command, runs_plan=True)
     change("confirm", _("confirm the pending configuration"), "run:confirm", aliases=("keep",))
     change("rollback", _("roll back the pending configuration"), "run:rollback", aliases=("revert",))
     commands.add_command("versions", _("list the previous configurations"), "run:versions")
@@ -129,7 +135,7 @@ def _add_version_commands(commands: CommandGroup) -> None:
 def _add_config_commands(commands: CommandGroup) -> None:
     group = _("show, check or replace the whole HAProxy configuration")
     text = _("print the configuration with secrets masked")
-    show = commands.add_nested_command("config", "show", text, "configuration:show", group_text=group)
+    show = commands.add_nested_command("config", "show", text, "configuration:show", group_help=group)
     show.add_argument(
         "--node", metavar="NODE", default="", help=_("print this node's configuration if the nodes differ")
     )
@@ -138,24 +144,24 @@ def _add_config_commands(commands: CommandGroup) -> None:
     commands.add_nested_command(
         group="config",
         name="check",
-        text=_("validate a file with HAProxy on all nodes"),
+        help_text=_("validate a file with HAProxy on all nodes"),
         handler="configuration:check",
         positionals=file,
     )
     commands.add_nested_command(
         group="config",
         name="apply",
-        text=_("load a file on all nodes, pending confirmation"),
+        help_text=_("load a file on all nodes, pending confirmation"),
         handler="configuration:apply",
         positionals=file,
-        change=True,
+        runs_plan=True,
     )
 
 
 def _add_service_commands(commands: CommandGroup) -> None:
     node = {"node": _("an HAProxy node")}
-    commands.add_command("start", _("start HAProxy on a node"), "run:start", node, change=True)
-    commands.add_command("stop", _("stop HAProxy on a node"), "run:stop", node, change=True)
+    commands.add_command("start", _("start HAProxy on a node"), "run:start", node, runs_plan=True)
+    commands.add_command("stop", _("stop HAProxy on a node"), "run:stop", node, runs_plan=True)
     commands.add_command(
         "frontends", _("show the sessions, limits and requests of each frontend"), "statistics:frontends"
     )
@@ -175,10 +181,10 @@ def _add_vip_commands(commands: CommandGroup) -> None:
         "list",
         _("list the virtual IPs and the nodes that hold them"),
         "run:list_vips",
-        group_text=group,
+        group_help=group,
         group_aliases=("address",),
     )
-    change = partial(commands.add_nested_command, "vip", change=True)
+    change = partial(commands.add_nested_command, "vip", runs_plan=True)
     set_vip = change(
         "set",
         _("create or change a virtual IP"),
@@ -190,7 +196,7 @@ def _add_vip_commands(commands: CommandGroup) -> None:
     set_vip.add_argument("--router-id", type=int, default=0, metavar="N", help=text)
     set_vip.add_argument("--number", dest="router_id", type=int, default=0, help=argparse.SUPPRESS)  # earlier name
     change("delete", _("delete a virtual IP from all nodes"), "run:delete_vip", name)
-    text = _("simulate a failure of the holding node and measure the outage")
+    text = _("simulate a failure of the node that holds the virtual IP and measure the outage")
     change("test-failover", text, "run:failover_test", name, aliases=("drill",))
     target = {"node": _("the target node")}
     change("move", _("move a virtual IP to another node"), "run:move_vip", name | target, aliases=("switch",))

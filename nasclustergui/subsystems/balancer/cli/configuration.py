@@ -7,10 +7,10 @@ from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
-from nasclustergui.console.terminal import print_json, print_line, print_note, write_bytes
+from nasclustergui.console.terminal import print_json, print_line, print_stderr, write_bytes
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import HIDDEN, mask_text
+from nasclustergui.core.masking import SECRET_MASK, mask_secret_patterns
 from nasclustergui.core.plan import Plan
 from nasclustergui.local.files import read_file, read_standard_input
 from nasclustergui.session.session import Session
@@ -25,21 +25,21 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 def show(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if not options.node:
-        plans.common_config(state)  # Raises if the nodes' configurations differ.
+        plans.require_common_config(state)  # Raises if the nodes' configurations differ.
     host = next((host for host in state.usable_hosts if options.node in ("", host.node)), None)
     if host is None:
         raise NotFound(_("{node} is not an available HAProxy node.").format(node=options.node), field="node")
-    text = host.text.decode("utf-8", "replace")
-    shown = text if options.reveal else mask_text(text)
+    text = host.raw_config.decode("utf-8", "replace")
+    shown = text if options.reveal else mask_secret_patterns(text)
     if options.json:
-        print_json({"node": host.node, "files": host.files, "text": shown})
+        print_json({"node": host.node, "files": host.config_files, "text": shown})
     elif options.reveal:
-        write_bytes(host.text)
+        write_bytes(host.raw_config)
     else:
         for line in shown.splitlines():
-            print_line(line.expandtabs(4), exact=True)
+            print_line(line.expandtabs(4), keep_nbsp=True)
     if shown != text:
-        print_note(_("Secrets are masked. Add --reveal to get a copy for editing."))
+        print_stderr(_("Secrets are masked. Add --reveal to get a copy for editing."))
     return Exit.OK
 
 
@@ -47,7 +47,7 @@ def check(session: Session, options: Namespace) -> Exit:
     text = _read_config_file(options.file)
     state = read_state(session)
     if unusable := next((host for host in state.hosts if host not in state.usable_hosts), None):
-        print_note(unusable.error or _("HAProxy is not installed on {node}").format(node=unusable.node))
+        print_stderr(unusable.error or _("HAProxy is not installed on {node}").format(node=unusable.node))
     nodes = [host.node for host in state.usable_hosts]
     if not nodes:
         raise InvalidInput(_("Load balancers cannot be changed at the moment."))
@@ -65,12 +65,12 @@ def apply(session: Session, options: Namespace) -> Exit:
     new = _read_config_file(options.file)
 
     def planner(state: BalancerState, cluster: str) -> Plan:
-        old = plans.common_config(state)
-        if new.count(HIDDEN.encode()) > old.count(HIDDEN.encode()) and _has_masked_line(old, new):
+        old = plans.require_common_config(state)
+        if new.count(SECRET_MASK.encode()) > old.count(SECRET_MASK.encode()) and _has_masked_line(old, new):
             hint = _("Start from the output of: nasclustergui balancer config show --reveal")
             raise InvalidInput(_("The file contains masked secrets instead of the real ones."), hint=hint, field="file")
         certificates = read_certificates(session, options, added_certificates(old, new))
-        return plans.plan_replace(state, old, new, cluster, certificates)
+        return plans.plan_replace_config(state, old, new, cluster, certificates)
 
     return run_planner(session, options, planner)
 
@@ -80,7 +80,7 @@ def _has_masked_line(old: bytes, new: bytes) -> bool:
         return {" ".join(line.split()) for line in text.splitlines()}
 
     before = old.decode("utf-8", "replace")
-    return bool((lines(mask_text(before)) - lines(before)) & lines(new.decode("utf-8", "replace")))
+    return bool((lines(mask_secret_patterns(before)) - lines(before)) & lines(new.decode("utf-8", "replace")))
 
 
 def _read_config_file(file: str) -> bytes:

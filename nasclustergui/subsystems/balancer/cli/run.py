@@ -11,18 +11,18 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import DASH, duration, exact_time
+from nasclustergui.core.units import DASH, exact_time, format_duration
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer import plans, service_plans, status_text, vrrp_failover, vrrp_plans
 from nasclustergui.subsystems.balancer.certificates import expiry_warnings
 from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.edits import read_spec
-from nasclustergui.subsystems.balancer.health import holders
+from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
 from nasclustergui.subsystems.balancer.presets import free_router_id, preset
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, VirtualIpSpec
@@ -39,10 +39,10 @@ def read_state(session: Session) -> BalancerState:
 def list_balancers(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     for text in dict.fromkeys(host.rollback_message for host in state.hosts if host.rollback_message):
-        print_note(text)
+        print_stderr(text)
     for host in state.hosts:
         if host.error:
-            print_note(host.error)
+            print_stderr(host.error)
     data = [status_text.to_json(balancer) for balancer in state.balancers]
     return print_result(options, data, status_text.balancers_table(state.balancers), _("There are no load balancers."))
 
@@ -56,11 +56,11 @@ def list_vips(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     vips = state.virtual_ips
     for node, reason in state.vrrp_errors.items():
-        print_note(join_sentences(_("The virtual IPs of {node} are unknown").format(node=node), reason))
+        print_stderr(join_sentences(_("The virtual IPs of {node} are unknown").format(node=node), reason))
     rows = [(_("Name"), _("Address"), _("Router ID"), _("Active on"), _("Nodes"))]
     for vip in vips:
         states = ", ".join(f"{router.node} ({router.state or _('off')})" for router in vip.routers)
-        active_on = ", ".join(holders(vip)) or DASH
+        active_on = ", ".join(nodes_holding_vip(vip)) or DASH
         rows.append((vip.name, ", ".join(vip.addresses), str(vip.router_id), active_on, states))
     empty_text = (
         _("No virtual IPs were found on the nodes that could be read.") if state.vrrp_errors else _("No entries.")
@@ -69,10 +69,12 @@ def list_vips(session: Session, options: Namespace) -> Exit:
 
 
 def versions(session: Session, options: Namespace) -> Exit:
-    history = run_query(session, _("Read the configuration history"), session.require_manager(BALANCER).versions)
+    history = run_query(
+        session, _("Read the configuration history"), session.require_manager(BALANCER).list_config_versions
+    )
     rows = [
         (_("Version"), _("Replaced"), _("Replaced by")),
-        *((version.id, exact_time(version.at), version.title) for version in history),
+        *((version.id, exact_time(version.replaced_at), version.title) for version in history),
     ]
     data = [pick_fields(version, "id at title") for version in history]
     return print_result(options, data, rows, _("There are no previous configurations yet."))
@@ -84,19 +86,21 @@ def drift(session: Session, options: Namespace) -> Exit:
         return run_planner(session, options, plans.plan_copy_config, options.source)
     state = read_state(session)
     data = {
-        "differing": [host.node for host in state.differing_hosts],
-        "stale": [host.node for host in state.usable_hosts if host.stale],
+        "differing": [host.node for host in state.hosts_with_config_drift],
+        "stale": [host.node for host in state.usable_hosts if host.needs_reload],
     }
     code = Exit.FAILED if any(data.values()) else Exit.OK
-    unchecked = [host for host in state.hosts if not state.runs_on(host.node)]
+    unchecked = [host for host in state.hosts if not state.haproxy_runs_on(host.node)]
     for host in unchecked:
-        print_note(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
+        print_stderr(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
     if options.json:
         print_json(data)
         return code
-    for host in state.differing_hosts:
-        for line in diff_lines(state.usable_hosts[0].text, host.text, state.usable_hosts[0].node, host.node):
-            print_line(line, exact=True)
+    for host in state.hosts_with_config_drift:
+        for line in diff_lines(
+            state.usable_hosts[0].raw_config, host.raw_config, state.usable_hosts[0].node, host.node
+        ):
+            print_line(line, keep_nbsp=True)
     if data["stale"]:
         print_line(
             _("HAProxy on {nodes} has not loaded its current configuration file.").format(
@@ -120,10 +124,10 @@ def run_planner(session: Session, options: Namespace, planner: Callable[..., Pla
     code = run_plan_command(session, plan, options)
     needs_confirmation = BALANCER.next_action(plan) is not None
     if code is Exit.OK and needs_confirmation and not (options.dry_run or options.script):
-        print_note(
+        print_stderr(
             _(
                 "The configuration is rolled back in {time} unless you confirm it: nasclustergui balancer confirm"
-            ).format(time=duration(plans.CONFIRM_SECONDS))
+            ).format(time=format_duration(plans.CONFIRM_SECONDS))
         )
     return code
 
@@ -160,11 +164,11 @@ def read_certificates(session: Session, options: Namespace, paths: Iterable[str 
     if not named:
         return ()
     certificates = run_query(
-        session, _("Read certificates"), partial(session.require_manager(BALANCER).certificates, named)
+        session, _("Read certificates"), partial(session.require_manager(BALANCER).read_certificates, named)
     )
     if options.yes:
         for warning in expiry_warnings(certificates):
-            print_note(join_sentences(warning.title, warning.text))
+            print_stderr(join_sentences(warning.title, warning.text))
     return certificates
 
 
@@ -172,10 +176,10 @@ def restore(session: Session, options: Namespace) -> Exit:
     text = run_query(
         session,
         _("Read the previous configuration"),
-        partial(session.require_manager(BALANCER).version, options.version),
+        partial(session.require_manager(BALANCER).read_config_version, options.version),
     )
     title = _("Restore configuration {version}").format(version=options.version)
-    return run_planner(session, options, plans.plan_config, text, title)
+    return run_planner(session, options, plans.plan_deploy_config, text, title)
 
 
 def add_server(session: Session, options: Namespace) -> Exit:
@@ -205,7 +209,7 @@ def create(session: Session, options: Namespace) -> Exit:
 def change(session: Session, options: Namespace) -> Exit:
     def planner(state: BalancerState, name: str, cluster: str) -> Plan:
         plans.require_balancer(state, name)
-        spec = _apply_options(read_spec(plans.common_config(state), name), options)
+        spec = _apply_options(read_spec(plans.require_common_config(state), name), options)
         return plans.plan_change(state, name, spec, cluster, read_certificates(session, options, [options.certificate]))
 
     return run_planner(session, options, planner, options.name)
@@ -223,7 +227,7 @@ def _initial_spec(options: Namespace, profile: Profile, state: BalancerState) ->
         host = address.strip("[]")
     spec, notes = preset(options.preset, profile, host, None if has_port else state)
     for line in notes:
-        print_note(line)
+        print_stderr(line)
     return replace(spec, name=options.name)
 
 

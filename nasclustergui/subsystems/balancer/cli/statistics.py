@@ -6,7 +6,7 @@ from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer import status_text, tables
@@ -22,8 +22,8 @@ def _read_statistics(session: Session) -> BalancerState:
     """
     state = read_state(session)
     for host in state.hosts:
-        if not state.runs_on(host.node):
-            print_note(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
+        if not state.haproxy_runs_on(host.node):
+            print_stderr(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
     return state
 
 

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.balancer.specs import BalancerSpec
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Field, Label, box, button, col, combo, side_by_side, stretched
+from nasclustergui.ui.widgets.parts import Field, Label, as_widget, button, col, combo, side_by_side, stretched
 
 _CUSTOM = "custom"
 _DEFAULT_PORT = "8080"  # default port for servers
@@ -54,7 +54,7 @@ class BalancerDialog(FormDialog):
         self._filling = True  # Suppresses `refresh` while the form is being filled.
         self._reader = reader or BackgroundReader()
         self._certificates: dict[str, tuple[Certificate, ...]] = {}  # by path; only those read so far
-        self._spec = read_spec(plans.common_config(state), name) if name else None
+        self._spec = read_spec(plans.require_common_config(state), name) if name else None
         self._make_editors()
         self._build_layout()
         typing_paused = single_shot_timer(self, 300, self._read_certificate)
@@ -109,7 +109,7 @@ class BalancerDialog(FormDialog):
         editors = {**self.text_edits, **self.combos}
         fields = {name: self.add_field(name, title, editors[name], hint) for name, (title, hint) in labels.items()}
         lines = (("mode", "balance", "sticky"), ("check", "expect", "timeouts"), ("frontend", "path", "certificate"))
-        self.advanced_box = box(
+        self.advanced_box = as_widget(
             col(*(side_by_side(*(fields[name] for name in line)) for line in lines), self.redirect, gap=10)
         )
         self.advanced_box.hide()
@@ -201,7 +201,7 @@ class BalancerDialog(FormDialog):
         if path.startswith("/"):
             self._reader.read(
                 self,
-                lambda manager, job: manager.certificates([path], job),
+                lambda manager, job: manager.read_certificates([path], job),
                 store_certificates,
                 lambda _error: store_certificates(()),
             )

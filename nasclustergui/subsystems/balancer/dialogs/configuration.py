@@ -32,9 +32,9 @@ class HaproxyConfigDialog(ValidatingDialog):
     def __init__(
         self, state: BalancerState, profile: Profile, parent: QWidget, reader: BackgroundReader[BalancerManager]
     ) -> None:
-        self._original = TextFile(plans.common_config(state))
+        self._original = TextFile(plans.require_common_config(state))
         description = _("{files}, identical on all HAProxy nodes. Nothing changes until you run the plan.")
-        description = description.format(files=summarize_names(state.usable_hosts[0].files) or "haproxy.cfg")
+        description = description.format(files=summarize_names(state.usable_hosts[0].config_files) or "haproxy.cfg")
         super().__init__(
             title=_("Edit the HAProxy configuration"),
             description=description,
@@ -75,9 +75,11 @@ class HaproxyConfigDialog(ValidatingDialog):
         return _("Nothing has been changed.") if self.editor.document().toRawText() == self._unedited else ""
 
     def make_plan(self) -> Plan:
-        return plans.plan_replace(self._state, self._original.raw, self.text(), self._cluster, self._certificates)
+        return plans.plan_replace_config(
+            self._state, self._original.raw, self.text(), self._cluster, self._certificates
+        )
 
-    def refuse(self, error: NasError) -> None:
+    def report_planning_error(self, error: NasError) -> None:
         """Show why the configuration was rejected."""
         self.result_label.set_text(join_sentences(str(error), error.hint))
 
@@ -93,14 +95,14 @@ class HaproxyConfigDialog(ValidatingDialog):
         try:
             text = self.text()
         except InvalidInput as error:
-            self.refuse(error)
+            self.report_planning_error(error)
             return
         nodes = [host.node for host in self._state.usable_hosts]
         original = self._original.raw
 
         def check(manager: BalancerManager, job: Job) -> tuple[Certificate, ...]:
             manager.validate(text, nodes, job)
-            return manager.certificates(added_certificates(original, text), job)
+            return manager.read_certificates(added_certificates(original, text), job)
 
         checked = self.editor.document().toRawText()
         self.result_label.set_text(_("Validating…"))
@@ -109,7 +111,7 @@ class HaproxyConfigDialog(ValidatingDialog):
 
     def _is_current(self, checked: str) -> bool:
         """Re-enable the button, and return whether the validated text is still the one in the editor."""
-        self.validate_button.set_enabled(True, why_not="")
+        self.validate_button.set_enabled(True, disabled_reason="")
         return checked == self.editor.document().toRawText()
 
     def _on_accepted(self, checked: str, nodes: list[str], certificates: tuple[Certificate, ...]) -> None:
@@ -122,4 +124,4 @@ class HaproxyConfigDialog(ValidatingDialog):
 
     def _on_refused(self, checked: str, error: NasError) -> None:
         if self._is_current(checked):
-            self.refuse(error)
+            self.report_planning_error(error)

@@ -11,7 +11,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.balancer.dialogs.forms import weight_box
 from nasclustergui.subsystems.balancer.specs import ServerSpec, join_host_port
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -40,7 +40,12 @@ class ServerRowEditor:
             weight = _("Weight of {server}")
         self.address.setAccessibleName(address.format(server=spec.name))
         self.weight.setAccessibleName(weight.format(server=spec.name))
-        self.cells = (box(row(self.checkbox, stretched(self.name), gap=4)), self.address, self.weight, self.backup)
+        self.cells = (
+            as_widget(row(self.checkbox, stretched(self.name), gap=4)),
+            self.address,
+            self.weight,
+            self.backup,
+        )
         for editor in (self.address, self.weight, self.backup):
             editor.setEnabled(selected)
             self.checkbox.toggled.connect(editor.setEnabled)
@@ -73,7 +78,7 @@ class ServersField(QWidget):
             _("Add other host"), "quiet", "plus", small=True, on_click=lambda: self._add_row(ServerSpec("", address=""))
         )
         head = row(Label(_("Servers"), "heading"), FLEXIBLE_SPACE, add_button)
-        self.setLayout(col(head, stretched(FormScrollArea(box(col(self._grid, FLEXIBLE_SPACE, gap=0)))), gap=6))
+        self.setLayout(col(head, stretched(FormScrollArea(as_widget(col(self._grid, FLEXIBLE_SPACE, gap=0)))), gap=6))
 
     def set_servers(self, servers: Sequence[ServerSpec], port: str) -> None:
         """Select the given servers, and offer the other nodes with this port and the same weight."""
@@ -82,7 +87,7 @@ class ServersField(QWidget):
                 cell.hide()
                 cell.deleteLater()
         self.rows = []
-        hosts = self._profile.hosts
+        hosts = self._profile.node_names_by_host
         used_nodes = {hosts.get(server.name) or hosts.get(server.address.rpartition(":")[0]) for server in servers}
         weight = servers[0].weight if servers else None
         for server in servers:

@@ -42,7 +42,9 @@ class _TableView(ContentStack):
         headers = build_table(BalancerState())[0]
         widths = (*text_widths, *(max(80, 36 + 7 * len(head)) for head in headers[len(text_widths) :]))
         tree = Tree(
-            list(zip(headers, widths, strict=True)), right_aligned=range(len(text_widths), len(headers)), name=name
+            list(zip(headers, widths, strict=True)),
+            right_aligned=range(len(text_widths), len(headers)),
+            accessible_name=name,
         )
         super().__init__(tree, _("Loading load balancers…"))
         self.tree = tree
@@ -61,7 +63,7 @@ class _TableView(ContentStack):
     def _cells(self, texts: tuple[str, ...], stale: bool) -> tuple[Cell, ...]:
         text_cells = (Cell(printable(text), stale=stale) for text in texts[: self._text_columns])
         numbers = (
-            Cell(text, CellKind.NUMBER, role="text_muted" if text == DASH else "", stale=stale)
+            Cell(text, CellKind.NUMBER, color_role="text_muted" if text == DASH else "", stale=stale)
             for text in texts[self._text_columns :]
         )
         return (*text_cells, *numbers)
@@ -85,11 +87,11 @@ class HaproxyStatisticsDialog(DialogFrame):
         self.tabs.setCurrentIndex(tab)
         self.note = Label("", "body", "text_secondary", wrap=True)
         footer = row(stretched(self.note), button(_("Close"), on_click=self.reject), gap=8, margins=(24, 12, 24, 12))
-        self.compose(col(self.tabs, stretched(pages), gap=8, margins=(24, 8, 24, 16)), footer)
+        self.set_body_and_footer(col(self.tabs, stretched(pages), gap=8, margins=(24, 8, 24, 16)), footer)
 
     def show_state(self, state: BalancerState, stale_reason: str) -> None:
         """Show a new state. `stale_reason` says why it is out of date, and is normally ""."""
-        missing = ", ".join(host.node for host in state.hosts if not state.runs_on(host.node))
+        missing = ", ".join(host.node for host in state.hosts if not state.haproxy_runs_on(host.node))
         self.note.set_text(
             stale_reason or (_("Statistics from {nodes} are missing.").format(nodes=missing) if missing else "")
         )

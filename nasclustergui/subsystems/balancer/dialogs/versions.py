@@ -17,7 +17,7 @@ from nasclustergui.subsystems.balancer.commands import ConfigVersion
 from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState
-from nasclustergui.subsystems.balancer.plans import common_config, plan_config
+from nasclustergui.subsystems.balancer.plans import plan_deploy_config, require_common_config
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.parts import OutputView, combo, stretched
@@ -39,7 +39,7 @@ class ConfigHistoryDialog(FormDialog):
         )
         self._state = state
         self._reader = reader
-        self._current = common_config(state)
+        self._current = require_common_config(state)
         self._text = b""
         self.version = combo(())
         self.diff_view = OutputView(_("Changes"))
@@ -48,18 +48,18 @@ class ConfigHistoryDialog(FormDialog):
         )
         self.version.currentIndexChanged.connect(self._read_selected)
         self.diff_view.set_text(_("Reading…"))
-        reader.read(self, lambda manager, job: manager.versions(job), self._show_versions, self._show_error)
+        reader.read(self, lambda manager, job: manager.list_config_versions(job), self._show_versions, self._show_error)
 
     def _show_versions(self, versions: Sequence[ConfigVersion]) -> None:
         self.diff_view.set_text(_("There are no previous configurations yet."))
         for version in versions:
-            self.version.addItem(f"{version.title}, {exact_time(version.at)}", version.id)
+            self.version.addItem(f"{version.title}, {exact_time(version.replaced_at)}", version.id)
 
     def _read_selected(self) -> None:
         self._text = b""
         version = self.version.currentData()
         self.refresh()
-        read = lambda manager, job: manager.version(version, job)  # noqa: E731
+        read = lambda manager, job: manager.read_config_version(version, job)  # noqa: E731
         self._reader.read(self, read, partial(self._show_diff, version), self._show_error)
 
     def _show_diff(self, version: str, text: bytes) -> None:
@@ -69,10 +69,10 @@ class ConfigHistoryDialog(FormDialog):
             self.refresh()
 
     def _show_error(self, error: NasError) -> None:
-        self.diff_view.set_text(error.with_hint)
+        self.diff_view.set_text(error.message_with_hint)
 
     def make_plan(self) -> Plan:
         if not self._text:
             raise InvalidInput(_("Select the configuration to restore."))
         title = _("Restore configuration {version}").format(version=self.version.currentData())
-        return plan_config(self._state, self._text, title, self._cluster_name)
+        return plan_deploy_config(self._state, self._text, title, self._cluster_name)

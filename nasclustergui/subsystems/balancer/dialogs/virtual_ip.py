@@ -44,7 +44,7 @@ class VirtualIpDialog(FormDialog):
 
     def _build_layout(self) -> None:
         fields = (
-            self.add_field("address", _("Address"), self.address, _("Unused, with prefix length")),
+            self.add_field("address", _("Address"), self.address, _("A free IP, with prefix length")),
             self.add_field("interface", _("Interface"), self.interface, _("Empty: detect from the address")),
             self.add_field("name", _("Name"), self.name),
             self.add_field("router_id", _("Router ID"), self.router_id, _("VRRP router ID, unique in the network")),

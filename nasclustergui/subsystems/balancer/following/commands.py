@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import json
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.balancer.commands import perl_source
-from nasclustergui.subsystems.balancer.following.model import FollowSettings
+from nasclustergui.subsystems.balancer.following.model import ServiceFollowerSettings
 
 PROGRAM_FOLDER = "/usr/local/lib/nascluster-follow"
 UNIT_FILE = "nascluster-follow@.service"
@@ -43,9 +43,9 @@ def program_files() -> dict[str, str]:
     }
 
 
-def start(balancer: str, settings: FollowSettings, *, replace_added_servers: bool) -> Command:
+def start(balancer: str, settings: ServiceFollowerSettings, *, replace_added_servers: bool) -> Command:
     script = f"{_STOP} && {_RELEASE} || exit\n{_START}" if replace_added_servers else _START
-    return shell(script, balancer, json.dumps(to_plain(settings)), timeout=60.0)
+    return shell(script, balancer, json.dumps(to_json_data(settings)), timeout=60.0)
 
 
 def remove(balancer: str, *, restore_servers: bool) -> Command:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.core.stored import stored_as
 
 ADDED_SERVER_PREFIX = "discovered-"  # Must match resources/services/haproxy_backend.py
 
@@ -22,7 +23,7 @@ class FollowerStatus(StrEnum):
 
 
 @dataclass(frozen=True)
-class FollowSettings:
+class ServiceFollowerSettings:
     """The content of a follower's settings file.
 
     Attributes:
@@ -41,22 +42,23 @@ class FollowSettings:
         return self.store is self.cluster_store and current not in (None, self.store)
 
 
+@stored_as(excluded_servers="excluded")
 @dataclass(frozen=True)
-class Follower:
+class ServiceFollower:
     """The follower of one load balancer on one node.
 
     Attributes:
         settings: None if its settings file is damaged.
         details: The error of the store or of HAProxy.
-        excluded: The servers that it has taken out, because they are not healthy instances.
+        excluded_servers: The servers that it has taken out, because they are not healthy instances.
     """
 
     balancer: str
     node: str
-    settings: FollowSettings | None = None
+    settings: ServiceFollowerSettings | None = None
     status: FollowerStatus = FollowerStatus.STOPPED
     details: str = ""
-    excluded: tuple[str, ...] = ()
+    excluded_servers: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -67,7 +69,7 @@ class FollowerPrerequisites:
         uses_heartbeat_role: Whether a node logs in to etcd with the heartbeat's role, which needs another permission.
     """
 
-    without_python: tuple[str, ...] = ()
-    without_etcd_login: tuple[str, ...] = ()
-    without_consul_login: tuple[str, ...] = ()
+    nodes_without_python: tuple[str, ...] = ()
+    nodes_without_etcd_login: tuple[str, ...] = ()
+    nodes_without_consul_login: tuple[str, ...] = ()
     uses_heartbeat_role: bool = False

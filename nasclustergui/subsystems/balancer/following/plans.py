@@ -18,17 +18,17 @@ from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
-from nasclustergui.subsystems.balancer.following.health import following_problems
-from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, FollowSettings
-from nasclustergui.subsystems.balancer.following.server_template import added_server_options, addition_obstacle
+from nasclustergui.subsystems.balancer.following.health import service_follower_problems
+from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, ServiceFollowerSettings
+from nasclustergui.subsystems.balancer.following.server_template import added_server_options, runtime_add_refusal_reason
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 
-_TOUCHES = ("balancer",)  # A follower depends on the configuration and changes the servers.
+_AFFECTED_RESOURCES = ("balancer",)  # A follower depends on the configuration and changes the servers.
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,127}")
 
 
 @replannable
-def plan_follow(
+def plan_follow_service(
     state: BalancerState,
     prerequisites: FollowerPrerequisites,
     balancer: str,
@@ -40,16 +40,16 @@ def plan_follow(
     for field, name in (("balancer", balancer), ("service", service)):
         if not _NAME.fullmatch(name):
             raise InvalidInput(_("The name must have 1 to 128 letters, digits and the characters _ . : -"), field=field)
-    settings = FollowSettings(
+    settings = ServiceFollowerSettings(
         service=service,
         store=store,
-        server_options=added_server_options(plans.common_config(state), balancer),
+        server_options=added_server_options(plans.require_common_config(state), balancer),
         cluster_store=state.cluster_store,
     )
     for host in state.hosts:
         _require_changeable(host)
-    has_problem = any(problem.subject == balancer for problem in following_problems(state))
-    if state.follow_settings(balancer) == settings and not has_problem:
+    has_problem = any(problem.subject == balancer for problem in service_follower_problems(state))
+    if state.service_follower_settings(balancer) == settings and not has_problem:
         raise AlreadyInEffect(_("{balancer} already follows {service}.").format(balancer=balancer, service=service))
     files = (
         as_bookkeeping(write_step(host.node, _("Write {file}").format(file=path.rpartition("/")[2]), path, text))
@@ -57,20 +57,22 @@ def plan_follow(
         for path, text in commands.program_files().items()
     )
     return Plan(
-        title=_("Let {balancer} follow service {service}").format(balancer=balancer, service=service),
+        title=_("Keep the servers of {balancer} in sync with service {service}").format(
+            balancer=balancer, service=service
+        ),
         cluster=cluster,
         steps=(
             *_prerequisite_steps(prerequisites, store),
-            *in_parallel(_("Install the follower"), files),
+            *in_parallel(_("Install the backend sync agent"), files),
             *(_start_step(host, balancer, settings) for host in state.hosts),
         ),
         consequences=tuple(_follow_consequences(state, balancer, service)),
-        undo=_("Use “Stop following…”."),
+        undo_text=_("Use “Stop following…”."),
         confirmation_name=balancer,
-        touches=_TOUCHES,
-        seconds=10.0,
+        affected_resources=_AFFECTED_RESOURCES,
+        estimated_seconds=10.0,
         icon=plans.ICON,
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -85,24 +87,26 @@ def _require_changeable(host: HaproxyNode) -> None:
 
 def _prerequisite_steps(prerequisites: FollowerPrerequisites, store: StoreKind) -> Iterator[Step]:
     is_etcd = store is StoreKind.ETCD
-    if nodes := prerequisites.without_etcd_login if is_etcd else prerequisites.without_consul_login:
-        text = _("There is no login for {store} on {nodes}.").format(store=store.label, nodes=", ".join(nodes))
-        raise InvalidInput(text, hint=_("Install the heartbeat service there first; the follower uses its login."))
-    for node in prerequisites.without_python:
+    if nodes := prerequisites.nodes_without_etcd_login if is_etcd else prerequisites.nodes_without_consul_login:
+        text = _("There are no credentials for {store} on {nodes}.").format(store=store.label, nodes=", ".join(nodes))
+        raise InvalidInput(
+            text, hint=_("Install the heartbeat service there first; the backend sync agent uses its credentials.")
+        )
+    for node in prerequisites.nodes_without_python:
         yield install_step(node, ["python3"])
     if is_etcd and prerequisites.uses_heartbeat_role:
         grant = ("etcdctl", "role", "grant-permission", "--prefix=true", HEARTBEAT_ROLE, "read", "/cluster/services/")
         yield Step(
             title=_("Let role {role} read the registered services").format(role=HEARTBEAT_ROLE),
             node="",
-            command=Command(grant, root=False),
+            command=Command(grant, needs_root=False),
             driver="etcd",
             postconditions=(Postcondition(_("The role has the permission"), "role.has_permission"),),
         )
 
 
-def _start_step(host: HaproxyNode, balancer: str, settings: FollowSettings) -> Step:
-    follower = host.follower(balancer)
+def _start_step(host: HaproxyNode, balancer: str, settings: ServiceFollowerSettings) -> Step:
+    follower = host.service_follower(balancer)
     previous = follower.settings if follower else None
     has_new_options = previous is not None and previous.server_options != settings.server_options
     if previous is not None:
@@ -112,15 +116,15 @@ def _start_step(host: HaproxyNode, balancer: str, settings: FollowSettings) -> S
         undo = commands.remove(balancer, restore_servers=True)
         undone = postconditions.follower_is_removed(host.node, balancer)
     return Step(
-        title=_("Start the follower of {balancer}").format(balancer=balancer),
+        title=_("Start the backend sync agent for {balancer}").format(balancer=balancer),
         node=host.node,
         command=commands.start(balancer, settings, replace_added_servers=has_new_options),
         driver="nodes",
         risk=Risk.CAUTION,
-        undo=undo,
+        undo_command=undo,
         postconditions=(
             unit_is_enabled(commands.unit_name(balancer)),
-            postconditions.follower_is_in_step(host.node, balancer),
+            postconditions.servers_match_service(host.node, balancer),
         ),
         undo_postconditions=(undone,),
     )
@@ -132,7 +136,7 @@ def _follow_consequences(state: BalancerState, balancer: str, service: str) -> I
         _("Only healthy instances of {service} get clients").format(service=service),
         _("Servers with another address or port are marked as down. This continues while the application is closed."),
     )
-    obstacles = (addition_obstacle(host.text, balancer, host.version) for host in state.hosts)
+    obstacles = (runtime_add_refusal_reason(host.raw_config, balancer, host.version) for host in state.hosts)
     if obstacle := next(filter(None, obstacles), ""):
         yield Consequence(
             Severity.WARN,
@@ -148,13 +152,13 @@ def _follow_consequences(state: BalancerState, balancer: str, service: str) -> I
 
 
 @replannable
-def plan_unfollow(state: BalancerState, balancer: str, cluster: str) -> Plan:
+def plan_unfollow_service(state: BalancerState, balancer: str, cluster: str) -> Plan:
     if unreadable := next((host for host in state.hosts if host.error), None):
         raise InvalidInput(unreadable.error)
     current = state.balancer(balancer)
     steps = tuple(
         Step(
-            title=_("Remove the follower of {balancer}").format(balancer=balancer),
+            title=_("Remove the backend sync agent for {balancer}").format(balancer=balancer),
             node=host.node,
             command=commands.remove(balancer, restore_servers=host.running and current is not None),
             driver="nodes",
@@ -162,7 +166,7 @@ def plan_unfollow(state: BalancerState, balancer: str, cluster: str) -> Plan:
             postconditions=(postconditions.follower_is_removed(host.node, balancer),),
         )
         for host in state.hosts
-        if host.follower(balancer)
+        if host.service_follower(balancer)
     )
     if not steps:
         plans.require_balancer(state, balancer)
@@ -170,13 +174,13 @@ def plan_unfollow(state: BalancerState, balancer: str, cluster: str) -> Plan:
     added = [(current, server) for server in current.servers if server.is_discovered] if current else []
     restored = Consequence(Severity.INFO, _("Only the servers in haproxy.cfg get new clients"))
     return Plan(
-        title=_("Stop following a service in {balancer}").format(balancer=balancer),
+        title=_("Stop syncing the servers of {balancer} with a service").format(balancer=balancer),
         cluster=cluster,
         steps=steps,
         consequences=(*plans.last_server_warnings(added), restored),
-        undo=_("Let the load balancer follow the service again."),
+        undo_text=_("Let the load balancer follow the service again."),
         confirmation_name=balancer,
-        touches=_TOUCHES,
-        seconds=3.0,
+        affected_resources=_AFFECTED_RESOURCES,
+        estimated_seconds=3.0,
         icon=plans.ICON,
     )

@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.job import Job
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
-from nasclustergui.subsystems.balancer.following.model import Follower, FollowerPrerequisites
+from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, ServiceFollower
 
 _PREREQUISITES = """heartbeat=/etc/nascluster/heartbeat.env
 [ -x /usr/bin/python3 ] && echo @python
@@ -20,16 +20,16 @@ grep -Eqs "^ETCDCTL_USER='?heartbeat-" $heartbeat && echo @heartbeat_role
 echo @end"""
 
 
-def parse_followers(node: str, text: str) -> tuple[Follower, ...]:
+def parse_followers(node: str, text: str) -> tuple[ServiceFollower, ...]:
     """Parse lines of a load balancer's name, its settings and its report, separated by tabs."""
     followers = []
     for line in text.splitlines():
         balancer, settings, report = line.split("\t")
         try:
             data = {**json.loads(report or "{}"), "balancer": balancer, "node": node, "settings": json.loads(settings)}
-            followers.append(from_plain(Follower, data))
+            followers.append(from_json_data(ServiceFollower, data))
         except (ValueError, TypeError, KeyError, AttributeError):
-            followers.append(Follower(balancer, node))
+            followers.append(ServiceFollower(balancer, node))
     return tuple(followers)
 
 
@@ -41,8 +41,8 @@ def read_prerequisites(nodes: Iterable[Node], job: Job) -> FollowerPrerequisites
         return tuple(node for node, found in tags.items() if tag not in found)
 
     return FollowerPrerequisites(
-        without_python=nodes_without("python"),
-        without_etcd_login=nodes_without("etcd"),
-        without_consul_login=nodes_without("consul"),
+        nodes_without_python=nodes_without("python"),
+        nodes_without_etcd_login=nodes_without("etcd"),
+        nodes_without_consul_login=nodes_without("consul"),
         uses_heartbeat_role=any("heartbeat_role" in found for found in tags.values()),
     )

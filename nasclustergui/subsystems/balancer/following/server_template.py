@@ -28,7 +28,7 @@ def added_server_options(config: bytes, balancer: str) -> str:
     if section.own_directives("server-template") or any("track" in server.line.words[3:] for server in servers):
         text = _("{balancer} uses “server-template” or “track”, so it cannot follow a service.")
         raise InvalidInput(text.format(balancer=balancer), field="balancer")
-    words = [word for line in section.lines if line.starts_with("default-server") for word in line.words[1:]]
+    words = [word for line in section.effective_lines if line.starts_with("default-server") for word in line.words[1:]]
     if servers:
         line = line_for_new_server(ServerSpec(NAME_PLACEHOLDER, "0.0.0.0:1"), servers)
         line = with_option(line, "cookie", NAME_PLACEHOLDER if line.word_after("cookie") else False)
@@ -43,16 +43,16 @@ def added_server_options(config: bytes, balancer: str) -> str:
     return " ".join(word.replace("\\", "\\\\").replace(" ", "\\ ").replace(";", "\\;") for word in words)
 
 
-def addition_obstacle(config: bytes, balancer: str, version: str) -> str:
+def runtime_add_refusal_reason(config: bytes, balancer: str, version: str) -> str:
     """Return why this version of HAProxy is known to refuse servers at runtime, or ""."""
     release = tuple(int(number) for number in re.findall(r"\d+", version)[:2])
     if release and release < FIRST_VERSION_THAT_ADDS:
-        return _("That needs HAProxy 2.6 or later.")
+        return _("Adding servers at runtime requires HAProxy 2.6 or later.")
     section = backend_section(HaproxyConfig(config), balancer)
     algorithm = re.split(r"[ (]", section.setting("balance"))[0]
     is_static_hash = algorithm in _HASH_ALGORITHMS and not section.setting("hash-type").startswith("consistent")
     if algorithm == "static-rr" or is_static_hash:
         return _("The algorithm “{algorithm}” is static.").format(algorithm=algorithm)
     if release == FIRST_VERSION_THAT_ADDS and "cookie" in added_server_options(config, balancer).split():
-        return _("HAProxy 2.6 refuses servers that have a cookie.")
+        return _("HAProxy 2.6 cannot add servers with the “cookie” option at runtime.")
     return ""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.balancer.health import shared_problems
 from nasclustergui.subsystems.balancer.model import BalancerState, PendingConfig
 from nasclustergui.ui.pages.section import tool_button
@@ -53,7 +53,7 @@ class BalancerBanner(ProblemBanner):
         if self.problem is None or self._pending is None:
             super().update_message()
         else:
-            remaining = duration(max(0, round(self._pending.expires_at - wall_time())))
+            remaining = format_duration(max(0, round(self._pending.expires_at - wall_time())))
             text = _("{time} left. Unless you confirm it, “{change}” is then rolled back.")
             self.set_message(
                 DisplayState.WAITING, self.problem.title, text.format(time=remaining, change=self._pending.title)

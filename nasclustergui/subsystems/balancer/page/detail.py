@@ -8,15 +8,15 @@ from functools import partial
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.history import MetricHistory
 from nasclustergui.core.i18n import N_, _, summarize_names
-from nasclustergui.core.masking import mask_text
+from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count, duration, percent, size
+from nasclustergui.core.units import format_count, format_duration, format_percent, format_size
 from nasclustergui.subsystems.balancer import plans
 from nasclustergui.subsystems.balancer.dialogs.balancer import BalancerDialog
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
-from nasclustergui.subsystems.balancer.following.plans import plan_unfollow
+from nasclustergui.subsystems.balancer.following.plans import plan_unfollow_service
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
@@ -26,9 +26,9 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.detail_page import DetailPage
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups
 from nasclustergui.ui.pages.section import tool_button
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.pages.tabs import Tab
-from nasclustergui.ui.theme.states import SEVERITY, DisplayState
+from nasclustergui.ui.theme.states import STATE_SORT_RANK, DisplayState
 from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import OutputView
 
@@ -40,13 +40,13 @@ class BalancerDetail(DetailPage):
 
     Attributes:
         name: The name of the load balancer.
-        servers: The Servers tab. It also proposes the page's plans and opens its dialogs.
+        servers_section: The Servers tab. It also proposes the page's plans and opens its dialogs.
     """
 
     def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
         self.name = ""
-        self.servers = BalancersSection(profile, reader, history)
-        self.servers.filter_hint = N_("Filter servers")
+        self.servers_section = BalancersSection(profile, reader, history)
+        self.servers_section.filter_placeholder = N_("Filter servers")
         self.statistics = traffic_charts(history, with_data_rate=True)
         self.settings_card = SummaryCard(_("Load balancer"))
         self.servers_card = SummaryCard(_("Servers"))
@@ -54,21 +54,21 @@ class BalancerDetail(DetailPage):
         self.hosts_card = SummaryCard(_("HAProxy nodes"))
         self.configuration = OutputView(_("Configuration"))
         self.edit_button = tool_button(
-            _("Edit…"), "pencil", lambda: self.servers.open_dialog(BalancerDialog, self.name, reader)
+            _("Edit…"), "pencil", lambda: self.servers_section.open_dialog(BalancerDialog, self.name, reader)
         )
         cards = [self.settings_card, self.servers_card, self.traffic_card, self.hosts_card]
         tabs = [
-            Tab("servers", _("Servers"), self.servers),
+            Tab("servers", _("Servers"), self.servers_section),
             Tab("configuration", _("Configuration"), self.configuration),
         ]
-        summary = Summary(cards, below=[self.statistics])
+        summary = SummaryCardGrid(cards, below=[self.statistics])
         super().__init__(_("Load balancers"), summary, tabs, buttons=[self.edit_button], menu=self._menu_groups)
         self.tabs.tab_changed.connect(lambda _tab_id: self._show_configuration())
 
     def show_balancer(self, name: str) -> None:
         """Switch to a load balancer. Call `set_state` next."""
         self.name = name
-        self.servers.restrict_to(name)
+        self.servers_section.restrict_to(name)
         self.statistics.show_object(name, name)
 
     def set_state(self, state: BalancerState, error: NasError | None) -> None:
@@ -78,8 +78,8 @@ class BalancerDetail(DetailPage):
         stale = error is not None
         badge = balancer_badge(balancer)
         self.set_title(self.name, DisplayState.STALE if stale else badge.state, badge.label, balancer.address)
-        self.servers.set_state(state, error)
-        self.edit_button.set_enabled(not self.servers.disabled_reason, self.servers.disabled_reason)
+        self.servers_section.set_state(state, error)
+        self.edit_button.set_enabled(not self.servers_section.disabled_reason, self.servers_section.disabled_reason)
         self.settings_card.show_facts(list(_settings_facts(state, balancer)), stale)
         self.servers_card.show_facts(_server_facts(balancer), stale)
         self.traffic_card.show_facts(_traffic_facts(balancer), stale)
@@ -88,20 +88,20 @@ class BalancerDetail(DetailPage):
         self._show_configuration()
 
     def _show_configuration(self) -> None:
-        state = self.servers.state
+        state = self.servers_section.state
         balancer = state.balancer(self.name)
         if balancer is not None and self.tabs.current_id == "configuration":
             self.configuration.set_text(_configuration_text(state, balancer))
 
     def _menu_groups(self) -> MenuGroups:
-        section = self.servers
+        section = self.servers_section
         reason = section.disabled_reason
         edit_file = partial(section.open_dialog, HaproxyConfigDialog, section.reader)
         delete = partial(section.propose_plan, plans.plan_delete, self.name)
         follow = partial(section.open_dialog, FollowServiceDialog, self.name)
         following = [MenuEntry("route", _("Follow a service…"), follow, reason)]
-        if any(follower.balancer == self.name for follower in section.state.followers):
-            unfollow = partial(section.propose_plan, plan_unfollow, self.name)
+        if any(follower.balancer == self.name for follower in section.state.service_followers):
+            unfollow = partial(section.propose_plan, plan_unfollow_service, self.name)
             following.append(MenuEntry("x", _("Stop following…"), unfollow, reason))
         return [
             [self.edit_button, MenuEntry("file-text", _("Edit configuration…"), edit_file, reason)],
@@ -113,8 +113,8 @@ class BalancerDetail(DetailPage):
 def _settings_facts(state: BalancerState, balancer: Balancer) -> Iterator[Fact]:
     yield Fact(_("Address"), "\n".join(balancer.binds))
     if balancer.path:
-        yield Fact(_("Path"), balancer.path)
-    if settings := state.follow_settings(balancer.name):
+        yield Fact(_("Path"), balancer.paths_text)
+    if settings := state.service_follower_settings(balancer.name):
         yield Fact(_("Followed service"), f"{settings.service} ({settings.store.label})")
     bound_ips = {bind.rpartition(":")[0] for bind in balancer.binds}
     for vip in state.virtual_ips:
@@ -132,7 +132,7 @@ def _settings_facts(state: BalancerState, balancer: Balancer) -> Iterator[Fact]:
 def _server_facts(balancer: Balancer) -> list[Fact]:
     """Return the status of the servers, worst first."""
     badges = [(server.name, server_badge(server)) for server in balancer.servers]
-    badges.sort(key=lambda entry: SEVERITY[entry[1].state])
+    badges.sort(key=lambda entry: STATE_SORT_RANK[entry[1].state])
     facts = [
         Fact(name, " · ".join(filter(None, (badge.label, badge.detail))), badge.state)
         for name, badge in badges[:_MAX_LISTED_SERVERS]
@@ -143,15 +143,19 @@ def _server_facts(balancer: Balancer) -> list[Fact]:
 
 
 def _traffic_facts(balancer: Balancer) -> list[Fact]:
-    data = _("in {received}, out {sent}").format(received=size(balancer.bytes_in), sent=size(balancer.bytes_out))
+    data = _("in {received}, out {sent}").format(
+        received=format_size(balancer.bytes_in), sent=format_size(balancer.bytes_out)
+    )
     facts = [
-        Fact(_("Requests") if balancer.mode == "http" else _("Sessions"), count(balancer.requests)),
-        Fact(_("Errors"), count(balancer.errors + balancer.failed), tip=_("Failed connections and 5xx responses")),
+        Fact(_("Requests") if balancer.mode == "http" else _("Sessions"), format_count(balancer.requests)),
+        Fact(
+            _("Errors"), format_count(balancer.errors + balancer.failed), tip=_("Failed connections and 5xx responses")
+        ),
         Fact(_("Data"), data),
-        Fact(_("Longest queue"), count(balancer.queue_peak)),
-        Fact(_("Downtime"), duration(balancer.downtime)),
+        Fact(_("Longest queue"), format_count(balancer.queue_peak)),
+        Fact(_("Downtime"), format_duration(balancer.downtime)),
     ]
-    return facts if balancer.is_loaded else [Fact(fact.name, "") for fact in facts]
+    return facts if balancer.is_loaded else [Fact(fact.name, value="") for fact in facts]
 
 
 def _host_fact(host: HaproxyNode) -> Fact:
@@ -162,13 +166,13 @@ def _host_fact(host: HaproxyNode) -> Fact:
     if (load := host.load) is None:
         return Fact(host.node, _("Running"))
     connections = _("{connections} of {maxconn} connections").format(
-        connections=count(load.connections), maxconn=count(load.maxconn)
+        connections=format_count(load.connections), maxconn=format_count(load.maxconn)
     )
     rates = _("{connection_rate} connections/s, {session_rate} sessions/s").format(
-        connection_rate=count(load.connection_rate), session_rate=count(load.request_rate)
+        connection_rate=format_count(load.connection_rate), session_rate=format_count(load.session_rate)
     )
     process = _("{version}, {idle} idle, uptime {time}").format(
-        version=host.version, idle=percent(load.idle), time=duration(host.uptime)
+        version=host.version, idle=format_percent(load.idle_percent), time=format_duration(host.uptime)
     )
     return Fact(host.node, f"{connections}\n{rates}\n{process}")
 
@@ -177,14 +181,14 @@ def _configuration_text(state: BalancerState, balancer: Balancer) -> str:
     """Return the load balancer's sections of haproxy.cfg on the first usable node, with secrets masked."""
     host = next(iter(state.usable_hosts), None)
     try:
-        config = HaproxyConfig(host.text if host else b"")
+        config = HaproxyConfig(host.raw_config if host else b"")
         sections = [
-            "".join(line.text for line in config.lines[section.header.line_index : section.end]).rstrip()
+            "".join(line.text for line in config.lines[section.header.line_index : section.end_line_index]).rstrip()
             for section in config.sections_of("frontend", "listen", "backend")
             if section.name in (balancer.name, balancer.frontend)
         ]
     except NasError as error:
-        return error.with_hint
-    return mask_text("\n\n".join(sections)) or _(
+        return error.message_with_hint
+    return mask_secret_patterns("\n\n".join(sections)) or _(
         "No configuration file that could be read contains this load balancer."
     )

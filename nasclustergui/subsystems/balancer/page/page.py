@@ -44,7 +44,7 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Button, box, button, col
+from nasclustergui.ui.widgets.parts import Button, as_widget, button, col
 
 
 class BalancerPage(ServicePage):
@@ -62,7 +62,7 @@ class BalancerPage(ServicePage):
         self._state: BalancerState | None = None
         self._error: NasError | None = None
         self.history = MetricHistory(COUNTERS, GAUGES)
-        self._needs_recorded_traffic = bool(profile.recording_notice)
+        self._needs_recorded_traffic = bool(profile.playback_mode_message)
         self._traffic_job = Job("read")
         self.body = BalancersSection(profile, reader or BackgroundReader(), self.history)
         self.body.open_requested.connect(self.open_balancer)
@@ -70,15 +70,17 @@ class BalancerPage(ServicePage):
         self.detail: BalancerDetail | None = None
         self.vip_cards: dict[str, VirtualIpCard] = {}
         self._cards_layout = col(gap=8)
-        self._cards = box(self._cards_layout)
+        self._cards = as_widget(self._cards_layout)
         self.create_button = button(_("Create load balancer…"), "primary", "plus", on_click=self.create_new)
         open_vip_dialog = partial(self.body.open_dialog, VirtualIpDialog)
         self.create_vip_button = button(_("Create virtual IP…"), icon="globe", on_click=open_vip_dialog)
         self._profile = profile
-        self.haproxy_menu_button = button("HAProxy", menu=True)
+        self.haproxy_menu_button = button("HAProxy", has_menu=True)
         self.haproxy_menu_button.setMenu(HaproxyMenu(self.body, self._show_statistics))
         self.banner = BalancerBanner()
-        self.banner.action_requested.connect(self.command)  # the window routes this page's actions back to `run_action`
+        self.banner.action_requested.connect(
+            self.command_requested
+        )  # the window routes this page's actions back to `run_action`
         self.traffic = TrafficPane(self.body.tree, self.history)
         self.body.details_pane = self.traffic
         tabs = [Tab("balancers", _("Load balancers"), self.body)]
@@ -159,7 +161,7 @@ class BalancerPage(ServicePage):
             return False
         if self.detail is None:
             self.detail = BalancerDetail(self._profile, self.body.reader, self.history)
-            self.connect_sections(self.detail.servers)
+            self.connect_sections(self.detail.servers_section)
         self.detail.show_balancer(name)
         self.detail.tabs.show_tab(SUMMARY_TAB)
         self.page_layout.open_detail(self.detail)
@@ -170,7 +172,7 @@ class BalancerPage(ServicePage):
     def select_row(self, key: str) -> bool:
         """Show the tree with a row such as "web" or "web/node3" selected. Return False if it does not exist."""
         self.page_layout.close_detail()
-        self.page_layout.tabs.filter.clear()
+        self.page_layout.tabs.filter_field.clear()
         self.body.status_filter.setCurrentIndex(0)
         return self.body.tree.select_key(key)
 
@@ -193,7 +195,7 @@ class BalancerPage(ServicePage):
         self._needs_recorded_traffic = False
         self._traffic_job.cancel()
         self._traffic_job = self.body.reader.read(
-            self, load_recorded_traffic, self._on_recorded_traffic, failed=lambda _error: None
+            self, load_recorded_traffic, self._on_recorded_traffic, on_failed=lambda _error: None
         )
 
     def _on_recorded_traffic(self, history: MetricHistory | None) -> None:
@@ -228,7 +230,7 @@ class BalancerPage(ServicePage):
         body = self.body
         buttons = {
             "edit": body.edit_button,
-            "delete": body.delete,
+            "delete": body.delete_button,
             "drain": body.drain_button,
             "maint": body.maint_button,
             "ready": body.ready_button,
@@ -250,7 +252,7 @@ class BalancerPage(ServicePage):
             "move-vip": card.move_button,
             "test-vip": card.test_failover_button,
             "edit-vip": card.edit_button,
-            "delete-vip": card.delete,
+            "delete-vip": card.delete_button,
         }
         if action_id not in ("address", "open-vip", *buttons):
             return False
@@ -265,7 +267,7 @@ class BalancerPage(ServicePage):
         if action_button.isEnabled():
             action_button.click()
         else:
-            self.notice.emit(DisplayState.WARNING, action_button.toolTip())
+            self.toast_requested.emit(DisplayState.WARNING, action_button.toolTip())
 
     def _show_statistics(self, tab: StatisticsTab = StatisticsTab.FRONTENDS) -> None:
         dialog = HaproxyStatisticsDialog(self._profile, self.window(), tab)
@@ -278,7 +280,7 @@ class BalancerPage(ServicePage):
         If all files are equal, plan a reload: some node runs an older one.
         """
         state = self.body.state
-        if state.differing_hosts:
+        if state.hosts_with_config_drift:
             self.body.open_dialog(ConfigDriftDialog)
         else:
             self.body.propose_plan(plans.plan_copy_config, next(host.node for host in state.usable_hosts))

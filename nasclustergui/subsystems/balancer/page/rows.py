@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count, duration
+from nasclustergui.core.units import DASH, format_count, format_duration
 from nasclustergui.subsystems.balancer.health import describe_failure
 from nasclustergui.subsystems.balancer.model import (
     SERVING_STATUSES,
@@ -28,7 +28,7 @@ STATUS_COLUMN = 3  # index of the status column
 _MAX_EXPANDED_SERVERS = 200
 _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
 RecentRates = Callable[[str], tuple[float, ...]]  # row key → the values of its sparkline
-_UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text_muted")
+_UNKNOWN = Cell(DASH, CellKind.NUMBER, color_role="text_muted")
 
 
 _BADGES = {
@@ -48,7 +48,7 @@ def status_badge(status: ServerStatus) -> StatusBadge:
 
 def server_badge(server: BackendServer) -> StatusBadge:
     state, text, _detail = status_badge(server.status)
-    since = duration(round(server.since)) if server.since is not None else ""
+    since = format_duration(round(server.seconds_in_status)) if server.seconds_in_status is not None else ""
     if server.differing_statuses:
         others = (f"{status_badge(other).label} · {host}" for host, other in server.differing_statuses.items())
         return StatusBadge("warn" if server.status in SERVING_STATUSES else state, text, ", ".join(others))
@@ -56,7 +56,7 @@ def server_badge(server: BackendServer) -> StatusBadge:
         return StatusBadge(state, text, ", ".join(filter(None, (describe_failure(server), since))))
     if server.status is ServerStatus.DRAIN:
         sessions_left = ngettext("{n} session left", "{n} sessions left", server.sessions).format(
-            n=count(server.sessions)
+            n=format_count(server.sessions)
         )
         return StatusBadge(state, text, sessions_left)
     if server.status in SERVING_STATUSES and not server.is_serving:
@@ -109,9 +109,9 @@ def _cells(
     """Return all cells except the weight."""
     alarm = item.errors and badge.label == _BADGES[ServerStatus.DOWN].label
     numbers = (
-        _shared_cell(count(item.sessions), CellKind.NUMBER, stale=stale),
-        Cell(f"{count(item.rate)}/s", CellKind.SPARKLINE, stale=stale, points=rates),
-        _shared_cell(count(item.errors), CellKind.NUMBER, role="critical" if alarm else "", stale=stale),
+        _shared_cell(format_count(item.sessions), CellKind.NUMBER, stale=stale),
+        Cell(f"{format_count(item.rate)}/s", CellKind.SPARKLINE, stale=stale, points=rates),
+        _shared_cell(format_count(item.errors), CellKind.NUMBER, color_role="critical" if alarm else "", stale=stale),
     )
     display_state = DisplayState.STALE if stale else badge.state
     return (
@@ -128,7 +128,9 @@ def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float
     is_loaded = server.status is not ServerStatus.NOT_LOADED
     node = "" if server.node == server.name else server.node
     remark = _("backup") if server.backup else node
-    weight = _UNKNOWN if server.weight is None else _shared_cell(count(server.weight), CellKind.NUMBER, stale=stale)
+    weight = (
+        _UNKNOWN if server.weight is None else _shared_cell(format_count(server.weight), CellKind.NUMBER, stale=stale)
+    )
     cells = _cells(
         name=_shared_cell(server.name, CellKind.NAME, "server", remark),
         item=server,
@@ -140,7 +142,11 @@ def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float
     )
     numbers = (server.sessions, server.rate, server.errors, server.weight) if is_loaded else (None,) * 4
     return Row(
-        key=key, cells=(*cells, weight), children=(), sort=(server.name, None, None, badge.label, *numbers), data=server
+        key=key,
+        cells=(*cells, weight),
+        children=(),
+        sort_values=(server.name, None, None, badge.label, *numbers),
+        data=server,
     )
 
 
@@ -171,7 +177,7 @@ def _balancer_row(
     badge = health.badge
     is_loaded = health.is_loaded
     cells = _cells(
-        name=_shared_cell(balancer.name, CellKind.NAME, "scale", strong=True),
+        name=_shared_cell(balancer.name, CellKind.NAME, "scale", bold=True),
         item=balancer,
         mode=balancer.mode,
         badge=badge,
@@ -181,20 +187,23 @@ def _balancer_row(
     )
     numbers = (balancer.sessions, balancer.rate, balancer.errors) if is_loaded else (None,) * 3
     sort = (balancer.name, balancer.address, balancer.mode, badge.label, *numbers)
-    return Row(balancer.name, (*cells, EMPTY_CELL), servers, sort, open=expand or badge.state in _EXPANDED_STATES)
+    return Row(
+        balancer.name, (*cells, EMPTY_CELL), servers, sort, initially_expanded=expand or badge.state in _EXPANDED_STATES
+    )
 
 
 class BalancerRowBuilder:
     """Builds the rows.
 
     Attributes:
-        outdated: The collapsed load balancers whose server rows were not rebuilt, because only their traffic changed.
+        outdated_balancers: The collapsed load balancers whose server rows were not rebuilt, because only
+            their traffic changed.
     """
 
     def __init__(self) -> None:
         self._server_rows: dict[str, tuple[Row, ...]] = {}
         self._health: dict[str, _BalancerHealth] = {}
-        self.outdated: set[str] = set()
+        self.outdated_balancers: set[str] = set()
 
     def rows(
         self,
@@ -208,14 +217,14 @@ class BalancerRowBuilder:
 
         `only_state` filters servers by badge state; "" shows all.
         """
-        self.outdated = set()
+        self.outdated_balancers = set()
         expand = len(balancers) == 1 or sum(len(item.servers) for item in balancers) <= _MAX_EXPANDED_SERVERS
         result = []
         for balancer in {item.name: item for item in balancers}.values():
             has_changed = self._update_health(balancer)
             children = self._server_rows.get(balancer.name, ())
             if balancer.name in collapsed and not has_changed and len(children) == len(balancer.servers):
-                self.outdated.add(balancer.name)
+                self.outdated_balancers.add(balancer.name)
             else:
                 servers = {f"{balancer.name}/{server.name}": server for server in balancer.servers}
                 matching = [
@@ -254,7 +263,11 @@ def balancer_tree() -> DropTree:
     # Optional column → the view width in pixels that it is meant for: mode, weight, address and new sessions.
     hide_below_width = {2: 1200, 7: 980, 1: 900, 5: 720}
     return DropTree(
-        headers, right_aligned=(4, 5, 6, 7), hide_below_width=hide_below_width, name=name, severity_first=False
+        headers,
+        right_aligned=(4, 5, 6, 7),
+        hide_below_width=hide_below_width,
+        accessible_name=name,
+        sort_by_severity=False,
     )
 
 

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus, Traffic
-from nasclustergui.ui.charts.axis import ENTRIES, MILLISECONDS, PER_SECOND, RATE
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, COUNT_QUANTITY, MILLISECONDS, PER_SECOND
 from nasclustergui.ui.charts.statistics_pane import StatisticsPane
 from nasclustergui.ui.charts.strip_chart import StripChart
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Tree, button, col, row, stretched
@@ -62,7 +62,7 @@ def load_recorded_traffic(manager: BalancerManager, job: Job) -> MetricHistory |
     for timestamp, state in (
         manager.state_recorder.past_states(_PAST_READINGS, _PAST_STEP) if manager.state_recorder else ()
     ):
-        job.check()
+        job.raise_if_cancelled()
         record_traffic(history, timestamp, state)
         is_empty = False
     return None if is_empty else history
@@ -72,15 +72,15 @@ def traffic_charts(history: MetricHistory, with_data_rate: bool = False) -> Stat
     """Build the charts of a load balancer or server."""
     charts = {
         StripChart(_("Requests per second"), (), PER_SECOND): {"requests": ""},
-        StripChart(_("Sessions"), (), ENTRIES): {"sessions": ""},
+        StripChart(_("Sessions"), (), COUNT_QUANTITY): {"sessions": ""},
         StripChart(_("Response time"), (), MILLISECONDS): {"response": ""},
         StripChart(_("Errors per second"), (), PER_SECOND): {"errors": _("connection"), "failed": "5xx"},
     }
     if with_data_rate:
-        charts[StripChart(_("Data in"), (), RATE)] = {"bytes_in": ""}
-        charts[StripChart(_("Data out"), (), RATE)] = {"bytes_out": ""}
+        charts[StripChart(_("Data in"), (), BYTE_RATE_QUANTITY)] = {"bytes_in": ""}
+        charts[StripChart(_("Data out"), (), BYTE_RATE_QUANTITY)] = {"bytes_out": ""}
     for chart in charts:
-        chart.gap_after = GAP_SECONDS
+        chart.max_gap_seconds = GAP_SECONDS
     return StatisticsPane(history, charts)
 
 
@@ -101,7 +101,7 @@ class TrafficPane(QWidget):
                 gap=4,
             )
         )
-        tree.row_changed.connect(lambda _key: self.refresh())
+        tree.current_row_changed.connect(lambda _key: self.refresh())
 
     def refresh(self) -> None:
         """Update the charts after a new reading or a change of selection."""

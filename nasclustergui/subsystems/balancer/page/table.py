@@ -31,7 +31,7 @@ from nasclustergui.ui.widgets.parts import (
     ContentStack,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     combo,
@@ -52,7 +52,7 @@ class BalancersSection(Section):
 
     open_requested = Signal(str)
 
-    filter_hint = N_("Filter load balancers")
+    filter_placeholder = N_("Filter load balancers")
     tree: DropTree
 
     def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
@@ -80,7 +80,7 @@ class BalancersSection(Section):
         hint = Label(_("Drag a node onto a load balancer:"), "caption", "text_secondary")
         nodes = row(hint, stretched(self.nodes), self.add_button, gap=8, margins=(12, 4, 12, 0))
         self.stack = ContentStack(
-            box(col(stretched(self.tree), Separator(), nodes, gap=0)), _("Loading load balancers…")
+            as_widget(col(stretched(self.tree), Separator(), nodes, gap=0)), _("Loading load balancers…")
         )
         self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.tree)
@@ -102,8 +102,8 @@ class BalancersSection(Section):
         self.edit_button = tool_button(
             _("Edit…"), "pencil", lambda: self.open_dialog(BalancerDialog, self._selected_names()[0], self.reader)
         )
-        self.delete = tool_button(_("Delete…"), "trash-2", self._remove, "danger-quiet")
-        self.add_button = button(_("Add server"), icon="plus", small=True, menu=True)
+        self.delete_button = tool_button(_("Delete…"), "trash-2", self._remove, "danger-quiet")
+        self.add_button = button(_("Add server"), icon="plus", small=True, has_menu=True)
         self.add_button.setMenu(
             DragStripMenu(self.nodes, "server", lambda node: self._drop_feedback(self.tree.current_key(), node))
         )
@@ -112,7 +112,7 @@ class BalancersSection(Section):
         )
         self._server_buttons = (self.drain_button, self.maint_button, self.ready_button, self.weight_button)
         self.open_button = tool_button(_("Open"), "arrow-right", self._open)
-        for menu_only in (self.open_button, self.maint_button, self.weight_button, self.delete):
+        for menu_only in (self.open_button, self.maint_button, self.weight_button, self.delete_button):
             menu_only.setParent(self)
             menu_only.hide()
 
@@ -121,17 +121,17 @@ class BalancersSection(Section):
         return [
             [] if self._only_balancer else [self.open_button],
             self._server_buttons if self.selected_item(BackendServer) else [self.add_button],
-            [self.edit_button, self.delete],
+            [self.edit_button, self.delete_button],
         ]
 
     def _connect_signals(self) -> None:
         self.status_filter.currentIndexChanged.connect(lambda _index: self.update_rows())
         self.tree.expanded.connect(self._on_expanded)
-        self.tree.row_changed.connect(lambda _key: self._update_buttons())
+        self.tree.current_row_changed.connect(lambda _key: self._update_buttons())
         self.tree.row_activated.connect(lambda _key: self._open())
         self.tree.properties_requested.connect(lambda _key: self.edit_button.click())
-        self.tree.delete_requested.connect(lambda _key: self.delete.click())
-        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self.menu_groups()))
+        self.tree.delete_requested.connect(lambda _key: self.delete_button.click())
+        self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))
         self.tree.accept_drops_of(NODE_MIME_TYPE, self._drop_feedback)
         self.tree.dropped.connect(partial(self.propose_plan, self._plan_add_node))
 
@@ -166,13 +166,13 @@ class BalancersSection(Section):
         rows = self._row_builder.rows(
             [balancer for balancer in self.state.balancers if self._only_balancer in ("", balancer.name)],
             stale=bool(self.disabled_reason),
-            recent_rates=self._history.recent_values("rate", SPARKLINE_READINGS),
+            recent_rates=self._history.recent_values_getter("rate", SPARKLINE_READINGS),
             only_state=self.status_filter.currentData(),
             collapsed=self._collapsed(),
         )
         self.tree.update_rows(rows)
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._update_buttons()
 
     def _collapsed(self) -> set[str]:
@@ -180,10 +180,10 @@ class BalancersSection(Section):
         if self._filter_text or self._only_balancer or self.status_filter.currentData():
             return set()
         names = {balancer.name for balancer in self.state.balancers} - {self._selected_names()[0]}
-        return {name for name in names if not self.tree.isExpanded(self.tree.rows.find(name))}
+        return {name for name in names if not self.tree.isExpanded(self.tree.tree_model.find(name))}
 
     def _on_expanded(self, index: QModelIndex) -> None:
-        if self.tree.rows.key(index) in self._row_builder.outdated:
+        if self.tree.tree_model.key(index) in self._row_builder.outdated_balancers:
             self.update_rows()
 
     def _update_buttons(self) -> None:
@@ -191,9 +191,9 @@ class BalancersSection(Section):
         server = self.selected_item(BackendServer)
         selected = self.tree.current_key()
         self.open_button.set_enabled(bool(selected), _("Select a load balancer."))
-        self.delete.set_text(_("Remove…") if server else _("Delete…"))
+        self.delete_button.set_text(_("Remove…") if server else _("Delete…"))
         disabled_reason = self.disabled_reason or ("" if selected else _("Select a load balancer."))
-        for item in (self.add_button, self.edit_button, self.delete):
+        for item in (self.add_button, self.edit_button, self.delete_button):
             item.set_enabled(not disabled_reason, disabled_reason)
         self.nodes.setEnabled(not self.disabled_reason)
         if server is None:

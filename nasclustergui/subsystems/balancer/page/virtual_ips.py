@@ -25,7 +25,7 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -66,17 +66,17 @@ class VirtualIpCard(Panel):
             _("Test failover…"), "heart-pulse", partial(section.propose_plan, plan_failover_test, name)
         )
         self.edit_button = tool_button(_("Edit…"), "pencil", partial(section.open_dialog, VirtualIpDialog, name))
-        self.delete = tool_button(
+        self.delete_button = tool_button(
             _("Delete…"), "trash-2", partial(section.propose_plan, plan_delete_vip, name), "danger-quiet"
         )
-        menu_only = (self.test_failover_button, self.edit_button, self.delete)
+        menu_only = (self.test_failover_button, self.edit_button, self.delete_button)
         actions = ActionsButton(lambda: [menu_only])
         heading = col(FLEXIBLE_SPACE, self._title, self._subtitle, FLEXIBLE_SPACE, gap=2)
         parts = (
             Icon("globe", "accent_text"),
             heading,
             fixed_space(16),
-            stretched(box(self._routers)),
+            stretched(as_widget(self._routers)),
             self.move_button,
             actions,
         )
@@ -98,7 +98,7 @@ class VirtualIpCard(Panel):
             self.move_button: move_disabled_reason,
             self.test_failover_button: move_disabled_reason,
             self.edit_button: disabled_reason,
-            self.delete: disabled_reason,
+            self.delete_button: disabled_reason,
         }.items():
             widget.set_enabled(not reason, reason)
         ips = ", ".join(vip.ips)
@@ -119,7 +119,7 @@ class VirtualIpCard(Panel):
                 priority = _("priority {n} of {base}: check failing").format(
                     n=router.priority, base=router.base_priority
                 )
-            self._routers.addWidget(box(col(head, ElidedLabel(priority, "caption", "text_secondary"), gap=2)))
+            self._routers.addWidget(as_widget(col(head, ElidedLabel(priority, "caption", "text_secondary"), gap=2)))
 
     def _choose_target(self) -> None:
         """Move the virtual IP to the only standby node, or offer a menu if there are several."""

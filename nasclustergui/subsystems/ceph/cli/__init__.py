@@ -24,10 +24,10 @@ def _add_reading_commands(commands: CommandGroup) -> None:
         "daemons", _("list monitors, managers, metadata servers and gateways"), "cli.show:list_daemons"
     )
     commands.add_command("filesystems", _("list the CephFS file systems"), "cli.show:list_file_systems")
-    add_nested("osd", "tree", _("list the OSDs by rack and host"), "cli.show:list_osds", group_text=_("manage OSDs"))
-    add_nested("pool", "list", _("list the pools"), "cli.show:list_pools", group_text=_("manage pools"))
+    add_nested("osd", "tree", _("list the OSDs by rack and host"), "cli.show:list_osds", group_help=_("manage OSDs"))
+    add_nested("pool", "list", _("list the pools"), "cli.show:list_pools", group_help=_("manage pools"))
     images = add_nested(
-        "image", "list", _("list the images"), "cli.show:list_images", group_text=_("manage RBD images")
+        "image", "list", _("list the images"), "cli.show:list_images", group_help=_("manage RBD images")
     )
     images.add_argument("--pool", metavar="POOL", help=_("list only this pool"))
     images.add_argument("--trash", action="store_true", help=_("list the images in the trash"))

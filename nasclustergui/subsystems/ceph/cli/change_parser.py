@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from functools import partial
 
-from nasclustergui.console.commands import CommandGroup, decimal_number, entry_count, time_span, whole_number
+from nasclustergui.console.commands import (
+    CommandGroup,
+    decimal_number,
+    duration_in_seconds,
+    non_negative_int,
+    whole_number,
+)
 from nasclustergui.core.i18n import _
 
 
@@ -15,12 +21,15 @@ def add_change_commands(group: CommandGroup) -> None:
     _add_osd_commands(group)
     _add_flag_commands(group)
     group.add_command(
-        "enable-metrics", _("let the manager serve metrics for Prometheus"), "metrics.cli:enable_metrics", change=True
+        "enable-metrics",
+        _("let the manager serve metrics for Prometheus"),
+        "metrics.cli:enable_metrics",
+        runs_plan=True,
     )
 
 
 def _add_pool_commands(group: CommandGroup) -> None:
-    add = partial(group.add_nested_command, "pool", positionals={"pool": _("the pool's name")}, change=True)
+    add = partial(group.add_nested_command, "pool", positionals={"pool": _("the pool's name")}, runs_plan=True)
     create = add("create", _("create a pool"), "cli.changes:create_pool")
     redundancy = create.add_mutually_exclusive_group()
     redundancy.add_argument(
@@ -34,7 +43,7 @@ def _add_pool_commands(group: CommandGroup) -> None:
     create.add_argument(
         "--failure-domain",
         choices=("host", "rack", "osd"),
-        help=_("with --erasure, what holds at most one chunk (default: host)"),
+        help=_("with --erasure, the failure domain; each holds at most one chunk of an object (default: host)"),
     )
     create.add_argument(
         "--pg-num",
@@ -49,7 +58,7 @@ def _add_pool_commands(group: CommandGroup) -> None:
     change.add_argument("--size", type=whole_number, metavar="N", help=_("the number of replicas"))
     change.add_argument("--min-size", type=whole_number, metavar="N", help=_("the number of copies that I/O requires"))
     change.add_argument("--max-bytes", metavar="SIZE", help=_("the quota, such as 500G; 0 removes it"))
-    change.add_argument("--max-objects", type=entry_count, metavar="N", help=_("the object quota; 0 removes it"))
+    change.add_argument("--max-objects", type=non_negative_int, metavar="N", help=_("the object quota; 0 removes it"))
     add("delete", _("delete a pool and all its data"), "cli.changes:delete_pool")
 
 
@@ -58,7 +67,7 @@ def _add_image_commands(group: CommandGroup) -> None:
     with_size = {**image, "size": _("the size, such as 500G")}
     with_node = {**image, "node": _("the node's name in the profile")}
     trashed = {"image": _("the image in the trash, as POOL/IMAGE or POOL/ID")}
-    add = partial(group.add_nested_command, "image", change=True)
+    add = partial(group.add_nested_command, "image", runs_plan=True)
     create = add("create", _("create an RBD image"), "cli.changes:create_image", with_size)
     create.add_argument(
         "--data-pool", default="", metavar="POOL", help=_("store its data in this pool, which may be erasure-coded")
@@ -74,7 +83,9 @@ def _add_image_commands(group: CommandGroup) -> None:
     delete.add_argument(
         "--permanently", action="store_true", help=_("delete it and its snapshots without using the trash")
     )
-    add = partial(group.add_nested_command, "trash", change=True, group_text=_("restore or delete images in the trash"))
+    add = partial(
+        group.add_nested_command, "trash", runs_plan=True, group_help=_("restore or delete images in the trash")
+    )
     restore = add("restore", _("restore an image from the trash"), "cli.changes:restore_image", trashed)
     restore.add_argument("--name", default="", help=_("restore it under this name"))
     add("delete", _("delete an image in the trash permanently"), "cli.changes:delete_trashed_image", trashed)
@@ -82,7 +93,9 @@ def _add_image_commands(group: CommandGroup) -> None:
 
 def _add_snapshot_commands(group: CommandGroup) -> None:
     snapshot = {"snapshot": _("the snapshot, as POOL/IMAGE@SNAPSHOT")}
-    add = partial(group.add_nested_command, "snapshot", change=True, group_text=_("manage the snapshots of RBD images"))
+    add = partial(
+        group.add_nested_command, "snapshot", runs_plan=True, group_help=_("manage the snapshots of RBD images")
+    )
     add("create", _("create a snapshot"), "cli.changes:create_snapshot", snapshot)
     add(
         "clone",
@@ -96,7 +109,7 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
 
 def _add_osd_commands(group: CommandGroup) -> None:
     osd = {"osd": _("the OSD, such as 3 or osd.3")}
-    add = partial(group.add_nested_command, "osd", change=True)
+    add = partial(group.add_nested_command, "osd", runs_plan=True)
     create = add("add", _("create OSDs on blank disks"), "cli.changes:add_osds")
     create.add_argument("disks", nargs="+", metavar="NODE:DISK", help=_("for example node1:/dev/sdb"))
     add("out", _("mark an OSD out, which moves its data to others"), "cli.changes:mark_out", osd)
@@ -112,11 +125,15 @@ def _add_osd_commands(group: CommandGroup) -> None:
 
 def _add_flag_commands(group: CommandGroup) -> None:
     for name, text in (("set", _("set cluster flags")), ("unset", _("unset cluster flags"))):
-        parser = group.add_nested_command("osd", name, text, "cli.changes:change_flags", change=True)
+        parser = group.add_nested_command("osd", name, text, "cli.changes:change_flags", runs_plan=True)
         parser.add_argument("flags", nargs="+", metavar="FLAG", help=_("for example noout"))
     check = {"code": _("the health check, such as OSD_DOWN")}
-    mute = group.add_command("mute", _("mute a health check"), "cli.changes:mute_check", check, change=True)
+    mute = group.add_command("mute", _("mute a health check"), "cli.changes:mute_check", check, runs_plan=True)
     mute.add_argument(
-        "--for", dest="duration", type=time_span, metavar="DURATION", help=_("end the mute after this time, such as 4h")
+        "--for",
+        dest="duration",
+        type=duration_in_seconds,
+        metavar="DURATION",
+        help=_("end the mute after this time, such as 4h"),
     )
-    group.add_command("unmute", _("unmute a health check"), "cli.changes:unmute_check", check, change=True)
+    group.add_command("unmute", _("unmute a health check"), "cli.changes:unmute_check", check, runs_plan=True)

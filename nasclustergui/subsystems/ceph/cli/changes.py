@@ -105,7 +105,13 @@ def flatten_image(session: Session, options: Namespace) -> Exit:
 
 def map_image(session: Session, options: Namespace) -> Exit:
     return _run(
-        session, options, plan_map_image, options.image, options.node, at_boot=options.at_boot, shared=options.shared
+        session,
+        options,
+        plan_map_image,
+        options.image,
+        options.node,
+        at_boot=options.at_boot,
+        allow_other_clients=options.shared,
     )
 
 
@@ -150,7 +156,7 @@ def add_osds(session: Session, options: Namespace) -> Exit:
         if session.profile.node(node) is None:
             raise InvalidInput(_("The profile has no node “{node}”.").format(node=node))
         disks.setdefault(node, []).append(disk)
-    surveys = tuple(run_without_progress("read", partial(session.machines.survey_disks, node)) for node in disks)
+    surveys = tuple(run_without_progress("read", partial(session.nodes_manager.survey_disks, node)) for node in disks)
     return _run(session, options, plan_add_osds, surveys, disks)
 
 

@@ -8,10 +8,10 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NotFound, ServiceDown
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph import badges, columns, status_text
 from nasclustergui.subsystems.ceph.check_advice import advice_for
@@ -38,7 +38,7 @@ def show_status(session: Session, options: Namespace) -> Exit:
 def show_health(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if options.json:
-        print_json({"health": state.health.value, "checks": to_plain(state.checks)})
+        print_json({"health": state.health.value, "checks": to_json_data(state.checks)})
         return Exit.OK
     print_line(state.health.value)
     _print_checks(state, with_details=True)
@@ -49,8 +49,8 @@ def _print_checks(state: CephState, *, with_details: bool) -> None:
     for check in state.checks:
         advice = advice_for(check.code)
         print_line()
-        print_line(f"{check.code} ({badges.check_badge(check).label}): {check.summary}")
-        for line in filter(None, (advice.meaning, advice.next_step, *(check.details if with_details else ()))):
+        print_line(f"{check.code} ({badges.health_check_badge(check).label}): {check.summary}")
+        for line in filter(None, (advice.explanation, advice.remedy, *(check.details if with_details else ()))):
             print_line(f"  {line}")
     if state.statistics_error:
         print_line()
@@ -59,14 +59,14 @@ def _print_checks(state: CephState, *, with_details: bool) -> None:
 
 def list_daemons(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    data = {"monitors": to_plain(state.monitors), "daemons": to_plain(state.daemons)}
+    data = {"monitors": to_json_data(state.monitors), "daemons": to_json_data(state.daemons)}
     return print_result(options, data, build_text_rows(columns.daemon_columns(), columns.daemon_entries(state)))
 
 
 def list_file_systems(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     table = build_text_rows(columns.file_system_columns(state), state.file_systems)
-    return print_result(options, to_plain(state.file_systems), table, _("No entries."))
+    return print_result(options, to_json_data(state.file_systems), table, _("No entries."))
 
 
 def list_osds(session: Session, options: Namespace) -> Exit:
@@ -76,7 +76,7 @@ def list_osds(session: Session, options: Namespace) -> Exit:
         Column(_("Host"), lambda osd: osd.host or None),
     ]
     table = build_text_rows([*location, *columns.osd_columns()], osds)
-    return print_result(options, to_plain(osds), table, _("No entries."))
+    return print_result(options, to_json_data(osds), table, _("No entries."))
 
 
 def list_pools(session: Session, options: Namespace) -> Exit:
@@ -96,9 +96,11 @@ def list_images(session: Session, options: Namespace) -> Exit:
             raise ServiceDown(f"{title}: {error}", hint=_("Other pools can be listed with --pool."))
     if options.trash:
         trash = [image for image in state.trash if options.pool in (None, image.pool)]
-        return print_result(options, to_plain(trash), build_text_rows(columns.trash_columns(), trash), _("No entries."))
+        return print_result(
+            options, to_json_data(trash), build_text_rows(columns.trash_columns(), trash), _("No entries.")
+        )
     images = [image for image in state.images if options.pool in (None, image.pool)]
-    data = [{**to_plain(image), "mappings": to_plain(state.mappings_of(image.spec))} for image in images]
+    data = [{**to_json_data(image), "mappings": to_json_data(state.mappings_of(image.spec))} for image in images]
     return print_result(options, data, build_text_rows(columns.image_columns(state), images), _("No entries."))
 
 
@@ -107,5 +109,5 @@ def show_image_usage(session: Session, options: Namespace) -> Exit:
     used = run_query(
         session, _("Measure usage"), lambda job: session.require_manager(CEPH).rbd_reader(job).used_bytes(options.image)
     )
-    table = [(pgettext("RBD", "Image"), _("Used")), (options.image, size(used))]
+    table = [(pgettext("RBD", "Image"), _("Used")), (options.image, format_size(used))]
     return print_result(options, {"image": options.image, "used": used}, table)

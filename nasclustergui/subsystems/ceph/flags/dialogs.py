@@ -10,7 +10,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.ceph.flags.model import FLAG_EFFECTS, is_flag_set
 from nasclustergui.subsystems.ceph.flags.plans import plan_change_flags, plan_mute_check
 from nasclustergui.subsystems.ceph.form import CephDialogContext, CephForm
-from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+from nasclustergui.ui.widgets.parts import as_widget, col, combo, side_by_side
 
 
 class ClusterFlagsDialog(CephForm):
@@ -23,7 +23,7 @@ class ClusterFlagsDialog(CephForm):
         choices = list(self.flags.values())
         self.revalidate_on_change(*choices)
         rows = 4
-        columns = (box(col(*choices[first : first + rows], gap=6)) for first in range(0, len(choices), rows))
+        columns = (as_widget(col(*choices[first : first + rows], gap=6)) for first in range(0, len(choices), rows))
         self.build_form(side_by_side(*columns))
 
     def make_plan(self) -> Plan:
@@ -39,7 +39,7 @@ class MuteCheckDialog(CephForm):
     def __init__(self, context: CephDialogContext, code: str) -> None:
         super().__init__(context, _("Mute {code}").format(code=code), _("Muting a check does not fix its cause."))
         self._code = code
-        durations = ((units.duration(hours * 3600), hours * 3600) for hours in (1, 4, 24, 168))
+        durations = ((units.format_duration(hours * 3600), hours * 3600) for hours in (1, 4, 24, 168))
         self.duration = combo((*durations, (_("No limit"), None)))
         self.build_form(self.add_field("duration", _("Duration"), self.duration))
 

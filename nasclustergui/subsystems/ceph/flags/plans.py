@@ -48,8 +48,8 @@ def plan_change_flags(state: CephState, flags: Mapping[str, bool], cluster: str)
         cluster=cluster,
         steps=steps,
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
-        undo=_("Set the previous values again."),
-        touches=("ceph/flags",),
+        undo_text=_("Set the previous values again."),
+        affected_resources=("ceph/flags",),
         icon="sliders-horizontal",
     )
 
@@ -76,7 +76,7 @@ def _flag_step(state: CephState, flag: str, *, enable: bool) -> Step:
             risk=risk,
             undo=("osd", "unset", flag),
         )
-        return step.verified_by(is_set, undo=[is_unset])
+        return step.with_postconditions(is_set, after_undo=[is_unset])
     step = ceph_step(
         state,
         _("Unset the flag {flag}").format(flag=flag),
@@ -84,7 +84,7 @@ def _flag_step(state: CephState, flag: str, *, enable: bool) -> Step:
         risk=risk,
         undo=("osd", "set", flag),
     )
-    return step.verified_by(is_unset, undo=[is_set])
+    return step.with_postconditions(is_unset, after_undo=[is_set])
 
 
 @replannable
@@ -103,10 +103,10 @@ def plan_mute_check(state: CephState, code: str, cluster: str, *, seconds: float
     return Plan(
         title=step.title,
         cluster=cluster,
-        steps=(step.verified_by(_is_muted(code), undo=[_is_unmuted(code)]),),
+        steps=(step.with_postconditions(_is_muted(code), after_undo=[_is_unmuted(code)]),),
         consequences=(Consequence(Severity.INFO, _("The check no longer affects Ceph's health status"), text),),
-        undo=_("Unmute the check."),
-        touches=("ceph/health",),
+        undo_text=_("Unmute the check."),
+        affected_resources=("ceph/health",),
         icon="bell-off",
     )
 
@@ -114,14 +114,14 @@ def plan_mute_check(state: CephState, code: str, cluster: str, *, seconds: float
 @replannable
 def plan_unmute_check(state: CephState, code: str, cluster: str) -> Plan:
     if not any(check.code == code and check.muted for check in state.checks):
-        raise AlreadyInEffect(_("No failing health check {code} is muted.").format(code=code))
+        raise AlreadyInEffect(_("The health check {code} is not muted or is not failing.").format(code=code))
     step = ceph_step(state, _("Unmute {code}").format(code=code), ("health", "unmute", code))
     return Plan(
         title=step.title,
         cluster=cluster,
-        steps=(step.verified_by(_is_unmuted(code)),),
-        undo=_("Mute the check again."),
-        touches=("ceph/health",),
+        steps=(step.with_postconditions(_is_unmuted(code)),),
+        undo_text=_("Mute the check again."),
+        affected_resources=("ceph/health",),
         icon="bell",
     )
 

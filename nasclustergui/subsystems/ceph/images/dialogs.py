@@ -20,13 +20,13 @@ from nasclustergui.subsystems.ceph.images.plans import (
 from nasclustergui.subsystems.ceph.images.snapshot_plans import plan_clone, plan_create_snapshot
 from nasclustergui.subsystems.ceph.images.validation import require_image, require_trashed_image
 from nasclustergui.subsystems.ceph.model import CephState
-from nasclustergui.subsystems.ceph.validation import check_new_name, exact_size, parse_bytes
+from nasclustergui.subsystems.ceph.validation import check_new_name, format_exact_size, parse_bytes
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
 
 def _image_pools(state: CephState) -> list[tuple[str, str]]:
     """Return the choices for the pool of a new image. Raises InvalidInput if there are none."""
-    choices = [(pool.name, pool.name) for pool in state.pools if pool.holds_images]
+    choices = [(pool.name, pool.name) for pool in state.pools if pool.can_hold_images]
     if not choices:
         raise InvalidInput(_("Create a replicated pool with the application rbd first."))
     return choices
@@ -70,7 +70,7 @@ class ResizeImageDialog(CephForm):
         image = require_image(context.state, spec)
         super().__init__(context, _("Resize {image}").format(image=spec), _("An image can grow while it is in use."))
         self._spec = spec
-        self.image_size = QLineEdit(exact_size(image.size or 0))
+        self.image_size = QLineEdit(format_exact_size(image.size or 0))
         self.allow_shrink = QCheckBox(_("Allow shrinking"))
         self.revalidate_on_change(self.allow_shrink)
         self.build_form(self.add_field("size", _("Size"), self.image_size, _("For example 500G")), self.allow_shrink)
@@ -155,14 +155,14 @@ class MapImageDialog(CephForm):
             self.node.currentData(),
             self._cluster_name,
             at_boot=self.at_boot.isChecked(),
-            shared=self.shared.isChecked(),
+            allow_other_clients=self.shared.isChecked(),
         )
 
 
 class UnmapImageDialog(CephForm):
     def __init__(self, context: CephDialogContext, spec: str) -> None:
         nodes = {mapping.node for mapping in context.state.mappings_of(spec)}
-        nodes.update(host.node for host in context.state.hosts if spec in host.boot_images)
+        nodes.update(host.node for host in context.state.hosts if spec in host.rbdmap_images)
         if not nodes:
             raise AlreadyInEffect(_("{image} is not mapped on any node.").format(image=spec))
         super().__init__(

@@ -17,7 +17,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph.images.validation import dependent_clones_error
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import ImageMapping
-from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist, still_exists
+from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist_text, still_exists_text
 
 _NOT_FOUND = 2  # rbd's exit status
 _PRINT_FSID = r"s/^\s*fsid\s*=\W*\([-0-9a-fA-F]*\).*/\1/p"
@@ -52,21 +52,21 @@ def check_no_watchers(manager: CephManager, spec: str, job: Job) -> None:
 
 def _check_no_clones(manager: CephManager, step: Step, job: Job) -> None:
     """Refuse if there are clones. Unlike the state, this covers those in the trash and in namespaces."""
-    spec = step.args["spec"]
+    spec = step.driver_args["spec"]
     if children := query_if_exists(manager, "children", "--all", spec, job=job):
         error = dependent_clones_error(spec, (f"{child['pool']}/{child['image']}" for child in children))
         raise PlanOutdated(str(error), hint=error.hint)
 
 
 def _check_unused(manager: CephManager, step: Step, job: Job) -> None:
-    check_no_watchers(manager, step.args["spec"], job)
+    check_no_watchers(manager, step.driver_args["spec"], job)
 
 
 def _check_deletable(manager: CephManager, step: Step, job: Job) -> None:
     _check_unused(manager, step, job)
     _check_no_clones(manager, step, job)
     # rbd would refuse too, but only after the snapshots have been deleted.
-    spec = step.args["spec"]
+    spec = step.driver_args["spec"]
     if group := (read_image(manager, spec, job) or {}).get("group"):
         text = _("{image} belongs to the group {group}.").format(image=spec, group=group)
         raise PlanOutdated(text, hint=_("Remove it with “rbd group image remove” first."))
@@ -74,10 +74,10 @@ def _check_deletable(manager: CephManager, step: Step, job: Job) -> None:
 
 def _check_deletable_from_trash(manager: CephManager, step: Step, job: Job) -> None:
     """Refuse before any snapshot is deleted if rbd would then keep the image."""
-    spec = step.args["spec"]
-    by_id = ("--pool", step.args["pool"], "--image-id", step.args["id"])
+    spec = step.driver_args["spec"]
+    by_id = ("--pool", step.driver_args["pool"], "--image-id", step.driver_args["id"])
     hint = _("Restore the image, then delete it permanently.")
-    if (_trash_entry(manager, step.args, job) or {}).get("status", "").startswith("protected"):
+    if (_trash_entry(manager, step.driver_args, job) or {}).get("status", "").startswith("protected"):
         raise PlanOutdated(_("The deferment period of {image} has not ended.").format(image=spec), hint=hint)
     if "clone-parent" in manager.query_rbd("info", *by_id, job=job)["op_features"]:
         raise PlanOutdated(_("{image} has clones.").format(image=spec), hint=hint)
@@ -88,7 +88,7 @@ def _check_deletable_from_trash(manager: CephManager, step: Step, job: Job) -> N
 def _check_can_map(manager: CephManager, step: Step, job: Job) -> None:
     node = manager.nodes[step.node]
     if node.run(shell("command -v rbd && test -e /etc/ceph/ceph.conf"), job).status:
-        hint = _("It needs the package ceph-common, and the cluster's ceph.conf and admin keyring in /etc/ceph.")
+        hint = _("The node needs the package ceph-common, and the cluster's ceph.conf and admin keyring in /etc/ceph.")
         raise PlanOutdated(_("{node} is not set up as a Ceph client.").format(node=step.node), hint=hint)
     configuration = manager.run(step.node, Command(("sed", "-n", _PRINT_FSID, "/etc/ceph/ceph.conf")), job)
     if set(configuration.stdout.lower().split()) - {manager.read(job).fsid}:
@@ -103,7 +103,7 @@ def _check_can_map_exclusively(manager: CephManager, step: Step, job: Job) -> No
 
 
 def _check_unmounted(manager: CephManager, step: Step, job: Job) -> None:
-    device = step.args["device"]
+    device = step.driver_args["device"]
     result = manager.run(step.node, Command(("lsblk", "--noheadings", "--output", "MOUNTPOINT", device)), job)
     if paths := [line.strip() for line in result.stdout.splitlines() if line.strip()]:
         text = _("{device} is mounted at {path} on {node}.").format(
@@ -116,7 +116,7 @@ def _verify_properties(manager: CephManager, expected: Mapping[str, str], job: J
     spec = expected["spec"]
     image = read_image(manager, spec, job)
     if image is None:
-        return does_not_exist(spec)
+        return does_not_exist_text(spec)
     parent = "{pool}/{image}@{snapshot}".format(**image["parent"]) if "parent" in image else ""
     return describe_differences(expected, {**image, "spec": spec, "parent": parent})
 
@@ -128,7 +128,7 @@ def _verify_absent(manager: CephManager, args: Mapping[str, str], job: Job) -> s
     else:  # A damaged image is listed although it cannot be opened.
         pool, _slash, name = spec.partition("/")
         exists = name in manager.query_rbd("ls", pool, job=job)
-    return still_exists(spec) if exists else ""
+    return still_exists_text(spec) if exists else ""
 
 
 def _trash_entry(manager: CephManager, args: Mapping[str, str], job: Job) -> Any:
@@ -141,7 +141,7 @@ def _verify_in_trash(manager: CephManager, args: Mapping[str, str], job: Job) ->
 
 
 def _verify_not_in_trash(manager: CephManager, args: Mapping[str, str], job: Job) -> str:
-    return still_exists(args["spec"]) if _trash_entry(manager, args, job) else ""
+    return still_exists_text(args["spec"]) if _trash_entry(manager, args, job) else ""
 
 
 def _read_mappings(manager: CephManager, args: Mapping[str, str], job: Job) -> list[ImageMapping]:
@@ -152,17 +152,17 @@ def _verify_mapped(manager: CephManager, args: Mapping[str, str], job: Job) -> s
     for mapping in _read_mappings(manager, args, job):
         if not mapping.snapshot:
             facts: dict[str, object] = {"image": mapping.spec, "node": mapping.node, "device": mapping.device}
-            job.set_result_summary(_("{image} is {device} on {node}.").format(**facts), facts)
+            job.set_result_summary(_("{image} is mapped to {device} on {node}.").format(**facts), facts)
             return ""
     return _("{image} is not mapped on {node}.").format(image=args["spec"], node=args["node"])
 
 
 def _verify_unmapped(manager: CephManager, args: Mapping[str, str], job: Job) -> str:
     devices = [mapping.device for mapping in _read_mappings(manager, args, job)]
-    return still_exists(args["device"]) if args["device"] in devices else ""
+    return still_exists_text(args["device"]) if args["device"] in devices else ""
 
 
-CHECKS = {
+PRECONDITIONS = {
     "image.unused": _check_unused,
     "image.no_clones": _check_no_clones,
     "image.deletable": _check_deletable,

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_enabled
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph.images.steps import single_image_plan
 from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, require_image
@@ -29,33 +29,33 @@ _RBDMAP_SPEC = re.compile(r"[\w.:+=-]+/[\w.:+=-]+")  # The rbdmap script does no
 
 @replannable
 def plan_map_image(
-    state: CephState, spec: str, node: str, cluster: str, *, at_boot: bool = False, shared: bool = False
+    state: CephState, spec: str, node: str, cluster: str, *, at_boot: bool = False, allow_other_clients: bool = False
 ) -> Plan:
-    """Plan to map an image. Only with `shared` may other machines be using it as well."""
+    """Plan to map an image. Only with `allow_other_clients` may other machines be using it as well."""
     require_image(state, spec)
     host = _require_host(state, node)
     steps = []
     if not any(mapping.spec == spec and not mapping.snapshot for mapping in host.mappings):
-        steps.append(_map_step(spec, node, shared=shared))
-    if at_boot and spec not in host.boot_images:
+        steps.append(_map_step(spec, node, shared=allow_other_clients))
+    if at_boot and spec not in host.rbdmap_images:
         steps += _map_at_boot_steps(spec, node)
     if not steps:
         raise AlreadyInEffect(_("{image} is already mapped on {node}.").format(image=spec, node=node))
     consequences = []
-    if shared:
+    if allow_other_clients:
         text = _("Mounting ext4 or XFS on two machines at once destroys the file system.")
         consequences.append(
             Consequence(Severity.CRITICAL, _("Other machines may write to the image at the same time"), text)
         )
     else:
         check_not_mapped(state, spec, except_node=node)
-    if not at_boot and spec not in host.boot_images:
+    if not at_boot and spec not in host.rbdmap_images:
         consequences.append(Consequence(Severity.INFO, _("The mapping ends when the node reboots")))
     plan = single_image_plan(spec, steps, cluster, icon="plug", undo=_("Unmap the image."), consequences=consequences)
     return replace(
         plan,
         title=_("Map {image} on {node}").format(image=spec, node=node),
-        touches=(*plan.touches, f"node/{node}/system"),
+        affected_resources=(*plan.affected_resources, f"node/{node}/system"),
     )
 
 
@@ -64,11 +64,13 @@ def plan_unmap_image(state: CephState, spec: str, node: str, cluster: str) -> Pl
     """Plan to remove all of a node's mappings of an image and its snapshots, also for later boots."""
     host = _require_host(state, node)
     steps = [_unmap_step(mapping) for mapping in host.mappings if mapping.spec == spec]
-    if spec in host.boot_images:
+    if spec in host.rbdmap_images:
         title = _("Remove {image} from {file}").format(image=spec, file=_RBDMAP)
         description = _("{file} does not list {image}").format(image=spec, file=_RBDMAP)
         step = Step(title, node=node, command=_edit_rbdmap("remove", spec), driver=DRIVER)
-        steps.append(step.verified_by(command_succeeds(description, _edit_rbdmap("count", spec), output="0")))
+        steps.append(
+            step.with_postconditions(command_succeeds(description, _edit_rbdmap("count", spec), expected_output="0"))
+        )
     if not steps:
         require_image(state, spec, may_be_unreadable=True)
         raise AlreadyInEffect(_("{image} is not mapped on {node}.").format(image=spec, node=node))
@@ -79,7 +81,7 @@ def plan_unmap_image(state: CephState, spec: str, node: str, cluster: str) -> Pl
     return replace(
         plan,
         title=_("Unmap {image} on {node}").format(image=spec, node=node),
-        touches=(*plan.touches, f"node/{node}/system"),
+        affected_resources=(*plan.affected_resources, f"node/{node}/system"),
     )
 
 
@@ -100,8 +102,8 @@ def _map_step(spec: str, node: str, *, shared: bool) -> Step:
         command=Command(("rbd", "device", "map", spec), timeout=STEP_TIMEOUT),
         driver=DRIVER,
         risk=Risk.CAUTION if shared else Risk.SAFE,
-        check="mapping.possible" if shared else "mapping.exclusive",
-        args=args,
+        precondition="mapping.possible" if shared else "mapping.exclusive",
+        driver_args=args,
         postconditions=(
             Postcondition(_("{image} is mapped on {node}").format(image=spec, node=node), "mapping.exists", args),
         ),
@@ -110,14 +112,14 @@ def _map_step(spec: str, node: str, *, shared: bool) -> Step:
 
 def _map_at_boot_steps(spec: str, node: str) -> Iterator[Step]:
     if not _RBDMAP_SPEC.fullmatch(spec):
-        raise InvalidInput(_("{file} cannot hold the name “{image}”.").format(file=_RBDMAP, image=spec))
+        raise InvalidInput(_("The name “{image}” cannot be used in {file}.").format(file=_RBDMAP, image=spec))
     enable = Step(
         _("Enable {unit}").format(unit="rbdmap"),
         node=node,
         command=Command(("systemctl", "enable", "rbdmap"), timeout=STEP_TIMEOUT),
         driver=DRIVER,
     )
-    yield enable.verified_by(unit_is_enabled("rbdmap"))
+    yield enable.with_postconditions(unit_is_enabled("rbdmap"))
     add = Step(
         _("Add {image} to {file}").format(image=spec, file=_RBDMAP),
         node=node,
@@ -125,7 +127,7 @@ def _map_at_boot_steps(spec: str, node: str) -> Iterator[Step]:
         driver=DRIVER,
     )
     description = _("{file} lists {image}").format(image=spec, file=_RBDMAP)
-    yield add.verified_by(command_succeeds(description, _edit_rbdmap("count", spec), output="1"))
+    yield add.with_postconditions(command_succeeds(description, _edit_rbdmap("count", spec), expected_output="1"))
 
 
 def _unmap_step(mapping: ImageMapping) -> Step:
@@ -136,8 +138,8 @@ def _unmap_step(mapping: ImageMapping) -> Step:
         command=Command(("rbd", "device", "unmap", mapping.device), timeout=STEP_TIMEOUT),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        check="mapping.unmounted",
-        args=args,
+        precondition="mapping.unmounted",
+        driver_args=args,
         postconditions=(
             Postcondition(_("{name} no longer exists").format(name=mapping.device), "mapping.absent", args),
         ),
@@ -145,4 +147,4 @@ def _unmap_step(mapping: ImageMapping) -> Step:
 
 
 def _edit_rbdmap(action: str, spec: str) -> Command:
-    return shell(compact_script("ceph", "rbdmap.sh"), action, spec, _RBDMAP)
+    return shell(load_compact_script("ceph", "rbdmap.sh"), action, spec, _RBDMAP)

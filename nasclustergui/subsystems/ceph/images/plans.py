@@ -13,13 +13,13 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.ceph.images.steps import (
-    DATA_TIMEOUT,
+    WHOLE_IMAGE_TIMEOUT,
     image_exists,
     image_has_size,
     image_is_absent,
-    only_if_unused,
     single_image_plan,
     unprotect_step,
+    with_no_watchers_check,
 )
 from nasclustergui.subsystems.ceph.images.validation import (
     check_no_clones,
@@ -30,7 +30,7 @@ from nasclustergui.subsystems.ceph.images.validation import (
 )
 from nasclustergui.subsystems.ceph.model import CephState, Pool
 from nasclustergui.subsystems.ceph.steps import rbd_step
-from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, exact_size, require_pool
+from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, format_exact_size, require_pool
 
 
 @replannable
@@ -41,7 +41,7 @@ def plan_create_image(state: CephState, spec: str, size: int, cluster: str, *, d
         error = AlreadyInEffect if existing.size == size else NameTaken
         raise error(_("{name} already exists.").format(name=spec), field="name")
     check_not_full(pool)
-    arguments = ["create", spec, "--size", exact_size(size)]
+    arguments = ["create", spec, "--size", format_exact_size(size)]
     if data_pool:
         pool = require_pool(state, data_pool)
         if not can_hold_image_data(pool):
@@ -49,7 +49,7 @@ def plan_create_image(state: CephState, spec: str, size: int, cluster: str, *, d
             raise InvalidInput(text, field="data_pool")
         arguments += ["--data-pool", data_pool]
         check_not_full(pool)
-    step = rbd_step(state, _("Create image {image}").format(image=spec), arguments).verified_by(
+    step = rbd_step(state, _("Create image {image}").format(image=spec), arguments).with_postconditions(
         image_has_size(spec, size)
     )
     return single_image_plan(
@@ -69,11 +69,13 @@ def can_hold_image_data(pool: Pool) -> bool:
 def _overcommit_warning(state: CephState, pool: Pool, additional: int) -> Iterator[Consequence]:
     total = additional + sum(image.size or 0 for image in state.images if image.pool == pool.name)
     if pool.capacity is not None and total > pool.capacity:
-        text = _("Its images can grow to {total}, but it has room for {capacity}. Writes stop when it is full.")
+        text = _(
+            "The pool's images can grow to {total}, but it has room for {capacity}. Writes stop when the pool is full."
+        )
         yield Consequence(
             Severity.WARN,
             _("Pool {pool} is overcommitted").format(pool=pool.name),
-            text.format(total=units.size(total), capacity=units.size(pool.capacity)),
+            text.format(total=units.format_size(total), capacity=units.format_size(pool.capacity)),
         )
 
 
@@ -84,8 +86,8 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
     if not growth:
         raise AlreadyInEffect(_("{image} already has this size.").format(image=spec))
     check_not_full(require_pool(state, image.pool))
-    title = _("Resize {image} to {size}").format(image=spec, size=units.size(size))
-    arguments = ("resize", spec, "--size", exact_size(size), "--no-progress")
+    title = _("Resize {image} to {size}").format(image=spec, size=units.format_size(size))
+    arguments = ("resize", spec, "--size", format_exact_size(size), "--no-progress")
     if growth > 0:
         step = rbd_step(state, title, arguments)
         undo = _("Shrink the image before the new space is used.")
@@ -95,16 +97,19 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
         ]
     elif allow_shrink:
         check_not_mapped(state, spec)
-        step = only_if_unused(
-            rbd_step(state, title, (*arguments, "--allow-shrink"), risk=Risk.DESTRUCTIVE, timeout=DATA_TIMEOUT), spec
+        step = with_no_watchers_check(
+            rbd_step(state, title, (*arguments, "--allow-shrink"), risk=Risk.DESTRUCTIVE, timeout=WHOLE_IMAGE_TIMEOUT),
+            spec,
         )
         undo = ""
         text = _("This destroys a file system on the image unless it was shrunk first.")
         consequences = [Consequence(Severity.CRITICAL, _("The data beyond the new size is lost"), text)]
     else:
-        text = _("{image} is larger than that ({size}).").format(image=spec, size=units.size(image.size))
+        text = _("The new size is below the current size of {image} ({size}).").format(
+            image=spec, size=units.format_size(image.size)
+        )
         raise InvalidInput(text, hint=_("Shrinking loses data and must be allowed explicitly."), field="size")
-    step = step.verified_by(image_has_size(spec, size))
+    step = step.with_postconditions(image_has_size(spec, size))
     return single_image_plan(spec, [step], cluster, icon="maximize", undo=undo, consequences=consequences)
 
 
@@ -120,8 +125,10 @@ def plan_trash_image(state: CephState, spec: str, cluster: str) -> Plan:
     is_trashed = Postcondition(
         _("{image} is in the trash").format(image=spec), "trash.contains", {"pool": image.pool, "id": image.id}
     )
-    step = only_if_unused(step, spec).verified_by(is_trashed, undo=[image_exists(spec, id=image.id)])
-    note = Consequence(Severity.INFO, _("It keeps its data and its space until it is deleted from the trash"))
+    step = with_no_watchers_check(step, spec).with_postconditions(
+        is_trashed, after_undo=[image_exists(spec, id=image.id)]
+    )
+    note = Consequence(Severity.INFO, _("The image keeps its data and uses space until it is deleted from the trash"))
     return single_image_plan(
         spec, [step], cluster, icon="trash-2", undo=_("Restore the image from the trash."), consequences=[note]
     )
@@ -136,8 +143,8 @@ def plan_delete_image(state: CephState, spec: str, cluster: str) -> Plan:
     steps = [unprotect_step(state, f"{spec}@{snapshot.name}") for snapshot in image.snapshots if snapshot.protected]
     if image.snapshots:
         steps.append(_purge_snapshots_step(state, spec))
-    steps.append(_deletion_step(state, spec, ("remove", spec)).verified_by(image_is_absent(spec)))
-    steps[0] = replace(steps[0], check="image.deletable", args={"spec": spec})
+    steps.append(_deletion_step(state, spec, ("remove", spec)).with_postconditions(image_is_absent(spec)))
+    steps[0] = replace(steps[0], precondition="image.deletable", driver_args={"spec": spec})
     return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[_data_loss_warning()])
 
 
@@ -158,7 +165,7 @@ def plan_restore_image(state: CephState, spec: str, cluster: str, *, new_name: s
     target = f"{image.pool}/{new_name or image.name}"
     if state.image(target):
         raise NameTaken(_("{name} already exists.").format(name=target), hint=_("Choose another name."), field="name")
-    step = rbd_step(state, _("Restore {image}").format(image=target), arguments).verified_by(
+    step = rbd_step(state, _("Restore {image}").format(image=target), arguments).with_postconditions(
         image_exists(target, id=image.id)
     )
     return single_image_plan(target, [step], cluster, icon="undo-2", undo=_("Move the image to the trash again."))
@@ -175,18 +182,20 @@ def plan_delete_trashed_image(state: CephState, spec: str, cluster: str) -> Plan
     purge = _purge_snapshots_step(state, "--pool", image.pool, "--image-id", image.id)
     delete = _deletion_step(state, former_spec, ("trash", "remove", f"{image.pool}/{image.id}"))
     is_gone = Postcondition(_("{image} is no longer in the trash").format(image=former_spec), "trash.lacks", args)
-    steps = [replace(purge, check="trash.deletable", args=args), delete.verified_by(is_gone)]
+    steps = [replace(purge, precondition="trash.deletable", driver_args=args), delete.with_postconditions(is_gone)]
     return single_image_plan(former_spec, steps, cluster, icon="trash-2", consequences=[_data_loss_warning()])
 
 
 def _purge_snapshots_step(state: CephState, *image_arguments: str) -> Step:
     arguments = ("snap", "purge", *image_arguments, "--no-progress")
-    return rbd_step(state, _("Delete the image's snapshots"), arguments, risk=Risk.DESTRUCTIVE, timeout=DATA_TIMEOUT)
+    return rbd_step(
+        state, _("Delete the image's snapshots"), arguments, risk=Risk.DESTRUCTIVE, timeout=WHOLE_IMAGE_TIMEOUT
+    )
 
 
 def _deletion_step(state: CephState, spec: str, arguments: Sequence[str]) -> Step:
     title = _("Delete {image} permanently").format(image=spec)
-    return rbd_step(state, title, (*arguments, "--no-progress"), risk=Risk.DESTRUCTIVE, timeout=DATA_TIMEOUT)
+    return rbd_step(state, title, (*arguments, "--no-progress"), risk=Risk.DESTRUCTIVE, timeout=WHOLE_IMAGE_TIMEOUT)
 
 
 def _data_loss_warning() -> Consequence:

@@ -12,13 +12,13 @@ from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.ceph.images.steps import (
-    DATA_TIMEOUT,
+    WHOLE_IMAGE_TIMEOUT,
     image_exists,
     image_has_size,
     image_is_absent,
-    only_if_unused,
     single_image_plan,
     unprotect_step,
+    with_no_watchers_check,
 )
 from nasclustergui.subsystems.ceph.images.validation import (
     check_no_clones,
@@ -42,7 +42,7 @@ def plan_create_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{name} already exists.").format(name=spec), field="name")
     check_not_full(require_pool(state, image.pool))
     title = _("Create snapshot {name}").format(name=spec)
-    step = rbd_step(state, title, ("snap", "create", spec, "--no-progress")).verified_by(image_exists(spec))
+    step = rbd_step(state, title, ("snap", "create", spec, "--no-progress")).with_postconditions(image_exists(spec))
     consequences = []
     if image.is_locked or state.mappings_of(image.spec):
         text = _("The snapshot is only crash-consistent unless you freeze or unmount the file system first.")
@@ -59,12 +59,12 @@ def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
     check_not_full(require_pool(state, image.pool))
     title = _("Roll {image} back to {snapshot}").format(image=image.spec, snapshot=snapshot.name)
     step = rbd_step(
-        state, title, ("snap", "rollback", spec, "--no-progress"), risk=Risk.DESTRUCTIVE, timeout=DATA_TIMEOUT
+        state, title, ("snap", "rollback", spec, "--no-progress"), risk=Risk.DESTRUCTIVE, timeout=WHOLE_IMAGE_TIMEOUT
     )
     step = replace(
-        only_if_unused(step, image.spec),
+        with_no_watchers_check(step, image.spec),
         postconditions=(image_has_size(image.spec, snapshot.size),),
-        unverified=_("The image's contents are not compared with the snapshot."),
+        unverified_reason=_("The image's contents are not compared with the snapshot."),
     )
     loss = Consequence(
         Severity.CRITICAL,
@@ -72,7 +72,7 @@ def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
         _("To keep it, create another snapshot first."),
     )
     plan = single_image_plan(image.spec, [step], cluster, icon="history", consequences=[loss])
-    return replace(plan, cancel_effect=_("A partly rolled back image is inconsistent. Roll it back again."))
+    return replace(plan, cancel_effect_text=_("A partly rolled back image is inconsistent. Roll it back again."))
 
 
 @replannable
@@ -84,8 +84,8 @@ def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     steps = [unprotect_step(state, spec)] if snapshot.protected else []
     title = _("Delete snapshot {name}").format(name=spec)
     delete = rbd_step(state, title, ("snap", "remove", spec, "--no-progress"), risk=Risk.DESTRUCTIVE)
-    steps.append(delete.verified_by(image_is_absent(spec)))
-    steps[0] = replace(steps[0], check="image.no_clones", args={"spec": spec})
+    steps.append(delete.with_postconditions(image_is_absent(spec)))
+    steps[0] = replace(steps[0], precondition="image.no_clones", driver_args={"spec": spec})
     loss = Consequence(Severity.WARN, _("The image can no longer be rolled back to this snapshot"))
     return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[loss])
 
@@ -104,10 +104,14 @@ def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
         title = _("Protect {snapshot}").format(snapshot=spec)
         steps.append(rbd_step(state, title, ("snap", "protect", spec), undo=("snap", "unprotect", spec)))
     title = _("Clone {snapshot} to {image}").format(snapshot=spec, image=target)
-    steps.append(rbd_step(state, title, ("clone", spec, target)).verified_by(image_exists(target, parent=spec)))
+    steps.append(rbd_step(state, title, ("clone", spec, target)).with_postconditions(image_exists(target, parent=spec)))
     note = Consequence(Severity.INFO, _("The snapshot cannot be deleted until the clone is flattened or deleted"))
     plan = single_image_plan(target, steps, cluster, icon="copy", undo=_("Delete the image."), consequences=[note])
-    return replace(plan, rollback=True, touches=(*plan.touches, f"ceph/pools/{spec.partition('@')[0]}"))
+    return replace(
+        plan,
+        rollback_on_failure=True,
+        affected_resources=(*plan.affected_resources, f"ceph/pools/{spec.partition('@')[0]}"),
+    )
 
 
 @replannable
@@ -118,12 +122,12 @@ def plan_flatten(state: CephState, spec: str, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{image} is not a clone.").format(image=spec))
     check_not_full(require_pool(state, image.pool))
     step = rbd_step(
-        state, _("Flatten {image}").format(image=spec), ("flatten", spec, "--no-progress"), timeout=DATA_TIMEOUT
+        state, _("Flatten {image}").format(image=spec), ("flatten", spec, "--no-progress"), timeout=WHOLE_IMAGE_TIMEOUT
     )
-    step = step.verified_by(
+    step = step.with_postconditions(
         Postcondition(_("{image} has no parent").format(image=spec), "image.has", {"spec": spec, "parent": ""})
     )
-    title = _("Up to {size} are copied from {parent}").format(size=units.size(image.size), parent=image.parent)
+    title = _("Up to {size} are copied from {parent}").format(size=units.format_size(image.size), parent=image.parent)
     return single_image_plan(
         spec,
         [step],

@@ -12,7 +12,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.steps import rbd_step
 
-DATA_TIMEOUT = 24 * 3600.0  # for commands that process every object of an image
+WHOLE_IMAGE_TIMEOUT = 24 * 3600.0  # for commands that process every object of an image
 
 
 def single_image_plan(
@@ -32,16 +32,16 @@ def single_image_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo or _("The data can only be restored from a backup."),
+        undo_text=undo or _("The data can only be restored from a backup."),
         confirmation_name=name,
-        touches=(f"ceph/pools/{image_spec}",),
+        affected_resources=(f"ceph/pools/{image_spec}",),
         icon=icon,
     )
 
 
-def only_if_unused(step: Step, spec: str) -> Step:
+def with_no_watchers_check(step: Step, spec: str) -> Step:
     """Make the step check first that no client, on whichever machine, has the image open."""
-    return replace(step, check="image.unused", args={"spec": spec, "undo_check": "image.unused"})
+    return replace(step, precondition="image.unused", driver_args={"spec": spec, "undo_check": "image.unused"})
 
 
 def image_exists(spec: str, **properties: str) -> Postcondition:
@@ -54,7 +54,7 @@ def image_is_absent(spec: str) -> Postcondition:
 
 
 def image_has_size(spec: str, size: int) -> Postcondition:
-    description = _("{image} has a size of {size}").format(image=spec, size=units.size(size))
+    description = _("{image} has a size of {size}").format(image=spec, size=units.format_size(size))
     return Postcondition(description, "image.has", {"spec": spec, "size": str(size)})
 
 

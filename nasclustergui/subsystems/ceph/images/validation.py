@@ -8,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.ceph.model import CephState, ImageMapping, ImageSnapshot, Pool, RbdImage, TrashedImage
 from nasclustergui.subsystems.ceph.validation import require_image_list, require_pool
-from nasclustergui.subsystems.ceph.verification import does_not_exist
+from nasclustergui.subsystems.ceph.verification import does_not_exist_text
 
 
 def split_image_spec(state: CephState, spec: str) -> tuple[Pool, str]:
@@ -19,7 +19,7 @@ def split_image_spec(state: CephState, spec: str) -> tuple[Pool, str]:
             _("“{name}” does not have the form {form}.").format(name=spec, form="POOL/IMAGE"), field="name"
         )
     pool = require_pool(state, pool_name)
-    if not pool.holds_images:
+    if not pool.can_hold_images:
         text = _("{pool} is not a replicated pool with the application rbd.")
         raise InvalidInput(text.format(pool=pool_name), field="pool")
     require_image_list(state, pool_name)
@@ -30,7 +30,7 @@ def require_image(state: CephState, spec: str, *, may_be_unreadable: bool = Fals
     split_image_spec(state, spec)
     image = state.image(spec)
     if image is None:
-        raise NotFound(does_not_exist(spec))
+        raise NotFound(does_not_exist_text(spec))
     if image.error and not may_be_unreadable:
         raise InvalidInput(_("{image} cannot be opened.").format(image=spec), hint=image.error)
     return image
@@ -49,7 +49,7 @@ def require_snapshot(state: CephState, spec: str) -> tuple[RbdImage, ImageSnapsh
     for snapshot in image.snapshots:
         if snapshot.name == name:
             return image, snapshot
-    raise NotFound(does_not_exist(spec))
+    raise NotFound(does_not_exist_text(spec))
 
 
 def require_trashed_image(state: CephState, spec: str) -> TrashedImage:
@@ -68,7 +68,7 @@ def check_not_mapped(state: CephState, spec: str, *, except_node: str = "") -> N
     """Refuse if a node has the image mapped, or will map it when it boots."""
     if mappings := [mapping for mapping in state.mappings_of(spec) if mapping.node != except_node]:
         raise still_mapped_error(spec, mappings)
-    if nodes := [host.node for host in state.hosts if spec in host.boot_images and host.node != except_node]:
+    if nodes := [host.node for host in state.hosts if spec in host.rbdmap_images and host.node != except_node]:
         text = _("{image} is mapped at boot on {nodes}.").format(image=spec, nodes=summarize_names(nodes))
         raise InvalidInput(text, hint=_("Unmap it there first."))
 

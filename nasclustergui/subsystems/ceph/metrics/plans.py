@@ -26,8 +26,8 @@ def plan_enable_metrics(state: CephState, cluster: str) -> Plan:
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(Step(title, state.admin_node, command, DRIVER).verified_by(served),),
-        touches=("ceph/manager",),
+        steps=(Step(title, state.admin_node, command, DRIVER).with_postconditions(served),),
+        affected_resources=("ceph/manager",),
         consequences=(Consequence(Severity.INFO, access, _("The managers restart. Clients are not affected.")),),
-        undo=_("Run “ceph mgr module disable prometheus”."),
+        undo_text=_("Run “ceph mgr module disable prometheus”."),
     )

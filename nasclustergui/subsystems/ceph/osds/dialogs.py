@@ -11,24 +11,24 @@ from nasclustergui.core import units
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.machines.block_devices.text import describe_device
 from nasclustergui.subsystems.ceph.form import CephDialogContext, CephForm
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.osds.disk_plans import MIN_OSD_BYTES, check_can_add_osds, plan_add_osds
 from nasclustergui.subsystems.ceph.osds.plans import plan_restart_osd, plan_reweight
 from nasclustergui.subsystems.ceph.osds.safety import require_osd
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, as_widget, col
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _DISK_LIST_HEIGHT = 180
 
 
 def _survey_nodes(manager: CephManager, job: Job) -> Mapping[str, DiskSurvey | NasError]:
-    return gather({name: partial(read_survey, manager.nodes[name]) for name in manager.nodes}, job)
+    return gather_outcomes({name: partial(read_disk_survey, manager.nodes[name]) for name in manager.nodes}, job)
 
 
 class AddOsdsDialog(CephForm):
@@ -36,17 +36,19 @@ class AddOsdsDialog(CephForm):
 
     def __init__(self, context: CephDialogContext) -> None:
         check_can_add_osds(context.state)
-        description = _("Each OSD takes a whole blank disk of at least {size}.").format(size=units.size(MIN_OSD_BYTES))
+        description = _("Each OSD takes a whole blank disk of at least {size}.").format(
+            size=units.format_size(MIN_OSD_BYTES)
+        )
         super().__init__(context, _("Add OSDs"), description)
         self.disks: dict[tuple[str, str], QCheckBox] = {}
         self._surveys: dict[str, DiskSurvey] = {}
         self._status = Label(_("Checking the nodes…"), "body", "text_secondary", wrap=True)
         self._disk_list = col(self._status, gap=6)
-        scroll_area = FormScrollArea(box(col(self._disk_list, FLEXIBLE_SPACE)))
+        scroll_area = FormScrollArea(as_widget(col(self._disk_list, FLEXIBLE_SPACE)))
         scroll_area.setFixedHeight(_DISK_LIST_HEIGHT)
         self.build_form(scroll_area)
         reading = context.reader.read(
-            self, _survey_nodes, self.show_surveys, lambda error: self._status.set_text(error.with_hint)
+            self, _survey_nodes, self.show_surveys, lambda error: self._status.set_text(error.message_with_hint)
         )
         self.rejected.connect(lambda: reading.cancel())
 

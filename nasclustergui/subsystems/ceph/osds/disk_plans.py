@@ -11,9 +11,9 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
-from nasclustergui.core.postcondition import Postcondition, command_succeeds, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, command_succeeds, verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.block_devices.commands import guarded_disk_command
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.steps import check_preparable
@@ -38,7 +38,11 @@ MIN_OSD_BYTES = 5 << 30  # ceph-volume's limit
 
 
 def check_can_add_osds(state: CephState) -> None:
-    check_not_orchestrated(state, cephadm="ceph orch daemon add osd HOST:DEVICE", microceph="microceph disk add DEVICE")
+    check_not_orchestrated(
+        state,
+        cephadm_alternative="ceph orch daemon add osd HOST:DEVICE",
+        microceph_alternative="microceph disk add DEVICE",
+    )
 
 
 @replannable
@@ -52,7 +56,7 @@ def plan_add_osds(
     steps: list[Step] = []
     consequences = []
     for survey in surveys:
-        named = dict.fromkeys(survey.find(name) for name in disks.get(survey.node, ()))
+        named = dict.fromkeys(survey.require_device(name) for name in disks.get(survey.node, ()))
         if devices := [device for device in named if not _has_osd(state, survey.node, device)]:
             steps += (_create_step(state, survey, device) for device in devices)
             title = _("Blank disks on {node} are formatted").format(node=survey.node)
@@ -67,9 +71,9 @@ def plan_add_osds(
         cluster=cluster,
         steps=in_parallel(title, steps),
         consequences=tuple(consequences),
-        undo=_("Remove the OSDs and wipe their disks."),
-        cancel_effect=_("An OSD whose creation has started may still be completed."),
-        touches=("ceph/osds", *(f"node/{survey.node}/system" for survey in surveys)),
+        undo_text=_("Remove the OSDs and wipe their disks."),
+        cancel_effect_text=_("An OSD whose creation has started may still be completed."),
+        affected_resources=("ceph/osds", *(f"node/{survey.node}/system" for survey in surveys)),
         icon="plus",
     )
 
@@ -87,14 +91,14 @@ def _create_step(state: CephState, survey: DiskSurvey, device: SurveyedDevice) -
         raise InvalidInput(_("{disk} on {node} was prepared for bricks.").format(**names))
     if device.size < MIN_OSD_BYTES:
         raise InvalidInput(
-            _("{disk} on {node} is smaller than {size}.").format(**names, size=units.size(MIN_OSD_BYTES))
+            _("{disk} on {node} is smaller than {size}.").format(**names, size=units.format_size(MIN_OSD_BYTES))
         )
     mode = "lvm" if survey.supports_thin else "raw"  # LVM needs the kernel's device-mapper.
     command = guarded_disk_command(
-        compact_script("ceph", "create_osd.sh"),
+        load_compact_script("ceph", "create_osd.sh"),
         device,
-        (state.fsid, mode, min(device.links, default=device.path)),
-        same_attachment=not (device.serial or device.wwn),
+        (state.fsid, mode, min(device.udev_symlinks, default=device.path)),
+        fail_if_reattached=not (device.serial or device.wwn),
     )
     is_up = Postcondition(
         _("The OSD on {disk} of {node} is up").format(**names), "osd.up_on_disk", names, timeout=OSD_START_TIMEOUT
@@ -114,23 +118,27 @@ def _create_step(state: CephState, survey: DiskSurvey, device: SurveyedDevice) -
 def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     """Plan to empty an OSD, and to stop and purge it once Ceph reports that it is safe to destroy."""
     osd = require_osd(state, name)
-    check_not_orchestrated(state, cephadm=f"ceph orch osd rm {osd.id}", microceph=f"microceph disk remove {osd.id}")
+    check_not_orchestrated(
+        state, cephadm_alternative=f"ceph orch osd rm {osd.id}", microceph_alternative=f"microceph disk remove {osd.id}"
+    )
     if reason := reason_against_emptying(state, osd):
         raise InvalidInput(reason, hint=state.statistics_error or _("Add another OSD first."))
     args = {"osd": str(osd.id), "uuid": osd.uuid, "node": osd.node}
     drain = replace(
         mark_out_step(state, osd),
         title=_("Mark {osd} out and wait until its data has moved").format(osd=osd.name),
-        check="osd.on_node" if osd.is_up else "",
-        follow="osd.safe_to_destroy",
-        args=args,
-    ).verified_by(observed_by_follow(_("{osd} is safe to destroy").format(osd=osd.name)))
+        precondition="osd.on_node" if osd.is_up else "",
+        background_task="osd.safe_to_destroy",
+        driver_args=args,
+    ).with_postconditions(verified_by_task_waiter(_("{osd} is safe to destroy").format(osd=osd.name)))
     # Without --force, Ceph itself checks once more that no data depends on the OSD.
     purge = ceph_step(
         state, _("Purge {osd}").format(osd=osd.name), ("osd", "purge", str(osd.id)), risk=Risk.DESTRUCTIVE
     )
-    purge = replace(purge, check="osd.safe_to_destroy", args=args)
-    purge = purge.verified_by(Postcondition(_("{name} no longer exists").format(name=osd.name), "osd.absent", args))
+    purge = replace(purge, precondition="osd.safe_to_destroy", driver_args=args)
+    purge = purge.with_postconditions(
+        Postcondition(_("{name} no longer exists").format(name=osd.name), "osd.absent", args)
+    )
     consequences = [
         data_movement_notice(state),
         Consequence(Severity.INFO, _("The disk is not erased"), _("To reuse it, wipe it on the node's Disks tab.")),
@@ -145,10 +153,10 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=_("Wipe the disk and add it as a new OSD."),
-        cancel_effect=_("While its data is still moving, the OSD returns to its previous state."),
+        undo_text=_("Wipe the disk and add it as a new OSD."),
+        cancel_effect_text=_("While its data is still moving, the OSD returns to its previous state."),
         confirmation_name=osd.name,
-        touches=("ceph/osds",),
+        affected_resources=("ceph/osds",),
         icon="trash-2",
     )
 
@@ -180,7 +188,7 @@ def _release_step(osd: Osd) -> Step:
     return Step(
         title=_("Release the disk of {osd}").format(osd=osd.name),
         node=osd.node,
-        command=shell(compact_script("ceph", "release_osd.sh"), str(osd.id), osd.uuid, timeout=STEP_TIMEOUT),
+        command=shell(load_compact_script("ceph", "release_osd.sh"), str(osd.id), osd.uuid, timeout=STEP_TIMEOUT),
         driver=DRIVER,
         postconditions=(
             command_succeeds(_("{name} no longer exists").format(name=link), Command(("test", "!", "-L", link))),

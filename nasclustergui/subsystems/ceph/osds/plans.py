@@ -37,9 +37,9 @@ def _osd_plan(osd: Osd, step: Step, cluster: str, *, icon: str, undo: str, conse
         cluster=cluster,
         steps=(step,),
         consequences=tuple(consequences),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=osd.name,
-        touches=("ceph/osds",),
+        affected_resources=("ceph/osds",),
         icon=icon,
     )
 
@@ -62,7 +62,9 @@ def mark_out_step(state: CephState, osd: Osd) -> Step:
         risk=Risk.CAUTION,
         undo=("osd", "in", str(osd.id)) if osd.is_in else (),
     )
-    return step.verified_by(osd_map_condition(osd, _("{osd} is out"), {"in": "0"}), undo=[_marked_in_condition(osd)])
+    return step.with_postconditions(
+        osd_map_condition(osd, _("{osd} is out"), {"in": "0"}), after_undo=[_marked_in_condition(osd)]
+    )
 
 
 def data_movement_notice(state: CephState) -> Consequence:
@@ -80,7 +82,9 @@ def plan_mark_out(state: CephState, name: str, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{osd} is already out.").format(osd=osd.name))
     consequences = [data_movement_notice(state)]
     if reason := reason_against_emptying(state, osd):
-        consequences.insert(0, Consequence(Severity.WARN, _("Ceph may be unable to move all of its data"), reason))
+        consequences.insert(
+            0, Consequence(Severity.WARN, _("Ceph may be unable to move all data off this OSD"), reason)
+        )
     return _osd_plan(
         osd, mark_out_step(state, osd), cluster, icon="log-out", undo=_("Mark the OSD in."), consequences=consequences
     )
@@ -96,7 +100,7 @@ def plan_mark_in(state: CephState, name: str, cluster: str) -> Plan:
         consequences.insert(
             0, Consequence(Severity.WARN, _("The OSD is down, so the data assigned to it will be degraded"))
         )
-    step = ceph_step(state, _("Mark {osd} in").format(osd=osd.name), ("osd", "in", str(osd.id))).verified_by(
+    step = ceph_step(state, _("Mark {osd} in").format(osd=osd.name), ("osd", "in", str(osd.id))).with_postconditions(
         _marked_in_condition(osd)
     )
     return _osd_plan(osd, step, cluster, icon="log-in", undo=_("Mark the OSD out."), consequences=consequences)
@@ -113,13 +117,13 @@ def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> P
     old = f"{osd.reweight:.2f}"
     if new == old:
         raise AlreadyInEffect(_("{osd} already has this weight.").format(osd=osd.name))
-    title = _("Reweight {osd} to {weight}").format(osd=osd.name, weight=units.decimal(weight, 2))
+    title = _("Reweight {osd} to {weight}").format(osd=osd.name, weight=units.format_decimal(weight, 2))
     reweight = ("osd", "reweight", str(osd.id))
     step = ceph_step(state, title, (*reweight, new), risk=Risk.CAUTION, undo=(*reweight, str(osd.reweight)))
     description = _("{osd} has the requested weight")
-    step = step.verified_by(
+    step = step.with_postconditions(
         osd_map_condition(osd, description, {"weight": new}),
-        undo=[osd_map_condition(osd, description, {"weight": old})],
+        after_undo=[osd_map_condition(osd, description, {"weight": old})],
     )
     return _osd_plan(
         osd,
@@ -135,7 +139,9 @@ def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> P
 def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool = False) -> Plan:
     osd = require_osd(state, name)
     check_not_orchestrated(
-        state, cephadm=f"ceph orch daemon restart {osd.name}", microceph="snap restart microceph.osd"
+        state,
+        cephadm_alternative=f"ceph orch daemon restart {osd.name}",
+        microceph_alternative="snap restart microceph.osd",
     )
     consequences = []
     if reason := reason_against_stopping(state, osd):
@@ -168,8 +174,8 @@ def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool =
         command=shell(_RESTART, unit, timeout=OSD_START_TIMEOUT),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        check="osd.on_node",
-        args={"osd": str(osd.id), "uuid": osd.uuid, "node": osd.node},
+        precondition="osd.on_node",
+        driver_args={"osd": str(osd.id), "uuid": osd.uuid, "node": osd.node},
         postconditions=(
             unit_is_active(unit),
             has_started,
@@ -189,7 +195,9 @@ def plan_scrub(state: CephState, name: str, cluster: str, *, deep: bool = False)
         raise InvalidInput(_("{osd} is down.").format(osd=osd.name))
     title = _("Request a deep scrub of {osd}") if deep else _("Request a scrub of {osd}")
     step = ceph_step(state, title.format(osd=osd.name), ("osd", "deep-scrub" if deep else "scrub", str(osd.id)))
-    step = replace(step, unverified=_("Ceph schedules the scrub itself, and reports any damage as a health check."))
+    step = replace(
+        step, unverified_reason=_("Ceph schedules the scrub itself, and reports any damage as a health check.")
+    )
     effect = (
         _("All data is read and compared with its other copies")
         if deep

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.ceph.availability import pool_availability
 from nasclustergui.subsystems.ceph.model import CephState, Osd
-from nasclustergui.subsystems.ceph.verification import does_not_exist
+from nasclustergui.subsystems.ceph.verification import does_not_exist_text
 
 NEARFULL_RATIO = 0.85  # Ceph's default
 
@@ -20,18 +20,18 @@ def require_osd(state: CephState, name: str) -> Osd:
         raise InvalidInput(_("“{name}” does not have the form {form}.").format(name=name, form="osd.N"))
     osd = state.osd(int(match[1]))
     if osd is None:
-        raise NotFound(does_not_exist(f"osd.{match[1]}"))
+        raise NotFound(does_not_exist_text(f"osd.{match[1]}"))
     return osd
 
 
-def check_not_orchestrated(state: CephState, *, cephadm: str, microceph: str) -> None:
+def check_not_orchestrated(state: CephState, *, cephadm_alternative: str, microceph_alternative: str) -> None:
     """Raise InvalidInput, with the command to use instead, if another tool manages the daemons."""
     text = _("{tool} manages the daemons of this cluster.")
     hint = _("Use “{command}” instead.")
     if state.uses_cephadm or "cephadm" in state.profile.command:
-        raise InvalidInput(text.format(tool="cephadm"), hint=hint.format(command=cephadm))
+        raise InvalidInput(text.format(tool="cephadm"), hint=hint.format(command=cephadm_alternative))
     if "microceph" in state.profile.command:
-        raise InvalidInput(text.format(tool="MicroCeph"), hint=hint.format(command=microceph))
+        raise InvalidInput(text.format(tool="MicroCeph"), hint=hint.format(command=microceph_alternative))
 
 
 def require_osd_node(osd: Osd) -> str:
@@ -49,7 +49,7 @@ def reason_against_stopping(state: CephState, osd: Osd) -> str:
     if "nodown" in state.flags_of(osd):
         return _("The flag nodown would keep clients waiting for {osd}.").format(osd=osd.name)
     outcomes = {pool.name: pool_availability(state, pool, frozenset({osd.id})) for pool in state.pools}
-    pools = [name for name, outcome in outcomes.items() if outcome.blocked or outcome.uncertain]
+    pools = [name for name, outcome in outcomes.items() if outcome.blocked_pgs or outcome.uncertain_pgs]
     text = _("Without {osd}, I/O may stop in these pools: {pools}.")
     return text.format(osd=osd.name, pools=summarize_names(pools)) if pools else ""
 

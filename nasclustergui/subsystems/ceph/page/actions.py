@@ -40,7 +40,12 @@ def row_actions() -> dict[str, list[RowAction]]:
 
 def _flags_action() -> RowAction:
     return RowAction(
-        "flags", _("Cluster flags…"), "sliders-horizontal", ClusterFlagsDialog, table_wide=True, group="cluster"
+        "flags",
+        _("Cluster flags…"),
+        "sliders-horizontal",
+        ClusterFlagsDialog,
+        needs_no_selection=True,
+        menu_group="cluster",
     )
 
 
@@ -49,14 +54,21 @@ def _health_actions() -> list[RowAction]:
         RowAction("mute", _("Mute…"), "bell-off", MuteCheckDialog, applies_to=lambda check: not check.muted),
         RowAction("unmute", _("Unmute…"), "bell", plan_unmute_check, applies_to=lambda check: check.muted),
         _flags_action(),
-        RowAction("metrics", _("Enable metrics…"), "activity", plan_enable_metrics, table_wide=True, group="cluster"),
+        RowAction(
+            "metrics",
+            _("Enable metrics…"),
+            "activity",
+            plan_enable_metrics,
+            needs_no_selection=True,
+            menu_group="cluster",
+        ),
     ]
 
 
 def _osd_actions() -> list[RowAction]:
     osd_action = partial(RowAction, applies_to=lambda item: isinstance(item, Osd))
     return [
-        RowAction("create", _("Add OSDs…"), "plus", AddOsdsDialog, table_wide=True, group="cluster"),
+        RowAction("create", _("Add OSDs…"), "plus", AddOsdsDialog, needs_no_selection=True, menu_group="cluster"),
         osd_action("out", _("Mark out…"), "log-out", plan_mark_out),
         osd_action("in", _("Mark in…"), "log-in", plan_mark_in),
         osd_action("reweight", _("Reweight…"), "scale", ReweightOsdDialog),
@@ -64,15 +76,15 @@ def _osd_actions() -> list[RowAction]:
         osd_action("scrub", _("Scrub…"), "scan-search", plan_scrub),
         osd_action("deep-scrub", _("Deep scrub…"), "scan-search", partial(plan_scrub, deep=True)),
         _flags_action(),
-        osd_action("remove", _("Remove…"), "trash-2", plan_remove_osd, kind="danger", group="remove"),
+        osd_action("remove", _("Remove…"), "trash-2", plan_remove_osd, button_kind="danger", menu_group="remove"),
     ]
 
 
 def _pool_actions() -> list[RowAction]:
     return [
-        RowAction("create", _("Create pool…"), "plus", CreatePoolDialog, table_wide=True),
+        RowAction("create", _("Create pool…"), "plus", CreatePoolDialog, needs_no_selection=True),
         RowAction("edit", _("Edit…"), "pencil", EditPoolDialog),
-        RowAction("remove", _("Delete…"), "trash-2", plan_delete_pool, kind="danger"),
+        RowAction("remove", _("Delete…"), "trash-2", plan_delete_pool, button_kind="danger"),
     ]
 
 
@@ -80,18 +92,22 @@ def _image_actions() -> list[RowAction]:
     image_action = partial(RowAction, applies_to=lambda item: isinstance(item, RbdImage))
     snapshot_action = partial(RowAction, applies_to=lambda item: isinstance(item, ImageSnapshot))
     return [
-        RowAction("create", _("Create image…"), "plus", CreateImageDialog, table_wide=True, group="create"),
+        RowAction(
+            "create", _("Create image…"), "plus", CreateImageDialog, needs_no_selection=True, menu_group="create"
+        ),
         image_action("snapshot", _("Create snapshot…"), "camera", SnapshotImageDialog),
         image_action("map", _("Map…"), "plug", MapImageDialog),
         image_action("unmap", _("Unmap…"), "unplug", UnmapImageDialog),
         image_action("edit", _("Resize…"), "maximize", ResizeImageDialog),
         image_action("flatten", _("Flatten…"), "layers", plan_flatten),
         snapshot_action("clone", _("Clone…"), "copy", CloneImageDialog),
-        snapshot_action("rollback", _("Roll back…"), "history", plan_roll_back, kind="danger"),
-        image_action("remove", _("Move to trash…"), "trash-2", plan_trash_image, group="remove"),
-        image_action("delete", _("Delete permanently…"), "trash-2", plan_delete_image, kind="danger", group="remove"),
+        snapshot_action("rollback", _("Roll back…"), "history", plan_roll_back, button_kind="danger"),
+        image_action("remove", _("Move to trash…"), "trash-2", plan_trash_image, menu_group="remove"),
+        image_action(
+            "delete", _("Delete permanently…"), "trash-2", plan_delete_image, button_kind="danger", menu_group="remove"
+        ),
         snapshot_action(
-            "remove", _("Delete snapshot…"), "trash-2", plan_delete_snapshot, kind="danger", group="remove"
+            "remove", _("Delete snapshot…"), "trash-2", plan_delete_snapshot, button_kind="danger", menu_group="remove"
         ),
     ]
 
@@ -99,5 +115,5 @@ def _image_actions() -> list[RowAction]:
 def _trash_actions() -> list[RowAction]:
     return [
         RowAction("restore", _("Restore…"), "undo-2", RestoreImageDialog),
-        RowAction("remove", _("Delete permanently…"), "trash-2", plan_delete_trashed_image, kind="danger"),
+        RowAction("remove", _("Delete permanently…"), "trash-2", plan_delete_trashed_image, button_kind="danger"),
     ]

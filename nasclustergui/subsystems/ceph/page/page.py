@@ -49,7 +49,7 @@ class CephPage(ServicePage):
         )
         self.tables: dict[str, CephTable] = {}
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         tabs = [self._register(table) for table in tables]
         self.set_page_layout(PageLayout(_("Ceph views"), tabs, banners=[self.banner]))
         self.tabs = self.page_layout.tabs
@@ -86,7 +86,7 @@ class CephPage(ServicePage):
         self.reload_data()
 
     def create_new(self) -> None:
-        self.tables[self.tabs.current_id].press("create")
+        self.tables[self.tabs.current_id].trigger_action("create")
 
     def run_action(self, action: str) -> bool:
         """Run an action: "ceph.osds:3" selects a row of a tab, and "ceph.osds.out:3" also presses a button."""
@@ -95,12 +95,12 @@ class CephPage(ServicePage):
         if not action.startswith("ceph.") or tab not in self.tables:
             return False
         self.tabs.show_tab(tab)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
         self._update_table()
         table = self.tables[tab]
         if key and not table.tree.select_key(key):
             return False
-        return not action_id or table.press(action_id)
+        return not action_id or table.trigger_action(action_id)
 
     def _update_table(self) -> None:
         self.tables[self.tabs.current_id].show_state(self._state, self._error)

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
-from nasclustergui.core.unchanged import LastResult
-from nasclustergui.core.units import percent, size
+from nasclustergui.core.unchanged import LastResultCache
+from nasclustergui.core.units import format_percent, format_size
 from nasclustergui.subsystems.ceph import columns
 from nasclustergui.subsystems.ceph.model import CephState, ImageSnapshot, Osd, RbdImage
 from nasclustergui.subsystems.ceph.summary import osds_up_text
@@ -16,8 +16,8 @@ from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 
 
-def check_rows(state: CephState, stale: bool) -> list[Row]:
-    return build_rows(columns.check_columns(), state.checks, lambda check: check.code, stale)
+def health_check_rows(state: CephState, stale: bool) -> list[Row]:
+    return build_rows(columns.health_check_columns(), state.checks, lambda check: check.code, stale)
 
 
 def pool_rows(state: CephState, stale: bool) -> list[Row]:
@@ -62,9 +62,9 @@ class OsdRowBuilder:
         rows = self._nest(state, buckets.pop("", []), lower_types)
         for name in sorted(buckets, key=natural_sort_key):
             children = tuple(self._nest(state, buckets[name], lower_types))
-            title = Cell(name, CellKind.NAME, icon="layers" if bucket_type == "rack" else "server", strong=True)
+            title = Cell(name, CellKind.NAME, icon="layers" if bucket_type == "rack" else "server", bold=True)
             totals = _bucket_cells(buckets[name], state.bucket_flags.get(name, frozenset()), self._stale)
-            rows.append(Row(f"{bucket_type}/{name}", (title, *totals), children, open=True))
+            rows.append(Row(f"{bucket_type}/{name}", (title, *totals), children, initially_expanded=True))
         return rows
 
     def _osd_row(self, osd: Osd) -> Row:
@@ -78,11 +78,11 @@ class OsdRowBuilder:
         for index, column in enumerate(self._columns):
             if row is not None and values[index] == previous_values[index]:
                 cells.append(row.cells[index])
-                sort_values.append(row.sort[index])
+                sort_values.append(row.sort_values[index])
             else:
                 cells.append(column.cell(osd, self._stale))
                 sort_values.append(column.sort_value(osd))
-        row = Row(str(osd.id), tuple(cells), sort=tuple(sort_values), data=osd)
+        row = Row(str(osd.id), tuple(cells), sort_values=tuple(sort_values), data=osd)
         self._previous[osd.id] = (row, values)
         return row
 
@@ -99,8 +99,8 @@ def _bucket_cells(osds: Sequence[Osd], flags: frozenset[str], stale: bool) -> tu
     if not (total := sum(osd.size or 0 for osd in osds)):
         return (status,)
     fraction = sum(osd.used or 0 for osd in osds) / total
-    usage = Cell(percent(100 * fraction), CellKind.METER, value=fraction, state="accent", stale=stale)
-    return status, usage, Cell(size(total), CellKind.NUMBER, stale=stale)
+    usage = Cell(format_percent(100 * fraction), CellKind.METER, bar_fraction=fraction, state="accent", stale=stale)
+    return status, usage, Cell(format_size(total), CellKind.NUMBER, stale=stale)
 
 
 class ImageRowBuilder:
@@ -108,12 +108,12 @@ class ImageRowBuilder:
 
     def __init__(self) -> None:
         self.used_bytes: dict[str, int] = {}
-        self._last_rows = LastResult[list[Row]]()
+        self._last_rows = LastResultCache[list[Row]]()
         self._previous: dict[object, Row] = {}
 
     def __call__(self, state: CephState, stale: bool) -> list[Row]:
         inputs = (state.images, state.hosts, state.image_errors, dict(self.used_bytes), stale)
-        return self._last_rows.get(inputs, lambda: self._build(state, stale))
+        return self._last_rows.get_or_compute(inputs, lambda: self._build(state, stale))
 
     def _build(self, state: CephState, stale: bool) -> list[Row]:
         image_columns = columns.image_columns(state, self.used_bytes)
@@ -126,7 +126,7 @@ class ImageRowBuilder:
                 is_stale = stale or bool(error)
                 snapshots = tuple(_snapshot_row(image, snapshot, is_stale) for snapshot in image.snapshots)
                 row = build_rows(image_columns, [image], lambda item: item.spec, is_stale)[0]
-                row = row._replace(children=snapshots, open=False)
+                row = row._replace(children=snapshots, initially_expanded=False)
             rows[inputs] = row
         self._previous = rows
         return list(rows.values())
@@ -139,5 +139,5 @@ def _snapshot_row(image: RbdImage, snapshot: ImageSnapshot, stale: bool) -> Row:
         icon="camera",
         secondary_text=_("protected") if snapshot.protected else "",
     )
-    cells = (name, EMPTY_CELL, Cell(size(snapshot.size), CellKind.NUMBER, stale=stale))
+    cells = (name, EMPTY_CELL, Cell(format_size(snapshot.size), CellKind.NUMBER, stale=stale))
     return Row(f"{image.spec}@{snapshot.name}", cells, data=snapshot)

@@ -48,10 +48,10 @@ class CephTable(ActionTable):
         extra_actions: Sequence[RowAction] = (),
     ) -> None:
         name = f"Ceph: {tab_titles()[tab]}"
-        tree = build_table(name, table_columns, flat=tab not in ("osds", "images"), severity_first=tab == "health")
+        tree = build_table(name, table_columns, flat=tab not in ("osds", "images"), sort_by_severity=tab == "health")
         actions = [*row_actions().get(tab, ()), *extra_actions]
         super().__init__(
-            reader, profile, loading_text=_("Loading Ceph data…"), tree=tree, rows=build_rows, actions=actions
+            reader, profile, loading_text=_("Loading Ceph data…"), tree=tree, rows_factory=build_rows, actions=actions
         )
         self.tab = tab
         self._empty_text = empty_text
@@ -73,7 +73,7 @@ class CephTable(ActionTable):
 class HealthTable(CephTable):
     """The cluster's key figures above its failing health checks. The selected check is explained in the details."""
 
-    filter_hint = ""
+    filter_placeholder = ""
     details_stay_below = True
 
     def __init__(self, reader: BackgroundReader[CephManager], profile: Profile) -> None:
@@ -81,8 +81,8 @@ class HealthTable(CephTable):
             reader,
             profile,
             tab="health",
-            table_columns=columns.check_columns(),
-            build_rows=rows.check_rows,
+            table_columns=columns.health_check_columns(),
+            build_rows=rows.health_check_rows,
             empty_text=_("Ceph reports no failing health checks."),
         )
         self.cluster_card = SummaryCard(_("Cluster"))
@@ -96,13 +96,13 @@ class HealthTable(CephTable):
         self.explanation = FactCard("")
         self.explanation.hide()
         self.details_pane = self.explanation
-        self.tree.row_changed.connect(lambda _key: self._explain_check())
+        self.tree.current_row_changed.connect(lambda _key: self._explain_check())
 
     def show_state(self, state: CephState | None, error: NasError | None = None) -> None:
         super().show_state(state, error)
         if state is None:
             return
-        placement = sorted(summary.placement_figures(state), key=lambda figure: not figure.state)
+        placement = sorted(summary.placement_figures(state), key=lambda figure: not figure.display_state)
         for card, figures in (
             (self.cluster_card, summary.cluster_figures(state)),
             (self.placement_card, placement[:MAX_PLACEMENT_STATES]),
@@ -121,8 +121,8 @@ class HealthTable(CephTable):
         if len(check.details) > MAX_DETAIL_LINES:
             details.append("…")
         facts = (
-            Fact(_("Meaning"), advice.meaning),
-            Fact(_("Next step"), advice.next_step),
+            Fact(_("Meaning"), advice.explanation),
+            Fact(_("Next step"), advice.remedy),
             Fact(_("Details"), "\n".join(details)),
         )
         self.explanation.show_facts([fact for fact in facts if fact.value])

@@ -23,8 +23,8 @@ from nasclustergui.subsystems.ceph.pools.model import (
     PoolSpec,
 )
 from nasclustergui.subsystems.ceph.pools.plans import plan_change_pool, plan_create_pool
-from nasclustergui.subsystems.ceph.validation import exact_size, parse_quota, require_pool
-from nasclustergui.ui.widgets.parts import box, combo, side_by_side
+from nasclustergui.subsystems.ceph.validation import format_exact_size, parse_quota, require_pool
+from nasclustergui.ui.widgets.parts import as_widget, combo, side_by_side
 
 
 class CreatePoolDialog(CephForm):
@@ -39,7 +39,7 @@ class CreatePoolDialog(CephForm):
         self.data_chunks = QSpinBox(minimum=2, maximum=MAX_CHUNKS, value=2)
         self.coding_chunks = QSpinBox(minimum=1, maximum=MAX_CHUNKS, value=2)
         self.failure_domain = combo((domain.value, domain.value) for domain in FailureDomain)
-        self._coding_fields = box(
+        self._coding_fields = as_widget(
             side_by_side(
                 self.add_field("data_chunks", _("Data chunks (k)"), self.data_chunks),
                 self.add_field("coding_chunks", _("Coding chunks (m)"), self.coding_chunks),
@@ -94,7 +94,7 @@ class EditPoolDialog(CephForm):
         self.replicas = QSpinBox(minimum=1, maximum=max(MAX_REPLICAS, pool.size), value=pool.size)
         self.replicas.setEnabled(not pool.is_erasure_coded)
         self.min_size = QSpinBox(minimum=1, maximum=self.replicas.maximum(), value=pool.min_size)
-        self._initial_quota = exact_size(pool.quota_bytes) if pool.quota_bytes else ""
+        self._initial_quota = format_exact_size(pool.quota_bytes) if pool.quota_bytes else ""
         self.quota = QLineEdit(self._initial_quota)
         self.object_quota = QLineEdit(str(pool.quota_objects or ""))
         for editor in (self.quota, self.object_quota):

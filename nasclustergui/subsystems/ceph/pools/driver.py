@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.pools.safety import check_pool_unused
-from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist, still_exists
+from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist_text, still_exists_text
 
 
 def _read_pool(manager: CephManager, name: str, job: Job) -> dict[str, Any] | None:
@@ -19,7 +19,7 @@ def _read_pool(manager: CephManager, name: str, job: Job) -> dict[str, Any] | No
 def verify_pool_settings(manager: CephManager, expected: Mapping[str, str], job: Job) -> str:
     pool = _read_pool(manager, expected["pool_name"], job)
     if pool is None:
-        return does_not_exist(expected["pool_name"])
+        return does_not_exist_text(expected["pool_name"])
     derived = {
         "application": ",".join(pool["application_metadata"]),
         "allow_ec_overwrites": "true" if "ec_overwrites" in pool["flags_names"] else "false",
@@ -35,8 +35,8 @@ def verify_pool_active(manager: CephManager, args: Mapping[str, str], job: Job) 
 
 
 def verify_pool_absent(manager: CephManager, args: Mapping[str, str], job: Job) -> str:
-    return still_exists(args["pool"]) if _read_pool(manager, args["pool"], job) else ""
+    return still_exists_text(args["pool"]) if _read_pool(manager, args["pool"], job) else ""
 
 
-CHECKS = {"pool.unused": check_pool_unused}
+PRECONDITIONS = {"pool.unused": check_pool_unused}
 VERIFIERS = {"pool.has": verify_pool_settings, "pool.active": verify_pool_active, "pool.absent": verify_pool_absent}

@@ -60,15 +60,17 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
         cluster=cluster,
         steps=(*creation_steps, *_application_steps(state, spec)),
         consequences=(*_autoscaler_warning(state, spec), *consequences),
-        undo=_("Delete the pool."),
-        cancel_effect=_("Create the pool again to finish the remaining steps."),
-        touches=(f"ceph/pools/{spec.name}",),
+        undo_text=_("Delete the pool."),
+        cancel_effect_text=_("Create the pool again to finish the remaining steps."),
+        affected_resources=(f"ceph/pools/{spec.name}",),
         icon="plus",
     )
     if state.statistics_error:  # Only the manager knows the placement groups.
         return plan
     description = _("All placement groups of {pool} are active").format(pool=spec.name)
-    return plan.verified_by(Postcondition(description, "pool.active", {"pool": spec.name}, timeout=_PEERING_TIMEOUT))
+    return plan.with_postconditions(
+        Postcondition(description, "pool.active", {"pool": spec.name}, timeout=_PEERING_TIMEOUT)
+    )
 
 
 def _check_spec(spec: PoolSpec) -> None:
@@ -136,7 +138,7 @@ def _erasure_coding_consequences(coding: ErasureCoding, application: str) -> Ite
         yield Consequence(Severity.WARN, _("The failure of one host can affect several chunks of an object"))
     if application == "rbd":
         text = _("Create images in a replicated pool and choose this one as their data pool.")
-        yield Consequence(Severity.INFO, _("It can hold only the data of images"), text)
+        yield Consequence(Severity.INFO, _("RBD can use an erasure-coded pool only as a data pool"), text)
     yield _usable_space(coding.data_chunks / size)
 
 
@@ -150,7 +152,7 @@ def _min_size_warnings(*, size: int, min_size: int, data_chunks: int) -> Iterato
 
 def _usable_space(fraction: float) -> Consequence:
     return Consequence(
-        Severity.INFO, _("{percent} of the raw space is usable").format(percent=units.percent(100 * fraction))
+        Severity.INFO, _("{percent} of the raw space is usable").format(percent=units.format_percent(100 * fraction))
     )
 
 
@@ -175,15 +177,15 @@ def _creation_steps(state: CephState, spec: PoolSpec) -> Iterator[Step]:
     step = ceph_step(
         state, _("Create pool {pool}").format(pool=spec.name), ("osd", "pool", "create", spec.name, *options)
     )
-    yield step.verified_by(_settings_condition(spec.name, expected))
+    yield step.with_postconditions(_settings_condition(spec.name, expected))
 
 
 def _application_steps(state: CephState, spec: PoolSpec) -> Iterator[Step]:
     if spec.erasure_coding and spec.application in ("rbd", "cephfs"):
         yield _set_step(state, spec.name, "allow_ec_overwrites", "true")
-    title = _("Enable the application {application}").format(application=spec.application)
+    title = _("Enable the application {application} on the pool").format(application=spec.application)
     step = ceph_step(state, title, ("osd", "pool", "application", "enable", spec.name, spec.application))
-    yield step.verified_by(_settings_condition(spec.name, {"application": spec.application}))
+    yield step.with_postconditions(_settings_condition(spec.name, {"application": spec.application}))
 
 
 def _settings_condition(pool: str, settings: Mapping[str, object]) -> Postcondition:
@@ -195,7 +197,7 @@ def _settings_condition(pool: str, settings: Mapping[str, object]) -> Postcondit
 def _set_step(state: CephState, pool: str, key: str, value: object, risk: Risk = Risk.SAFE) -> Step:
     title = _("Set {key} to {value}").format(key=key, value=value)
     step = ceph_step(state, title, ("osd", "pool", "set", pool, key, str(value)), risk=risk)
-    return step.verified_by(_settings_condition(pool, {key: value}))
+    return step.with_postconditions(_settings_condition(pool, {key: value}))
 
 
 @replannable
@@ -215,9 +217,9 @@ def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster:
         cluster=cluster,
         steps=steps,
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
-        undo=_("Set the previous values again."),
+        undo_text=_("Set the previous values again."),
         confirmation_name=name,
-        touches=(f"ceph/pools/{name}",),
+        affected_resources=(f"ceph/pools/{name}",),
         icon="pencil",
     )
 
@@ -281,13 +283,13 @@ def _change_quota(state: CephState, pool: str, key: str, *, old: int, new: int |
     set_quota = ("osd", "pool", "set-quota", pool, key)
     step = ceph_step(
         state,
-        title.format(key=key, value=units.size(new) if key == "max_bytes" else units.count(new)),
+        title.format(key=key, value=units.format_size(new) if key == "max_bytes" else units.format_count(new)),
         (*set_quota, str(new)),
         risk=Risk.CAUTION if warnings else Risk.SAFE,
         undo=(*set_quota, str(old)),
     )
-    step = step.verified_by(
-        _settings_condition(pool, {f"quota_{key}": new}), undo=[_settings_condition(pool, {f"quota_{key}": old})]
+    step = step.with_postconditions(
+        _settings_condition(pool, {f"quota_{key}": new}), after_undo=[_settings_condition(pool, {f"quota_{key}": old})]
     )
     return _PlanPart((step,), tuple(warnings))
 
@@ -297,7 +299,7 @@ def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
     pool = require_pool(state, name)
     _check_deletable(state, pool)
     title = _("Delete pool {pool}").format(pool=name)
-    allow = replace(_allow_deletion_step(state), check="pool.unused", args={"pool": name})
+    allow = replace(_allow_deletion_step(state), precondition="pool.unused", driver_args={"pool": name})
     delete = ceph_step(
         state, title, ("osd", "pool", "delete", name, name, "--yes-i-really-really-mean-it"), risk=Risk.DESTRUCTIVE
     )
@@ -305,7 +307,7 @@ def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
     contents = (
         _("The pool's usage is unknown.")
         if pool.stored is None
-        else _("It stores {size}.").format(size=units.size(pool.stored))
+        else _("The pool stores {size}.").format(size=units.format_size(pool.stored))
     )
     consequences = [Consequence(Severity.CRITICAL, _("All data in the pool is lost"), contents)]
     images = [image.name for image in state.images if image.pool == name]
@@ -319,11 +321,11 @@ def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(allow, delete.verified_by(is_gone), *cleanup_steps([allow])),
+        steps=(allow, delete.with_postconditions(is_gone), *cleanup_steps([allow])),
         consequences=tuple(consequences),
-        undo=_("The data can only be restored from a backup."),
+        undo_text=_("The data can only be restored from a backup."),
         confirmation_name=name,
-        touches=("ceph/pools",),
+        affected_resources=("ceph/pools",),
         icon="trash-2",
     )
 
@@ -338,11 +340,11 @@ def _check_deletable(state: CephState, pool: Pool) -> None:
             raise InvalidInput(
                 _("Pool {pool} belongs to the file system {name}.").format(pool=pool.name, name=file_system.name)
             )
-    if pool.holds_images:
+    if pool.can_hold_images:
         require_image_list(state, pool.name)
     prefix = f"{pool.name}/"
     for host in state.hosts:
-        for spec in (*(mapping.spec for mapping in host.mappings), *host.boot_images):
+        for spec in (*(mapping.spec for mapping in host.mappings), *host.rbdmap_images):
             if spec.startswith(prefix):
                 check_not_mapped(state, spec)
     if clones := [image.spec for image in state.images if image.parent.startswith(prefix) and image.pool != pool.name]:

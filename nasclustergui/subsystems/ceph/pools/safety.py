@@ -21,7 +21,7 @@ from nasclustergui.subsystems.ceph.validation import require_pool
 def check_pool_unused(manager: CephManager, step: Step, job: Job) -> None:
     """Refuse if a client has one of the pool's images open, or if an image of another pool depends on it."""
     state = manager.read(job)
-    pool = require_pool(state, step.args["pool"])
+    pool = require_pool(state, step.driver_args["pool"])
     if not pool.may_hold_rbd_data:
         return
     if not pool.is_erasure_coded:
@@ -38,7 +38,7 @@ def _check_images_unused(manager: CephManager, pool: str, job: Job) -> None:
         raise PlanOutdated(text, hint=_("Remove them with “rbd namespace remove” first."))
     for name in manager.query_rbd("ls", f"--pool={pool}", job=job):
         spec = f"{pool}/{name}"
-        job.report(_("Checking {image}").format(image=spec))
+        job.report_progress(_("Checking {image}").format(image=spec))
         check_no_watchers(manager, spec, job)
 
 
@@ -64,6 +64,6 @@ def _read_all_images(manager: CephManager, pool: str, job: Job) -> Iterator[tupl
         for entry in manager.query_rbd("trash", "ls", "--all", *options, job=job):
             labels[f"--image-id={entry['id']}"] = _("{image} (in the trash)").format(image=f"{path}/{entry['name']}")
         for selector, label in labels.items():
-            job.report(_("Checking {image}").format(image=label))
+            job.report_progress(_("Checking {image}").format(image=label))
             if image := query_if_exists(manager, "info", *options, selector, job=job):
                 yield label, image

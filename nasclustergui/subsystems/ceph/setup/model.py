@@ -21,7 +21,7 @@ class CephSetupNode:
     Attributes:
         configuration: Its ceph.conf, or "".
         has_daemon_data: Whether it has the data directory of any daemon, also of cephadm or MicroCeph.
-        running: Which of "mon" and "mgr" are active and enabled.
+        running_daemons: Which of "mon" and "mgr" are active and enabled.
     """
 
     name: str
@@ -30,11 +30,11 @@ class CephSetupNode:
     boot_id: str
     configuration: str = ""
     has_daemon_data: bool = False
-    running: frozenset[str] = frozenset()
+    running_daemons: frozenset[str] = frozenset()
     is_clock_synchronized: bool = True
 
     @property
-    def has_own_configuration(self) -> bool:
+    def has_app_generated_config(self) -> bool:
         return self.configuration.startswith(CONFIGURATION_HEADER)
 
 

@@ -13,7 +13,7 @@ from functools import lru_cache, partial
 from nasclustergui.core.command import Secret, check_result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.ceph.setup.model import ADMIN_KEYRING, CONFIGURATION_FILE, CephSetupFacts, CephSetupNode
@@ -37,7 +37,9 @@ _KEY_BYTES = 16
 
 def read_setup_facts(nodes: Nodes, addresses: Mapping[str, str], job: Job) -> CephSetupFacts:
     """Read the nodes, given as addresses by name. Raises NasError."""
-    results = gather({name: partial(_read_node, nodes[name], address) for name, address in addresses.items()}, job)
+    results = gather_outcomes(
+        {name: partial(_read_node, nodes[name], address) for name, address in addresses.items()}, job
+    )
     found = []
     for result in results.values():
         if isinstance(result, NasError):
@@ -46,7 +48,7 @@ def read_setup_facts(nodes: Nodes, addresses: Mapping[str, str], job: Job) -> Ce
     admin_key = Secret()
     monitor_key = Secret()
     for node in found:
-        if node.has_own_configuration:
+        if node.has_app_generated_config:
             monitor_keyring = f"/var/lib/ceph/mon/ceph-{node.hostname}/keyring"
             admin_key = admin_key or _read_key(nodes[node.name], ADMIN_KEYRING, "client.admin", job)
             monitor_key = monitor_key or _read_key(nodes[node.name], monitor_keyring, "mon.", job)
@@ -59,7 +61,7 @@ def read_setup_facts(nodes: Nodes, addresses: Mapping[str, str], job: Job) -> Ce
 
 
 def _read_node(node: Node, address: str, job: Job) -> CephSetupNode:
-    command = replace(shell(_SURVEY, CONFIGURATION_FILE, timeout=60.0), recorded=False)
+    command = replace(shell(_SURVEY, CONFIGURATION_FILE, timeout=60.0), include_in_recording=False)
     tags = require_tagged_lines(node.name, node.run(command, job))
     return CephSetupNode(
         name=node.name,
@@ -68,13 +70,13 @@ def _read_node(node: Node, address: str, job: Job) -> CephSetupNode:
         boot_id=tags["boot"][0],
         configuration="".join(f"{line}\n" for line in tags.get("configuration", ())),
         has_daemon_data="data" in tags,
-        running=frozenset(tags.get("running", ())),
+        running_daemons=frozenset(tags.get("running", ())),
         is_clock_synchronized="synchronized" in tags,
     )
 
 
 def _read_key(node: Node, keyring: str, entity: str, job: Job) -> Secret:
-    command = replace(shell(_PRINT_KEY, keyring, entity), recorded=False)
+    command = replace(shell(_PRINT_KEY, keyring, entity), include_in_recording=False)
     return Secret(check_result(node.name, command, node.run(command, job)).stdout.strip())
 
 

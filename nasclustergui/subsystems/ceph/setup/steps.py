@@ -14,10 +14,10 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active, unit_is_enabled
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.heartbeat.commands import write_step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.ceph.setup.model import (
     ADMIN_KEYRING,
@@ -57,13 +57,13 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
     preparation += (
         _daemon_step(node, "mon", _("Create and start the monitor"), facts.monitor_key)
         for node in monitors
-        if "mon" not in node.running
+        if "mon" not in node.running_daemons
     )
     new_nodes = [node for node in nodes if node.name not in profile.ceph.nodes or not node.configuration]
     managers = (
         _daemon_step(node, "mgr", _("Create and start the manager"))
         for node in monitors[:MANAGER_COUNT]
-        if "mgr" not in node.running
+        if "mgr" not in node.running_daemons
     )
     steps = (
         *in_parallel(_("Configure Ceph"), preparation),
@@ -77,7 +77,7 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
 
 def _check_nodes(facts: CephSetupFacts, selected: Sequence[CephSetupNode]) -> None:
     for node in selected:
-        if (node.configuration or node.has_daemon_data) and not node.has_own_configuration:
+        if (node.configuration or node.has_daemon_data) and not node.has_app_generated_config:
             text = _("{node} already has the configuration or data of a Ceph cluster.").format(node=node.name)
             raise InvalidInput(text, hint=_("To manage that cluster, use Discover services."), field="nodes")
         if node.hostname == "localhost" or sum(other.hostname == node.hostname for other in facts.nodes) > 1:
@@ -91,7 +91,7 @@ def _setting(configuration: str, name: str) -> str:
 
 
 def _existing_configuration(profile: Profile, facts: CephSetupFacts) -> str:
-    configured = [node for node in facts.nodes if node.has_own_configuration]
+    configured = [node for node in facts.nodes if node.has_app_generated_config]
     if profile.ceph.nodes and not any(node.name in profile.ceph.nodes for node in configured):
         hint = _("Add nodes with the tool that set it up.")
         raise InvalidInput(_("This cluster's Ceph was set up with another tool."), hint=hint, field="service")
@@ -134,7 +134,7 @@ def _client_steps(node: CephSetupNode, configuration: str, admin_key: Secret) ->
     yield Step(
         title=_("Write {path}").format(path=ADMIN_KEYRING),
         node=node.name,
-        command=shell(compact_script("ceph", "write_admin_keyring.sh"), ADMIN_KEYRING, secret=admin_key),
+        command=shell(load_compact_script("ceph", "write_admin_keyring.sh"), ADMIN_KEYRING, secret=admin_key),
         driver="nodes",
     )
     yield write_step(node.name, _("Write {path}").format(path=CONFIGURATION_FILE), CONFIGURATION_FILE, configuration)
@@ -142,7 +142,7 @@ def _client_steps(node: CephSetupNode, configuration: str, admin_key: Secret) ->
 
 def _daemon_step(node: CephSetupNode, daemon: str, title: str, key: Secret | None = None) -> Step:
     unit = f"ceph-{daemon}@{node.hostname}"
-    script = compact_script("ceph", f"create_{daemon}.sh", "start_daemon.sh")
+    script = load_compact_script("ceph", f"create_{daemon}.sh", "start_daemon.sh")
     return Step(
         title=title,
         node=node.name,
@@ -159,21 +159,21 @@ def _connection_step(node: CephSetupNode, monitors: Sequence[CephSetupNode]) -> 
         in_quorum = shell(
             """ceph daemon "$1" mon_status | grep -Eq '"state": "(leader|peon)"'""", f"mon.{node.hostname}"
         )
-        step = step.verified_by(
+        step = step.with_postconditions(
             command_succeeds(
                 _("The monitor on {node} is in the quorum").format(node=node.name), in_quorum, timeout=_TIMEOUT
             )
         )
     if node in monitors[:1]:
         has_manager = shell("""ceph mgr stat | grep -q '"available": true'""")
-        step = step.verified_by(command_succeeds(_("A manager is active"), has_manager, timeout=_TIMEOUT))
+        step = step.with_postconditions(command_succeeds(_("A manager is active"), has_manager, timeout=_TIMEOUT))
     return step
 
 
 def _profile_step(node: str) -> Step:
     title = _("List {node} as a Ceph node in the profile").format(node=node)
-    command = Command(("nasclustergui", "profile", "ceph", "add", node), root=False)
-    return verified_in_profile(Step(title, node="", command=command, driver="profile"))
+    command = Command(("nasclustergui", "profile", "ceph", "add", node), needs_root=False)
+    return with_profile_postconditions(Step(title, node="", command=command, driver="profile"))
 
 
 def _consequences(monitors: Sequence[CephSetupNode]) -> Iterator[Consequence]:
@@ -188,5 +188,7 @@ def _consequences(monitors: Sequence[CephSetupNode]) -> Iterator[Consequence]:
             title.format(monitors=summarize_names(names), managers=summarize_names(names[:MANAGER_COUNT])),
         )
     yield Consequence(
-        Severity.INFO, _("Each selected node gets Ceph's admin key"), _("It is not stored on this workstation.")
+        Severity.INFO,
+        _("Each selected node gets Ceph's admin key"),
+        _("The admin key is not stored on this workstation."),
     )

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
 
 
 def add_commands(commands: CommandGroup) -> None:
-    add = partial(commands.add_command, change=True)
+    add = partial(commands.add_command, runs_plan=True)
     node = {"node": _("the node's name in the profile or in Consul")}
     add_definition_options(add("register", _("register a service with the nodes' agents"), "cli.changes:register"))
     service = {"service": _("the service's name or an instance ID")}
@@ -23,14 +23,14 @@ def add_commands(commands: CommandGroup) -> None:
     add_datacenter_option(destroy)
     _add_snapshot_commands(commands)
     recover = add("recover", _("recover from lost quorum by starting the stopped servers"), "cli.changes:recover")
-    rebuild = _("give up the missing servers and rebuild the quorum from the running ones")
+    rebuild = _("remove the missing servers from the Raft configuration and rebuild the quorum from the running ones")
     recover.add_argument("--rebuild", action="store_true", help=rebuild)
     _add_request_command(commands)
 
 
 def _add_maintenance_commands(commands: CommandGroup, node: dict[str, str]) -> None:
     group_text = _("withdraw a node or an instance from service discovery")
-    add = partial(commands.add_nested_command, "maintenance", change=True, group_text=group_text)
+    add = partial(commands.add_nested_command, "maintenance", runs_plan=True, group_help=group_text)
     enable = add("enable", _("start maintenance mode"), "cli.changes:enable_maintenance", node)
     enable.add_argument("--reason", default="", help=_("a note for other administrators"))
     disable = add("disable", _("end maintenance mode"), "cli.changes:disable_maintenance", node)
@@ -39,12 +39,12 @@ def _add_maintenance_commands(commands: CommandGroup, node: dict[str, str]) -> N
 
 
 def _add_snapshot_commands(commands: CommandGroup) -> None:
-    add = partial(commands.add_nested_command, "snapshot", group_text=_("save, verify and restore snapshots"))
+    add = partial(commands.add_nested_command, "snapshot", group_help=_("save, verify and restore snapshots"))
     file = {"file": _("a file on this workstation")}
-    save = add("save", _("save a datacenter's state"), "snapshots.cli:save", file, change=True)
-    save.add_argument("--stale", action="store_true", help=_("without a leader, save what a server last knew"))
+    save = add("save", _("save a datacenter's state"), "snapshots.cli:save", file, runs_plan=True)
+    save.add_argument("--stale", action="store_true", help=_("if there is no leader, save a server's last known state"))
     add("inspect", _("verify a snapshot and show when it was taken"), "snapshots.cli:inspect", file)
-    restore = add("restore", _("replace a datacenter's state"), "snapshots.cli:restore", file, change=True)
+    restore = add("restore", _("replace a datacenter's state"), "snapshots.cli:restore", file, runs_plan=True)
     restore.add_argument("--sha256", default="", help=_("the checksum that the file must have"))
     backup = restore.add_mutually_exclusive_group()
     backup_text = _("where to save the current state first (default: in the home directory)")
@@ -56,7 +56,7 @@ def _add_snapshot_commands(commands: CommandGroup) -> None:
 
 def _add_request_command(commands: CommandGroup) -> None:
     text = _("send one request of an exported plan to Consul's HTTP API")
-    add = commands.add_command("request", text, "cli.request:send", change=True).add_argument
+    add = commands.add_command("request", text, "cli.request:send", runs_plan=True).add_argument
     add("method", metavar="METHOD", choices=("PUT", "DELETE"), help=_("PUT or DELETE"))
     add("path", metavar="PATH", help=_("the endpoint, without percent-encoding"))
     add("parameters", metavar="NAME=VALUE", nargs="*", help=_("a query parameter"))

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
 
 def add_coordination_commands(commands: CommandGroup) -> None:
     text = _("run a transaction from standard input, as plans and exported scripts show it")
-    add_datacenter_option(commands.add_command("txn", text, "coordination.cli:transaction", change=True))
+    add_datacenter_option(commands.add_command("txn", text, "coordination.cli:transaction", runs_plan=True))
     text = _("hold a lock until Ctrl-C or until the command exits")
     lock = commands.add_command("lock", text, "coordination.cli:lock", {"name": _("lock name")})
     text = _("the session's TTL; the lock persists twice as long if this process is killed")
@@ -30,6 +30,6 @@ def add_coordination_commands(commands: CommandGroup) -> None:
     )
     add_command_arguments(elect)
     observe.add_argument("--once", action="store_true", help=_("show only the current leader"))
-    unlock = commands.add_command("unlock", _("force the release of a lock"), "coordination.cli:unlock", change=True)
+    unlock = commands.add_command("unlock", _("force the release of a lock"), "coordination.cli:unlock", runs_plan=True)
     unlock.add_argument("name", metavar="NAME", help=_("lock name"))
     add_cluster_lock_commands(commands)

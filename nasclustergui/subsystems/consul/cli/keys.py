@@ -5,7 +5,7 @@ from __future__ import annotations
 from argparse import ArgumentParser
 from collections.abc import Mapping
 
-from nasclustergui.console.commands import CommandGroup, InvalidValue, entry_count
+from nasclustergui.console.commands import CommandGroup, InvalidValue, non_negative_int
 from nasclustergui.core.i18n import _
 from nasclustergui.keyvalue import arguments
 from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
@@ -16,7 +16,7 @@ _FLAG_BITS = 64
 def add_key_commands(commands: CommandGroup) -> None:
     def add(name: str, text: str, handler: str, positionals: Mapping[str, str], change: bool = False) -> ArgumentParser:
         parser = commands.add_nested_command(
-            "kv", name, text, f"keys.cli:{handler}", positionals, change=change, group_text=_("read and change keys")
+            "kv", name, text, f"keys.cli:{handler}", positionals, runs_plan=change, group_help=_("read and change keys")
         )
         add_datacenter_option(parser)
         return parser
@@ -36,7 +36,7 @@ def add_key_commands(commands: CommandGroup) -> None:
     file = {"file": _("output file: .json, or .yaml for text values")}
     export = add("export", _("export all keys under a prefix to a file"), "export", prefix | file)
     revision_help = _("fail if a key was written after revision N")
-    export.add_argument("--revision", type=entry_count, default=0, metavar="N", help=revision_help)
+    export.add_argument("--revision", type=non_negative_int, default=0, metavar="N", help=revision_help)
     arguments.add_import_arguments(add("import", _("import keys from a file"), "import_file", {}, change=True))
     delete_prefix = add(
         "delete-prefix", _("back up and delete all keys under a prefix"), "delete_prefix", prefix, change=True
@@ -45,7 +45,7 @@ def add_key_commands(commands: CommandGroup) -> None:
 
 
 def _flags(text: str) -> int:
-    flags = entry_count(text)
+    flags = non_negative_int(text)
     if flags.bit_length() > _FLAG_BITS:
         raise InvalidValue(_("must fit into 64 bits"))
     return flags

@@ -7,7 +7,7 @@ from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
-from nasclustergui.console.terminal import ask_secret, print_json, print_line, print_note, read_password_file
+from nasclustergui.console.terminal import ask_secret, print_json, print_line, print_stderr, read_password_file
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
@@ -28,9 +28,9 @@ def log_in(session: Session, options: Namespace) -> Exit:
     access = run_query(session, _("Log in to Consul"), partial(manager.log_in, credentials))
     _require_keyring(store)
     if missing_rights := missing_rights_text(access, AclResource):
-        print_note(missing_rights)
+        print_stderr(missing_rights)
     if options.json:
-        print_json({"restricted": access.restricted})
+        print_json({"restricted": access.restricted_resources})
     else:
         print_line(_("The token is stored in the keyring."))
     return Exit.OK

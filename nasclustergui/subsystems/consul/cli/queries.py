@@ -10,7 +10,7 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.console.terminal import print_line, print_note
+from nasclustergui.console.terminal import print_line, print_stderr
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.remote.consul.errors import ConsulError, token_hint
@@ -37,7 +37,7 @@ def list_members(session: Session, options: Namespace) -> Exit:
 def list_servers(session: Session, options: Namespace) -> Exit:
     state = read_state(session, options.datacenter)
     if not options.json:
-        print_line(f"{wording.health_summary(state)} · {wording.tolerance_text(state)}")
+        print_line(f"{wording.health_summary(state)} · {wording.failure_tolerance_text(state)}")
     table = build_text_rows(tables.server_columns(), state.servers)
     return _print_list(options, state, ConsulTab.SERVERS, status_text.servers_json(state), table)
 
@@ -57,16 +57,18 @@ def list_checks(session: Session, options: Namespace) -> Exit:
     if options.failing:
         checks = [check for check in checks if check.status is not CheckStatus.PASSING]
     checks = run_query(
-        session, _("Read the Consul state"), partial(session.require_manager(CONSUL).with_latest_output, state, checks)
+        session,
+        _("Read the Consul state"),
+        partial(session.require_manager(CONSUL).read_latest_check_output, state, checks),
     )
-    data = {"checks": list(map(status_text.check_json, checks))}
-    return _print_list(options, state, ConsulTab.SERVICES, data, build_text_rows(tables.check_columns(), checks))
+    data = {"checks": list(map(status_text.health_check_json, checks))}
+    return _print_list(options, state, ConsulTab.SERVICES, data, build_text_rows(tables.health_check_columns(), checks))
 
 
 def list_sessions(session: Session, options: Namespace) -> Exit:
     state = read_state(session, options.datacenter)
     sessions = run_query(
-        session, _("Read the Consul state"), partial(session.require_manager(CONSUL).sessions_with_locks, state)
+        session, _("Read the Consul state"), partial(session.require_manager(CONSUL).read_sessions_with_locks, state)
     )
     names = "id name node ttl behavior lock_delay_seconds checks locks"
     data = {"sessions": [pick_fields(entry, names) for entry in sessions]}
@@ -83,7 +85,7 @@ def list_datacenters(session: Session, options: Namespace) -> Exit:
 def _instances_of(state: ConsulState, name: str) -> list[ConsulInstance]:
     """Return the instances of one service, or of all for "". Like Consul, this ignores case."""
     services = [service for service in state.services.values() if name.lower() in ("", service.name.lower())]
-    if name and not services and state.access.sees_all(*REQUIRED_RIGHTS[ConsulTab.SERVICES]):
+    if name and not services and state.token_access.can_read_all(*REQUIRED_RIGHTS[ConsulTab.SERVICES]):
         raise NotFound(_("There is no service “{name}”.").format(name=name))
     return [instance for service in services for instance in service.instances]
 
@@ -92,10 +94,10 @@ def _print_list(
     options: Namespace, state: ConsulState, tab: ConsulTab, data: dict[str, Any], table: Sequence[tuple[str, ...]]
 ) -> Exit:
     """Print a list, and say if it may be outdated or incomplete. One that may be empty for lack of rights fails."""
-    if missing_rights := wording.missing_rights_text(state.access, REQUIRED_RIGHTS[tab]):
+    if missing_rights := wording.missing_rights_text(state.token_access, REQUIRED_RIGHTS[tab]):
         if not table[1:]:
             raise ConsulError(missing_rights, hint=token_hint(), permission_denied=True, request_rejected=True)
-        print_note(missing_rights)
+        print_stderr(missing_rights)
     if not state.has_leader:
-        print_note(join_sentences(_("Consul has no leader."), wording.no_leader_text()))
-    return print_result(options, status_text.reading_json(state) | data, table, _("No entries."))
+        print_stderr(join_sentences(_("Consul has no leader."), wording.no_leader_text()))
+    return print_result(options, status_text.read_metadata_json(state) | data, table, _("No entries."))

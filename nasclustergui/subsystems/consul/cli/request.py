@@ -12,9 +12,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.consul.commands import ApiChange, parse_parameters
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest, parse_parameters
 from nasclustergui.subsystems.consul.planning import api_step
-from nasclustergui.subsystems.consul.snapshots.plans import MARKER_PREFIX
+from nasclustergui.subsystems.consul.snapshots.plans import RESTORE_MARKER_PREFIX
 
 _DESTROY_SESSION = "/v1/session/destroy/"
 _PLANNED_PATHS = (
@@ -24,7 +24,7 @@ _PLANNED_PATHS = (
     "/v1/catalog/deregister",
     "/v1/operator/raft/peer",
     _DESTROY_SESSION,
-    MARKER_PREFIX,
+    RESTORE_MARKER_PREFIX,
 )
 
 
@@ -34,18 +34,20 @@ def send(session: Session, options: Namespace) -> Exit:
     except (ValueError, RecursionError) as error:
         raise InvalidInput(_("The request's body is not valid JSON."), details=str(error)) from None
     query = parse_parameters(options.parameters)
-    change = ApiChange(options.path, query, body=body, agent=options.agent, method=options.method)
+    change = ApiWriteRequest(options.path, query, body=body, agent=options.agent, method=options.method)
     return run_plan_command(session, plan_request(change, session.profile.name), options)
 
 
-def plan_request(change: ApiChange, cluster: str) -> Plan:
+def plan_request(change: ApiWriteRequest, cluster: str) -> Plan:
     if not change.path.startswith(_PLANNED_PATHS):
-        raise InvalidInput(_("No plan sends requests to {path}.").format(path=change.path))
+        raise InvalidInput(
+            _("This command accepts only the API paths that plans use, not {path}.").format(path=change.path)
+        )
     step = api_step(f"{change.method} {change.path}", change)
     return Plan(
         title=step.title,
         cluster=cluster,
-        steps=(replace(step, unverified=_("The request is sent as it is given.")),),
-        touches=("consul",),
+        steps=(replace(step, unverified_reason=_("The request is sent as it is given.")),),
+        affected_resources=("consul",),
         takes_cluster_lock=not change.path.startswith(_DESTROY_SESSION),
     )

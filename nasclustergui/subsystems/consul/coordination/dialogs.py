@@ -36,7 +36,7 @@ class ConsulCampaignDialog(CampaignForm):
 
 def lock_actions() -> list[RowAction]:
     return [
-        RowAction("lock", _("Acquire lock…"), "lock", ConsulLockDialog, table_wide=True),
-        RowAction("elect", _("Campaign…"), "crown", ConsulCampaignDialog, table_wide=True),
+        RowAction("lock", _("Acquire lock…"), "lock", ConsulLockDialog, needs_no_selection=True),
+        RowAction("elect", _("Campaign…"), "crown", ConsulCampaignDialog, needs_no_selection=True),
         RowAction("release", _("Release…"), "lock-open", plan_release),
     ]

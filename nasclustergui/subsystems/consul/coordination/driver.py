@@ -12,7 +12,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.transactions import run_txn
-from nasclustergui.remote.consul.kv_format import key_path
+from nasclustergui.remote.consul.kv_format import key_api_path
 from nasclustergui.remote.keyvalue.txn import TXN_ARGV, Txn, datacenter_of
 from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.consul.coordination.plans import (
@@ -34,7 +34,7 @@ def run_transaction(manager: ConsulManager, _node: str, command: Command, job: J
     try:
         return run_txn(manager.key_value_store(datacenter_of(command)), command, job)
     except StoreError as error:
-        if error.ambiguous:
+        if error.outcome_unknown:
             raise OutcomeUnknown(str(error), hint=error.hint, details=error.details) from error
         raise
 
@@ -52,15 +52,15 @@ def campaign(manager: ConsulManager, _node: str, command: Command, job: Job) -> 
 def _acquire(manager: ConsulManager, job: Job, *, name: str, key: str, value: str, ttl: int) -> Result:
     """Wait until the key is free, and acquire it with a session that is renewed from then on."""
     store = manager.key_value_store()
-    keeper = store.keep_lease(ttl, job=job)
+    keeper = store.grant_renewing_lease(ttl, job=job)
     try:
         while not _try_lock(manager, Put(key, value, lease=keeper.id, flags=LOCK_FLAGS), job):
-            job.report(_("Waiting for the lock {name}").format(name=name))
+            job.report_progress(_("Waiting for the lock {name}").format(name=name))
             job.sleep(_POLL_INTERVAL)
     except BaseException:
         keeper.close()
         raise
-    manager.stores.named_locks[key] = keeper
+    manager.stores.lease_keepers_by_key[key] = keeper
     return Result(0, f"{key}\n")
 
 
@@ -76,29 +76,29 @@ def _try_lock(manager: ConsulManager, claim: Put, job: Job) -> bool:
         return store.txn(transaction.compare, transaction.success, job=job).succeeded
     except StoreError as error:
         # Consul bars a lock for a while after another client's session was invalidated.
-        if error.ambiguous or "lock delay" in error.details:
+        if error.outcome_unknown or "lock delay" in error.details:
             return False
         raise
 
 
 def _is_plain_data(manager: ConsulManager, key: str | bytes, job: Job) -> bool:
     """Return whether the key exists and was never acquired. Candidates that use the HTTP API directly set no flags."""
-    response = manager.client.request("GET", key_path(key), job, accept=(HTTPStatus.NOT_FOUND,))
+    response = manager.client.request("GET", key_api_path(key), job, allowed_statuses=(HTTPStatus.NOT_FOUND,))
     return response.status == HTTPStatus.OK and not response.json()[0]["LockIndex"]
 
 
 def stop_renewing(manager: ConsulManager, step: Step, _job: Job) -> None:
-    if keeper := manager.stores.named_locks.pop(step.args["path"], None):
+    if keeper := manager.stores.lease_keepers_by_key.pop(step.driver_args["path"], None):
         keeper.stop()
 
 
 def verify_lock_held(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
     key = condition.args["path"]
     current = manager.key_value_store().get(key, job=job)
-    is_held = current is not None and current.lease == manager.stores.named_locks[key].id
+    is_held = current is not None and current.lease == manager.stores.lease_keepers_by_key[key].id
     return "" if is_held else _("{name} is no longer held.").format(name=key)
 
 
-RUNS = {TXN_ARGV[StoreKind.CONSUL]: run_transaction, LOCK_ARGV: acquire_lock, ELECT_ARGV: campaign}
-FOLLOWS = {LOCK_RELEASED: stop_renewing}
+COMMAND_RUNNERS = {TXN_ARGV[StoreKind.CONSUL]: run_transaction, LOCK_ARGV: acquire_lock, ELECT_ARGV: campaign}
+TASK_WAITERS = {LOCK_RELEASED: stop_renewing}
 VERIFIERS = {LOCK_HELD: verify_lock_held}

@@ -14,7 +14,7 @@ from nasclustergui.keyvalue.locks.plans import election_plan, lock_plan
 from nasclustergui.keyvalue.locks.validation import validate_name, validate_value
 from nasclustergui.remote.consul.kv import MIN_SESSION_TTL
 from nasclustergui.remote.consul.kv_format import require_writable_key
-from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, to_bytes
 from nasclustergui.subsystems.consul.model import ConsulState
@@ -38,14 +38,14 @@ def plan_transaction(cluster: str, transaction: Txn, datacenter: str = "") -> Pl
     )
     title = _("Run a transaction in Consul")
     risk = Risk.DESTRUCTIVE if deletes_all else Risk.CAUTION
-    step = write_step(
+    step = store_write_step(
         StoreKind.CONSUL, title, transaction, undo_text=_("Cannot be undone"), risk=risk, datacenter=datacenter
     )
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
-        touches=("consul/keys",),
+        affected_resources=("consul/keys",),
         icon="key-round",
         takes_cluster_lock=False,
     )
@@ -88,25 +88,30 @@ def _acquire_step(title: str, *, argv: tuple[str, ...], key: str) -> Step:
     step = Step(
         title=title,
         node="",
-        command=Command(argv, timeout=None, root=False),
+        command=Command(argv, timeout=None, needs_root=False),
         driver=StoreKind.CONSUL.value,
         undo_text=_("Released when this window closes"),
     )
-    return step.verified_by(Postcondition(_("The application holds the lock"), LOCK_HELD, {"path": key}))
+    return step.with_postconditions(Postcondition(_("The application holds the lock"), LOCK_HELD, {"path": key}))
 
 
 def plan_release(state: ConsulState, session: str, cluster: str) -> Plan:
     """Plan giving up a lock or leadership of this window. Unlike a forced release, it needs no typed confirmation."""
-    if session not in state.own_sessions:
+    if session not in state.own_lock_keys_by_session:
         raise InvalidInput(_("This window holds no lock or leadership with that session."))
     (destroy,) = plan_destroy_session(state, session, cluster).steps
-    step = replace(destroy, risk=Risk.SAFE, follow=LOCK_RELEASED, args={"path": state.own_sessions[session]})
-    title = _("Release {name}").format(name=state.own_sessions[session])
+    step = replace(
+        destroy,
+        risk=Risk.SAFE,
+        background_task=LOCK_RELEASED,
+        driver_args={"path": state.own_lock_keys_by_session[session]},
+    )
+    title = _("Release {name}").format(name=state.own_lock_keys_by_session[session])
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
-        touches=("consul/sessions",),
+        affected_resources=("consul/sessions",),
         icon="lock-open",
         takes_cluster_lock=False,
     )

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.keyvalue.changes import cli as changes
-from nasclustergui.keyvalue.command import KeyCommand, KeyHandler
+from nasclustergui.keyvalue.command import KeyCommandContext, KeyHandler
 from nasclustergui.keyvalue.keys import cli as keys
 from nasclustergui.keyvalue.prefixes import cli as prefixes
 from nasclustergui.session.session import Session
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.consul.subsystem import CONSUL
 def _on_consul(shared_handler: KeyHandler) -> Callable[[Session, Namespace], Exit]:
     def handler(session: Session, options: Namespace) -> Exit:
         keyspace = ConsulKeySpace(session.require_manager(CONSUL), options.datacenter)
-        return shared_handler(KeyCommand(session, options, keyspace.location, lambda: keyspace), options)
+        return shared_handler(KeyCommandContext(session, options, keyspace.location, lambda: keyspace), options)
 
     return handler
 

@@ -9,7 +9,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.prefixes import driver
-from nasclustergui.keyvalue.prefixes.plans import DELETE_COMMANDS, EXPORT_COMMANDS, KEYS_DELETED, PROGRAM
+from nasclustergui.keyvalue.prefixes.plans import DELETE_COMMANDS, EXPORT_COMMANDS, KEYS_DELETED_VERIFIER, PROGRAM
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
 from nasclustergui.subsystems.consul.manager import ConsulManager
 
@@ -32,8 +32,8 @@ def _verify_deleted(manager: ConsulManager, condition: Postcondition, job: Job) 
     return driver.verify_deleted(keyspace, Path(condition.args["backup"]), job)
 
 
-RUNS = {
+COMMAND_RUNNERS = {
     (PROGRAM, *EXPORT_COMMANDS[StoreKind.CONSUL]): _run_export,
     (PROGRAM, *DELETE_COMMANDS[StoreKind.CONSUL]): _run_delete,
 }
-VERIFIERS = {KEYS_DELETED: _verify_deleted}
+VERIFIERS = {KEYS_DELETED_VERIFIER: _verify_deleted}

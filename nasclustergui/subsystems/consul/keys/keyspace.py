@@ -78,7 +78,7 @@ class ConsulKeySpace:
         count_only: bool = False,
         job: Job,
     ) -> Listing:
-        job.check()
+        job.raise_if_cancelled()
         listing = self._current_listing(job)
         first = bisect_left(listing.items, start, key=_by_key)
         last = len(listing.items) if end is None else bisect_left(listing.items, end, key=_by_key)
@@ -120,8 +120,12 @@ class ConsulKeySpace:
     def _require_not_partial(self, prefix: bytes, job: Job) -> KeyVisibility:
         visibility = self.client.visibility(prefix or b"/", job)
         if visibility is KeyVisibility.PARTIAL:
-            text = _("The token may not read all keys under {prefix}.").format(prefix=printable(prefix or b"/"))
-            hint = _("Use a longer prefix, or a token with a key_prefix rule for this one and no deny rule inside it.")
+            text = _("The ACL token lacks permission to read some keys under {prefix}.").format(
+                prefix=printable(prefix or b"/")
+            )
+            hint = _(
+                "Use a longer prefix, or a token with a key_prefix rule for this prefix and no deny rule below it."
+            )
             raise StoreError(text, hint=hint, permission_denied=True)
         return visibility
 

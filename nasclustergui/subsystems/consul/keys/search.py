@@ -27,17 +27,17 @@ def key_search_items() -> Iterator[SearchItem]:
         return
     for tab, title in key_tab_titles().items():
         yield SearchItem(
-            title, f"consul.show:{tab}", SearchKind.PAGE, "key-round", subject="Consul", keywords=f"kv {tab}"
+            title, f"consul.show:{tab}", SearchKind.PAGE, "key-round", parent_name="Consul", keywords=f"kv {tab}"
         )
     yield SearchItem(
-        _("New key…"), "consul.keys-new", SearchKind.ACTION, "plus", subject="Consul", keywords="kv new create key"
+        _("New key…"), "consul.keys-new", SearchKind.ACTION, "plus", parent_name="Consul", keywords="kv new create key"
     )
     yield SearchItem(
         _("Copy keys between etcd and Consul…"),
         "consul.copy-keys",
         SearchKind.ACTION,
         "copy",
-        subject="Consul",
+        parent_name="Consul",
         keywords="migrate switch store",
     )
 

@@ -9,16 +9,16 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.consul import planning
-from nasclustergui.subsystems.consul.commands import ApiChange
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.model import (
     NODE_MAINTENANCE_CHECK,
     SERVICE_MAINTENANCE_PREFIX,
     ConsulNode,
     ConsulState,
-    maintenance_check,
+    find_maintenance_check,
 )
 
-TOUCHES = ("consul/catalog",)
+AFFECTED_RESOURCES = ("consul/catalog",)
 SYNC_TIMEOUT = 130.0  # After a failed attempt, an agent updates the catalog again within two minutes.
 MAX_REASON_LENGTH = 500
 
@@ -29,7 +29,7 @@ def plan_enable_maintenance(state: ConsulState, name: str, instance_id: str, rea
     planning.require_own_datacenter(state)
     node = planning.require_node(state, name)
     instance = planning.require_instance(state, name, instance_id) if instance_id else None
-    if maintenance_check((instance or node).checks):
+    if find_maintenance_check((instance or node).checks):
         raise AlreadyInEffect(_("{target} is already in maintenance mode.").format(target=_label(node, instance_id)))
     if len(reason) > MAX_REASON_LENGTH or not reason.isprintable():
         text = _("The reason must be one line of up to {length} characters.").format(length=MAX_REASON_LENGTH)
@@ -41,10 +41,10 @@ def plan_enable_maintenance(state: ConsulState, name: str, instance_id: str, rea
         title=step.title,
         cluster=cluster,
         steps=(step,),
-        consequences=(*planning.withdrawal_consequences(state, withdrawn), lasting),
-        undo=_("End maintenance mode."),
+        consequences=(*planning.instance_loss_consequences(state, withdrawn), lasting),
+        undo_text=_("End maintenance mode."),
         confirmation_name=node.display_name,
-        touches=TOUCHES,
+        affected_resources=AFFECTED_RESOURCES,
         icon="wrench",
     )
 
@@ -54,11 +54,11 @@ def plan_disable_maintenance(state: ConsulState, name: str, instance_id: str, cl
     planning.require_own_datacenter(state)
     node = planning.require_node(state, name)
     instance = planning.require_instance(state, name, instance_id) if instance_id else None
-    check = maintenance_check((instance or node).checks)
+    check = find_maintenance_check((instance or node).checks)
     if check is None:
         raise AlreadyInEffect(_("Maintenance mode is not set for {target}.").format(target=_label(node, instance_id)))
     consequence = Consequence(Severity.INFO, _("Instances whose checks pass are offered to clients again"))
-    if instance and maintenance_check(node.checks):
+    if instance and find_maintenance_check(node.checks):
         consequence = Consequence(Severity.WARN, _("{node} stays in maintenance mode").format(node=node.display_name))
     step = maintenance_step(node, instance_id, enable=False, reason=check.notes)
     return Plan(
@@ -66,8 +66,8 @@ def plan_disable_maintenance(state: ConsulState, name: str, instance_id: str, cl
         cluster=cluster,
         steps=(step,),
         consequences=(consequence,),
-        undo=_("Start maintenance mode again."),
-        touches=TOUCHES,
+        undo_text=_("Start maintenance mode again."),
+        affected_resources=AFFECTED_RESOURCES,
         icon="play",
     )
 
@@ -76,16 +76,16 @@ def maintenance_step(node: ConsulNode, instance_id: str = "", *, enable: bool, r
     """Return the step that starts maintenance mode or ends it. In that case, `reason` is for its undo."""
     agent = planning.require_agent(node)
     target = _label(node, instance_id)
-    path = planning.instance_path("maintenance", instance_id) if instance_id else "/v1/agent/maintenance"
-    start = ApiChange(path, {"enable": "true", "reason": reason}, agent=agent)
-    end = ApiChange(path, {"enable": "false"}, agent=agent)
+    path = planning.instance_api_path("maintenance", instance_id) if instance_id else "/v1/agent/maintenance"
+    start = ApiWriteRequest(path, {"enable": "true", "reason": reason}, agent=agent)
+    end = ApiWriteRequest(path, {"enable": "false"}, agent=agent)
     is_on = _has_mode(node, instance_id, enabled=True)
     is_off = _has_mode(node, instance_id, enabled=False)
     if not enable:
         title = _("End maintenance mode for {target}").format(target=target)
-        return planning.api_step(title, end, undo=start).verified_by(is_off, undo=[is_on])
+        return planning.api_step(title, end, undo=start).with_postconditions(is_off, after_undo=[is_on])
     title = _("Start maintenance mode for {target}").format(target=target)
-    return planning.api_step(title, start, risk=Risk.CAUTION, undo=end).verified_by(is_on, undo=[is_off])
+    return planning.api_step(title, start, risk=Risk.CAUTION, undo=end).with_postconditions(is_on, after_undo=[is_off])
 
 
 def _has_mode(node: ConsulNode, instance_id: str, *, enabled: bool) -> Postcondition:

@@ -11,7 +11,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.consul import planning
-from nasclustergui.subsystems.consul.commands import ApiChange
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.model import ConsulNode, ConsulServer, ConsulState, MemberStatus
 
 RECONCILE_TIMEOUT = 90.0  # The leader compares the gossip pool with the catalog every minute.
@@ -32,9 +32,9 @@ def plan_force_leave(state: ConsulState, name: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(step,),
         consequences=tuple(_consequences(state, name)),
-        undo=_("Start its agent. With retry_join in its configuration, it joins again by itself."),
+        undo_text=_("Start its agent. With retry_join in its configuration, it joins again by itself."),
         confirmation_name=state.display_name(name),
-        touches=("consul/catalog", "consul/members"),
+        affected_resources=("consul/catalog", "consul/members"),
         icon="log-out",
     )
 
@@ -51,16 +51,16 @@ def _require_down(node: ConsulNode) -> ConsulNode:
 def force_leave_step(state: ConsulState, node: ConsulNode) -> Step:
     """Ask a server if possible, which also removes another server from the WAN pool."""
     agent = next((server.profile_node for server in state.healthy_voters() if server.profile_node), "")
-    change = ApiChange(f"/v1/agent/force-leave/{node.name}", {"prune": "true"}, agent=agent)
+    change = ApiWriteRequest(f"/v1/agent/force-leave/{node.name}", {"prune": "true"}, agent=agent)
     title = _("Force {node} to leave Consul").format(node=node.display_name)
     address = next((server.address for server in state.servers if server.name == node.name), "")
-    return planning.api_step(title, change, risk=Risk.CAUTION).verified_by(_is_gone(node, address))
+    return planning.api_step(title, change, risk=Risk.CAUTION).with_postconditions(_is_gone(node, address))
 
 
 def _remove_peer_step(server: ConsulServer) -> Step:
-    change = ApiChange("/v1/operator/raft/peer", {"id": server.id}, method="DELETE")
+    change = ApiWriteRequest("/v1/operator/raft/peer", {"id": server.id}, method="DELETE")
     title = _("Remove {node} from the Raft configuration").format(node=server.display_name)
-    return planning.api_step(title, change, risk=Risk.CAUTION).verified_by(_is_gone(server, server.address))
+    return planning.api_step(title, change, risk=Risk.CAUTION).with_postconditions(_is_gone(server, server.address))
 
 
 def _is_gone(member: ConsulNode | ConsulServer, raft_address: str) -> Postcondition:
@@ -77,6 +77,8 @@ def _consequences(state: ConsulState, name: str) -> Iterator[Consequence]:
         severity = Severity.INFO if tolerance > 0 else Severity.WARN
         yield Consequence(severity, title.format(voters=len(voters), tolerance=max(0, tolerance)))
     if services := sorted({instance.name for instance in planning.instances_on(state, name)}):
-        title = _("Its instances are removed from the catalog: {services}").format(services=summarize_names(services))
+        title = _("The node's service instances are removed from the catalog: {services}").format(
+            services=summarize_names(services)
+        )
         yield Consequence(Severity.INFO, title)
-    yield Consequence(Severity.INFO, _("The other agents stop trying to reconnect to it"))
+    yield Consequence(Severity.INFO, _("The other agents stop trying to reconnect to the node"))

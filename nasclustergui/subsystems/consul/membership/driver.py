@@ -9,13 +9,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.keyvalue.nodes.driver import wait_registered, wait_unregistered
-from nasclustergui.subsystems.consul.driver import unknown_if_ambiguous
+from nasclustergui.subsystems.consul.driver import translate_ambiguous_errors
 from nasclustergui.subsystems.consul.manager import ConsulManager
-from nasclustergui.subsystems.consul.membership.login import POLICY_LISTED, READ_OWN_TOKEN, TOKEN_LISTED
+from nasclustergui.subsystems.consul.membership.login import POLICY_LISTED, READ_OWN_TOKEN_ARGV, TOKEN_LISTED
 from nasclustergui.subsystems.consul.membership.read import find_policy_id
 
 
-@unknown_if_ambiguous()
+@translate_ambiguous_errors()
 def _run_acl(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
     """Send `consul acl policy|token create|update|delete`. The response may hold a token, so it is discarded."""
     kind, verb, *arguments = command.argv[2:]
@@ -57,7 +57,7 @@ def _verify_policy(manager: ConsulManager, condition: Postcondition, job: Job) -
     if not policy_id or "rules" not in condition.args:
         return _listing_difference(is_listed=bool(policy_id), is_expected="rules" in condition.args)
     rules = manager.client.get(f"/v1/acl/policy/{policy_id}", job)["Rules"]
-    return "" if rules == condition.args["rules"] else _("It has different rules.")
+    return "" if rules == condition.args["rules"] else _("The ACL policy has different rules.")
 
 
 def _verify_token(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
@@ -70,7 +70,11 @@ def _verify_token(manager: ConsulManager, condition: Postcondition, job: Job) ->
 def _listing_difference(*, is_listed: bool, is_expected: bool) -> str:
     if is_listed == is_expected:
         return ""
-    return _("Consul still lists it.") if is_listed else _("Consul does not list it.")
+    return (
+        _("Consul still lists the ACL policy or token.")
+        if is_listed
+        else _("Consul does not list the ACL policy or token.")
+    )
 
 
 def _wait_registered(manager: ConsulManager, step: Step, job: Job) -> None:
@@ -81,6 +85,6 @@ def _wait_unregistered(manager: ConsulManager, step: Step, job: Job) -> None:
     wait_unregistered(manager.key_value_store(), step, job)
 
 
-RUNS = {READ_OWN_TOKEN: _check_token, ("consul", "acl"): _run_acl}
-FOLLOWS = {"node_registered": _wait_registered, "node_unregistered": _wait_unregistered}
+COMMAND_RUNNERS = {READ_OWN_TOKEN_ARGV: _check_token, ("consul", "acl"): _run_acl}
+TASK_WAITERS = {"node_registered": _wait_registered, "node_unregistered": _wait_unregistered}
 VERIFIERS = {POLICY_LISTED: _verify_policy, TOKEN_LISTED: _verify_token}

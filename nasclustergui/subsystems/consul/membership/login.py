@@ -20,7 +20,7 @@ from nasclustergui.subsystems.consul.membership.model import ConsulNodeFacts, No
 
 POLICY_LISTED = "acl-policy-listed"
 TOKEN_LISTED = "acl-token-listed"
-READ_OWN_TOKEN = ("consul", "acl", "token", "read", "-self")
+READ_OWN_TOKEN_ARGV = ("consul", "acl", "token", "read", "-self")
 
 
 class LoginSteps(NamedTuple):
@@ -62,7 +62,7 @@ def login_settings(facts: ConsulNodeFacts) -> dict[str, str]:
 
 
 def needs_token(facts: ConsulNodeFacts) -> bool:
-    return facts.state.access.acls_enabled and not facts.profile.anonymous
+    return facts.state.token_access.acls_enabled and not facts.profile.anonymous
 
 
 def login_steps(facts: ConsulNodeFacts, *, token: Secret | None = None, keep_token: bool = False) -> LoginSteps:
@@ -78,7 +78,7 @@ def login_steps(facts: ConsulNodeFacts, *, token: Secret | None = None, keep_tok
         return LoginSteps((write_consul_login_step(facts.node, settings, token=None, keep_token=keep_token),))
     if facts.acl is None:
         hint = _("Use a token with acl = “write”, or supply an existing token for the node (--token-file).")
-        raise InvalidInput(_("Your Consul token may not create tokens."), hint=hint, field="login")
+        raise InvalidInput(_("Your Consul token is not allowed to create tokens."), hint=hint, field="login")
     token = Secret(str(uuid4()))
     write_login = write_consul_login_step(facts.node, settings, token, keep_token=False)
     return LoginSteps(
@@ -95,12 +95,12 @@ def revoke_steps(facts: ConsulNodeFacts) -> Iterator[Step]:
     yield from _delete_token_steps(facts.node, facts.acl)
     title = _("Delete the ACL policy {name}").format(name=name)
     step = _deletion_step(title, _acl_command("policy", "delete", "-id", facts.acl.policy_id))
-    yield step.verified_by(Postcondition(_("The ACL policy is deleted"), POLICY_LISTED, {"name": name}))
+    yield step.with_postconditions(Postcondition(_("The ACL policy is deleted"), POLICY_LISTED, {"name": name}))
 
 
 def _check_token_step(token: Secret) -> Step:
     """Keep a mistyped token from replacing one that works."""
-    command = Command((*READ_OWN_TOKEN, "-token", token), root=False, only_reads=True)
+    command = Command((*READ_OWN_TOKEN_ARGV, "-token", token), needs_root=False, read_only=True)
     title = _("Check that Consul knows the node's token")
     return Step(title=title, node="", command=command, driver="consul", undo_text=_("Nothing to undo"))
 
@@ -116,9 +116,9 @@ def _policy_step(facts: ConsulNodeFacts, acl: NodeAcl) -> Step:
         driver="consul",
         risk=Risk.SAFE,
         undo_text=_("The policy is kept"),
-        args=SHOW_STDIN,
+        driver_args=SHOW_STDIN,
     )
-    return step.verified_by(
+    return step.with_postconditions(
         Postcondition(_("The ACL policy has these rules"), POLICY_LISTED, {"name": acl.policy_name, "rules": rules})
     )
 
@@ -133,17 +133,17 @@ def _create_token_step(node: str, acl: NodeAcl, token: Secret) -> Step:
         driver="consul",
         risk=Risk.SAFE,
         undo_text=_("Undo: delete the token"),
-        undo=_acl_command("token", "delete", "-id", accessor),
+        undo_command=_acl_command("token", "delete", "-id", accessor),
     )
     exists = Postcondition(_("The ACL token exists"), TOKEN_LISTED, {"accessor": accessor, "exists": "yes"})
-    return step.verified_by(exists, undo=[_token_is_deleted(accessor)])
+    return step.with_postconditions(exists, after_undo=[_token_is_deleted(accessor)])
 
 
 def _delete_token_steps(node: str, acl: NodeAcl) -> Iterator[Step]:
     title = _("Delete the former ACL token of {node}").format(node=node)
     for accessor in acl.token_accessors:
         step = _deletion_step(title, _acl_command("token", "delete", "-id", accessor))
-        yield step.verified_by(_token_is_deleted(accessor))
+        yield step.with_postconditions(_token_is_deleted(accessor))
 
 
 def _token_is_deleted(accessor: str) -> Postcondition:
@@ -156,4 +156,4 @@ def _deletion_step(title: str, command: Command) -> Step:
 
 
 def _acl_command(*arguments: str, stdin: str = "") -> Command:
-    return Command(("consul", "acl", *arguments), root=False, stdin=stdin.encode())
+    return Command(("consul", "acl", *arguments), needs_root=False, stdin=stdin.encode())

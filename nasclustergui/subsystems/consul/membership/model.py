@@ -28,7 +28,7 @@ class ConsulNodeFacts:
         agent: Its agent, or None if Consul does not list one.
         acl: None if ACLs are disabled or our token may not manage them.
         has_python: Whether Python 3 is installed, as far as is known.
-        has_login: Whether the Consul login for its services is installed.
+        has_login_file: Whether the Consul login for its services is installed.
     """
 
     node: str
@@ -39,7 +39,7 @@ class ConsulNodeFacts:
     agent: ConsulNode | None = None
     acl: NodeAcl | None = None
     has_python: bool = True
-    has_login: bool = False
+    has_login_file: bool = False
 
     @property
     def agent_url(self) -> str:

@@ -10,7 +10,7 @@ from hashlib import sha256
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.machines.heartbeat.files import CONSUL_LOGIN_PATH
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.node import Node
@@ -25,22 +25,22 @@ def read_node_facts(manager: ConsulManager, node: str, job: Job) -> ConsulNodeFa
     """Read what needs no access to the node. A failure is returned in `error`."""
     profile = manager.cluster.profile
     facts = ConsulNodeFacts(
-        node, profile.consul, ConsulState(), is_cluster_store=cluster_store(profile) is StoreKind.CONSUL
+        node, profile.consul, ConsulState(), is_cluster_store=cluster_store_kind(profile) is StoreKind.CONSUL
     )
     try:
         state = manager.read(job)
-        has_acls = state.access.acls_enabled and state.has_leader
+        has_acls = state.token_access.acls_enabled and state.has_leader
         acl = _read_acl(manager.client, policy_name(state.datacenter, node), job) if has_acls else None
     except NasError as error:
         return replace(facts, error=str(error))
-    return replace(facts, state=state, agent=state.node_on(node), acl=acl)
+    return replace(facts, state=state, agent=state.node_by_profile_name(node), acl=acl)
 
 
-def with_machine_facts(facts: ConsulNodeFacts, machine: Node, addresses: Collection[str], job: Job) -> ConsulNodeFacts:
+def read_machine_facts(facts: ConsulNodeFacts, machine: Node, addresses: Collection[str], job: Job) -> ConsulNodeFacts:
     """Add what the machine itself tells. Its addresses find the agent of one that is not in the profile yet."""
     agent = facts.agent or next((node for node in facts.state.nodes if node.address in addresses), None)
     existing = machine.run(Command(("ls", "-d", "--", PYTHON_PATH, CONSUL_LOGIN_PATH)), job).stdout.split()
-    return replace(facts, agent=agent, has_python=PYTHON_PATH in existing, has_login=CONSUL_LOGIN_PATH in existing)
+    return replace(facts, agent=agent, has_python=PYTHON_PATH in existing, has_login_file=CONSUL_LOGIN_PATH in existing)
 
 
 def policy_name(datacenter: str, node: str) -> str:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.page import ServicePage
 
 
-def make(session: Session, jobs: Jobs) -> ServicePage:
+def make(session: Session, jobs: JobRunner) -> ServicePage:
     from nasclustergui.subsystems.consul.page.page import ConsulPage
 
     return ConsulPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(CONSUL)))

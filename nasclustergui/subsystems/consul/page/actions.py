@@ -12,7 +12,7 @@ from nasclustergui.subsystems.consul.model import (
     ConsulInstance,
     ConsulNode,
     ConsulService,
-    maintenance_check,
+    find_maintenance_check,
 )
 from nasclustergui.subsystems.consul.recovery.dialogs import QuorumRecoveryDialog
 from nasclustergui.subsystems.consul.services.dialogs import RegisterServiceDialog
@@ -34,8 +34,8 @@ def service_actions() -> list[RowAction]:
             "trash-2",
             plan_deregister_instance,
             applies_to=lambda item: isinstance(item, ConsulInstance),
-            kind="danger",
-            button=False,
+            button_kind="danger",
+            has_button=False,
         ),
         RowAction(
             "remove",
@@ -44,8 +44,8 @@ def service_actions() -> list[RowAction]:
             plan_deregister,
             applies_to=lambda item: isinstance(item, ConsulService),
             extra_args=(_ALL_NODES,),
-            kind="danger",
-            button=False,
+            button_kind="danger",
+            has_button=False,
         ),
     ]
 
@@ -101,4 +101,4 @@ def _can_start_maintenance(item: object) -> bool:
 
 
 def _is_in_maintenance(item: object) -> bool:
-    return isinstance(item, ConsulInstance | ConsulNode) and maintenance_check(item.checks) is not None
+    return isinstance(item, ConsulInstance | ConsulNode) and find_maintenance_check(item.checks) is not None

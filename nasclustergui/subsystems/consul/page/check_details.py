@@ -9,7 +9,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import CheckStatus, ConsulCheck, ConsulState
-from nasclustergui.subsystems.consul.wording import check_badge, check_output
+from nasclustergui.subsystems.consul.wording import health_check_badge, health_check_output
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.widgets.card import Panel
@@ -28,7 +28,7 @@ class CheckDetails(Section):
         self.title = Label(_("Health checks"), "heading")
         self.output = OutputView(_("Health checks"), wrap=True)
         self.setLayout(col(Panel(col(self.title, stretched(self.output), gap=8, margins=(14, 12, 14, 12)))))
-        self._query = self.add_query(self._read_latest, self._show, interval_ms=OUTPUT_INTERVAL_MS)
+        self._query = self.add_polled_query(self._read_latest, self._show, interval_ms=OUTPUT_INTERVAL_MS)
 
     def show_checks(self, state: ConsulState, checks: Sequence[ConsulCheck]) -> None:
         _state, previous = self._selection
@@ -40,7 +40,7 @@ class CheckDetails(Section):
 
     def _read_latest(self, manager: ConsulManager, job: Job) -> _UpdatedChecks:
         state, checks = self._selection
-        return dict(zip(checks, manager.with_latest_output(state, checks, job), strict=True))
+        return dict(zip(checks, manager.read_latest_check_output(state, checks, job), strict=True))
 
     def _show(self) -> None:
         _state, checks = self._selection
@@ -52,5 +52,5 @@ class CheckDetails(Section):
 
 
 def _check_text(check: ConsulCheck) -> str:
-    _display_state, status = check_badge(check.status)
-    return f"{status} · {printable(check.node)} · {printable(check.name)}\n{check_output(check)}".rstrip()
+    _display_state, status = health_check_badge(check.status)
+    return f"{status} · {printable(check.node)} · {printable(check.name)}\n{health_check_output(check)}".rstrip()

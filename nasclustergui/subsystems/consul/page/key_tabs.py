@@ -49,7 +49,7 @@ class KeyTabs:
 
     def open_keys(self) -> KeysSection:
         self._tabs.show_tab("keys")
-        self._tabs.filter.clear()
+        self._tabs.filter_field.clear()
         return cast(KeysSection, self._tabs.current_content())
 
     def start_prefix_action(self, action: str) -> None:
@@ -66,20 +66,20 @@ class KeyTabs:
         section = _SECTION_CLASSES[tab_id](self._create_reader())
         section.reader.setParent(section)
         section.plan_proposed.connect(self._page.plan_proposed)
-        section.notice.connect(self._page.notice)
-        section.command.connect(self._page.command)
+        section.toast_requested.connect(self._page.toast_requested)
+        section.command_requested.connect(self._page.command_requested)
         if isinstance(section, KeysSection):
             section.key_editor.drafts.update(self._drafts.get(self._datacenter, {}))
             self._drafts[self._datacenter] = section.key_editor.drafts
         elif isinstance(section, PrefixView):
-            section.reader.changed.connect(section.read)
+            section.reader.invalidated.connect(section.read)
         self._sections.append(section)
         return section
 
     def _create_reader(self) -> KeyReader[ConsulKeySpace]:
         location = StoreLocation(StoreKind.CONSUL, self._datacenter)
-        jobs, manager = self._manager_reader.connection
+        jobs, manager = self._manager_reader.jobs_and_handle_getter
         keyspace = cache(lambda: ConsulKeySpace(manager(), location.datacenter)) if manager else None
         reader = KeyReader(self._profile, jobs, keyspace, location=location, page_id=self._page.page_id)
-        self._manager_reader.changed.connect(reader.changed)
+        self._manager_reader.invalidated.connect(reader.invalidated)
         return reader

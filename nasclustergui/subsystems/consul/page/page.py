@@ -14,8 +14,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import StoreKind, cluster_store
-from nasclustergui.keyvalue.cluster_lock.view import ClusterLockStatus
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
+from nasclustergui.keyvalue.cluster_lock.view import ClusterLockPanel
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.health import error_action
 from nasclustergui.subsystems.consul.manager import ConsulManager
@@ -40,7 +40,7 @@ from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, ProblemBanner, box, button, combo, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, ProblemBanner, as_widget, button, combo, row
 
 REMOTE_INTERVAL_MS = 5000
 _PROBLEMS_WITHOUT_BANNER = ("consul/service", "consul/node/", "consul/check/", "consul/read")
@@ -74,13 +74,13 @@ class ConsulPage(ServicePage):
             for table in (ServicesTable, NodesTable, ServersTable, SessionsTable)
         }
         self.connect_sections(*self.tables.values())
-        self._has_cluster_lock = cluster_store(profile) is StoreKind.CONSUL
-        self.cluster_lock = ClusterLockStatus(lambda: self.command.emit("operation.break"))
+        self._has_cluster_lock = cluster_store_kind(profile) is StoreKind.CONSUL
+        self.cluster_lock = ClusterLockPanel(lambda: self.command_requested.emit("operation.break"))
         self.tables[ConsulTab.SESSIONS].add_header(self.cluster_lock)
         token_button = button(_("Enter token…"), small=True, on_click=self._log_in)
         self.token_banner = Banner(DisplayState.INFO, _("Log in to Consul"), buttons=[token_button])
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         tabs = [Tab(tab, title, self.tables[tab]) for tab, title in tab_titles().items()]
         self.set_page_layout(PageLayout(_("Consul views"), tabs, banners=[self.token_banner, self.banner]))
         self.tabs = self.page_layout.tabs
@@ -91,7 +91,7 @@ class ConsulPage(ServicePage):
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
         self.datacenter_selector.setToolTip(_("Datacenter"))
         self.datacenter_selector.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
-        self._selector_box = box(row(FLEXIBLE_SPACE, self.datacenter_selector))
+        self._selector_box = as_widget(row(FLEXIBLE_SPACE, self.datacenter_selector))
         self.datacenter_selector.currentIndexChanged.connect(self._on_datacenter_selected)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
         self.register_button = button(
@@ -118,8 +118,8 @@ class ConsulPage(ServicePage):
         self._general_problem = next(general, None)
         self._update_banner()
 
-    def set_lock(self, view: LockStatus) -> None:
-        self.cluster_lock.set_view(view)
+    def set_lock_status(self, view: LockStatus) -> None:
+        self.cluster_lock.show_status(view)
 
     def create_new(self) -> None:
         if self.tabs.current_id == "keys":
@@ -128,7 +128,7 @@ class ConsulPage(ServicePage):
             self.run_action("consul.register")
 
     def reload_data(self) -> None:
-        self._reader.changed.emit()
+        self._reader.invalidated.emit()
 
     def refresh_now(self) -> None:
         if self._remote_poller is not None:
@@ -153,7 +153,7 @@ class ConsulPage(ServicePage):
             self.select_datacenter("")
             self.key_tabs.open_keys().select(subject)
         elif action_id == "copy-keys":
-            self.command.emit("store.copy")
+            self.command_requested.emit("store.copy")
         elif action_id == "keys-new":
             self.key_tabs.open_keys().create_new()
         elif action_id == "changes":
@@ -199,11 +199,11 @@ class ConsulPage(ServicePage):
         if not (name := self.datacenter):
             return
         self._readings[name] = (None, None)
-        self._remote_poller = self._reader.poller(
+        self._remote_poller = self._reader.create_poller(
             self, lambda manager, job: manager.read_datacenter(name, job), REMOTE_INTERVAL_MS, name="consul-datacenter"
         )
         if self._remote_poller is not None:
-            self._remote_poller.state.connect(partial(self._on_remote_result, name))
+            self._remote_poller.result_ready.connect(partial(self._on_remote_result, name))
             self._remote_poller.failed.connect(partial(self._on_remote_result, name))
             self._remote_poller.start()
 
@@ -233,7 +233,11 @@ class ConsulPage(ServicePage):
         if error is not None:
             self.set_subtitle(_("API unavailable"))
         elif state is not None:
-            totals = (wording.health_summary(state), wording.tolerance_text(state), wording.service_count_text(state))
+            totals = (
+                wording.health_summary(state),
+                wording.failure_tolerance_text(state),
+                wording.service_count_text(state),
+            )
             self.set_subtitle(" · ".join(totals))
         else:
             self.set_subtitle("")
@@ -247,13 +251,13 @@ class ConsulPage(ServicePage):
         if self.datacenter:
             return remote_datacenter_text()
         if error is not None:
-            return error.with_hint
+            return error.message_with_hint
         return _("Loading Consul data…") if state is None else ""
 
     def _show_row(self, tab: str, key: str) -> None:
         self.select_datacenter("")
         self.tabs.show_tab(tab)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
         self._update_view()
         if key and tab in self.tables:
             self.tables[tab].tree.select_key(key)
@@ -268,28 +272,30 @@ class ConsulPage(ServicePage):
         ]
         if self._has_etcd:
             changes.append(
-                MenuEntry("copy", _("Copy keys between etcd and Consul…"), partial(self.command.emit, "store.copy"))
+                MenuEntry(
+                    "copy", _("Copy keys between etcd and Consul…"), partial(self.command_requested.emit, "store.copy")
+                )
             )
         return [[MenuEntry("key", _("Enter token…"), self._log_in)], [] if self.datacenter else changes]
 
     def _start_cluster_action(self, action: RowAction) -> None:
         """Start it in the cluster's own datacenter. Its state is None if Consul has never responded."""
-        assert action.make is not None
+        assert action.plan_or_dialog_factory is not None
         self.select_datacenter("")
         table = self.tables[ConsulTab.SERVERS]
         table.show_state(*self._readings[""])
-        table.start_action(action.make, *action.extra_args)
+        table.start_action(action.plan_or_dialog_factory, *action.extra_args)
 
     def _log_in(self) -> None:
         self._reader.read(
             self,
             lambda manager, job: manager.log_in(manager.cluster.credentials, job),
-            done=self._on_logged_in,
-            failed=lambda error: show_error(self.window(), error),
+            on_done=self._on_logged_in,
+            on_failed=lambda error: show_error(self.window(), error),
         )
 
     def _on_logged_in(self, _access: TokenAccess) -> None:
-        self.notice.emit(DisplayState.OK, _("Consul accepted the token."))
-        self.command.emit("consul.read")
+        self.toast_requested.emit(DisplayState.OK, _("Consul accepted the token."))
+        self.command_requested.emit("consul.read")
         self.key_tabs.reopen(self.datacenter)
         self.reload_data()

@@ -12,7 +12,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.unchanged import LastResult
+from nasclustergui.core.unchanged import LastResultCache
 from nasclustergui.subsystems.consul import tables, wording
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulService, ConsulSession, ConsulState
@@ -50,7 +50,7 @@ class ConsulTable(ActionTable):
             profile=profile,
             loading_text=_("Loading Consul data…"),
             tree=build_table(tables.tab_titles()[self.tab], columns, flat=self.tab is not ConsulTab.SERVICES),
-            rows=self._current_rows,
+            rows_factory=self._current_rows,
             actions=row_actions,
         )
 
@@ -73,10 +73,10 @@ class ConsulTable(ActionTable):
         self.tree.update_rows([])
         self.stack.reset_to_loading()
 
-    def disabled_reason(self, make: Any, *args: object) -> str:
-        if self.state is not None and self.state.is_remote:
+    def disabled_reason(self, plan_or_dialog_factory: Any, *args: object) -> str:
+        if self.state is not None and self.state.is_remote_datacenter:
             return remote_datacenter_text()
-        return super().disabled_reason(make, *args)
+        return super().disabled_reason(plan_or_dialog_factory, *args)
 
     def status_text(self) -> str:
         return self._missing_rights_text() or super().status_text()
@@ -87,7 +87,7 @@ class ConsulTable(ActionTable):
         return "waypoints", _("No entries"), "" if self.state.has_leader else _("Consul has no leader."), ()
 
     def _missing_rights_text(self) -> str:
-        return wording.missing_rights_text(self.state.access, REQUIRED_RIGHTS[self.tab]) if self.state else ""
+        return wording.missing_rights_text(self.state.token_access, REQUIRED_RIGHTS[self.tab]) if self.state else ""
 
 
 class TableWithChecks(ConsulTable):
@@ -97,7 +97,7 @@ class TableWithChecks(ConsulTable):
         self.details_pane = self.checks = CheckDetails(self.reader)
         self.checks.hide()
         self._is_stale = False
-        self.tree.row_changed.connect(self._show_checks)
+        self.tree.current_row_changed.connect(self._show_checks)
 
     def show_state(self, state: ConsulState | None, error: NasError | None = None) -> None:
         self._is_stale = error is not None
@@ -121,11 +121,11 @@ class ServicesTable(TableWithChecks):
 
     def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
         super().__init__(reader, profile, tables.service_columns(), actions.service_actions())
-        self._last_rows = LastResult[list[Row]]()
+        self._last_rows = LastResultCache[list[Row]]()
         self.add_check_details()
 
     def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
-        return self._last_rows.get((state.instances, stale), lambda: self._service_rows(state, stale))
+        return self._last_rows.get_or_compute((state.instances, stale), lambda: self._service_rows(state, stale))
 
     def _service_rows(self, state: ConsulState, stale: bool) -> list[Row]:
         services: list[ConsulService | ConsulInstance] = list(state.services.values())
@@ -138,7 +138,7 @@ class ServicesTable(TableWithChecks):
         )
         if len(state.instances) <= MAX_INSTANCES_OPENED:
             return rows
-        return [row._replace(open=state.services[row.key].status.is_failing) for row in rows]
+        return [row._replace(initially_expanded=state.services[row.key].status.is_failing) for row in rows]
 
     def row_arguments(self, key: str) -> Sequence[str]:
         instance = self.selected_item(ConsulInstance)
@@ -172,7 +172,7 @@ class SessionsTable(ConsulTable):
     def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
         super().__init__(reader, profile, tables.session_columns(), actions.session_actions())
         self._reading: tuple[ConsulState | None, NasError | None] = (None, None)
-        self._locks = self.add_query(self._read_locks, self._show_locks, interval_ms=LOCKS_INTERVAL_MS)
+        self._locks = self.add_polled_query(self._read_locks, self._show_locks, interval_ms=LOCKS_INTERVAL_MS)
 
     def show_state(self, state: ConsulState | None, error: NasError | None = None) -> None:
         previous_sessions = self.state.sessions if self.state is not None else ()
@@ -187,7 +187,7 @@ class SessionsTable(ConsulTable):
         return build_rows(self.columns, sessions, key=lambda session: session.id, stale=stale or not state.has_leader)
 
     def _read_locks(self, manager: ConsulManager, job: Job) -> Sequence[ConsulSession]:
-        return manager.sessions_with_locks(self.state, job) if self.state is not None else ()
+        return manager.read_sessions_with_locks(self.state, job) if self.state is not None else ()
 
     def _show_locks(self) -> None:
         self.show_state(*self._reading)

@@ -18,7 +18,7 @@ from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
-from nasclustergui.ui.widgets.parts import Cell, Row, Tree, box, button, col, stretched
+from nasclustergui.ui.widgets.parts import Cell, Row, Tree, as_widget, button, col, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
@@ -29,12 +29,12 @@ class QuorumRecoveryDialog(PlanForm):
         self._reader = context.reader
         self._survey: QuorumSurvey | NasError | None = None
         columns = [(_("Server"), 180), (_("Status"), 220), (_("Details"), STRETCH)]
-        self.servers = Tree(columns, name=_("Servers"), severity_first=False)
+        self.servers = Tree(columns, accessible_name=_("Servers"), sort_by_severity=False)
         self.rebuild = QCheckBox(_("The missing servers are permanently lost: rebuild the quorum without them"))
         self.revalidate_on_change(self.rebuild)
         self.check_button = button(_("Check again"), icon="refresh-cw", on_click=self._start_survey)
         body = col(stretched(self.servers), self.rebuild, self.consequences_panel, gap=12)
-        self.build_layout(stretched(FormScrollArea(box(body))), buttons=[self.check_button])
+        self.build_layout(stretched(FormScrollArea(as_widget(body))), buttons=[self.check_button])
         self._start_survey()
 
     def make_plan(self) -> Plan:
@@ -55,7 +55,7 @@ class QuorumRecoveryDialog(PlanForm):
 
 
 def _rows(survey: QuorumSurvey) -> Iterator[Row]:
-    reachable = [host for host in survey.hosts if host.raft_directory or host in survey.stopped]
+    reachable = [host for host in survey.hosts if host.raft_directory or host in survey.stopped_hosts]
     yield from map(_host_row, reachable)
     missing = map(survey.name_of, survey.missing_peers) if survey.peers else survey.errors
     for name in sorted(set(missing) - {host.node for host in reachable}):

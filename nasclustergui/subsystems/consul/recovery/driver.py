@@ -13,14 +13,16 @@ from nasclustergui.subsystems.consul.manager import ConsulManager
 
 def verify_leader(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
     try:
-        leaders = {manager.client.on(node).leader(job) for node in json.loads(condition.args["nodes"])}
+        leaders = {
+            manager.client.for_node(node).read_leader_address(job) for node in json.loads(condition.args["nodes"])
+        }
     except AgentUnavailable as error:
-        return error.with_hint
+        return error.message_with_hint
     return "" if len(leaders) == 1 and all(leaders) else _("Consul has no leader.")
 
 
 def verify_responds(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
-    manager.client.on(condition.args["node"]).leader(job)
+    manager.client.for_node(condition.args["node"]).read_leader_address(job)
     return ""
 
 

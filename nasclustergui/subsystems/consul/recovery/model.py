@@ -69,7 +69,7 @@ class QuorumSurvey:
         return [peer for peer in self.peers if peer not in running]
 
     @property
-    def stopped(self) -> tuple[AgentHost, ...]:
+    def stopped_hosts(self) -> tuple[AgentHost, ...]:
         """The stopped servers or, if no server is left to tell which they are, all stopped agents."""
         stopped = (host for host in self.hosts if not host.is_running)
         return tuple(host for host in stopped if not self.peers or any(map(host.has_address, self.peers)))

@@ -13,14 +13,14 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Recipe, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.machines.files import file_has_content, files_are_deleted
+from nasclustergui.machines.files import file_content_postcondition, files_deleted_postcondition
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.consul.commands import DRIVER
 from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT, AgentHost, QuorumSurvey
 
 ICON = "life-buoy"
-TOUCHES = ("consul",)
+AFFECTED_RESOURCES = ("consul",)
 ELECTION_TIMEOUT = 120.0
 # Neither leaves a part behind if the disk is full.
 _COPY_DIRECTORY = 'mkdir -m 700 -- "$2" && { cp -aT -- "$1" "$2" || { rm -rf -- "$2"; exit 1; }; }'
@@ -30,23 +30,23 @@ _WRITE_FILE = 'cat >"$1" && chown -- "$2" "$1" || { rm -f -- "$1"; exit 1; }'
 @replannable
 def plan_start_servers(survey: QuorumSurvey, cluster: str) -> Plan:
     _require_no_leader(survey)
-    if not survey.stopped:
+    if not survey.stopped_hosts:
         hint = _("Bring the missing servers back. Rebuild the quorum only if they are permanently lost.")
         raise InvalidInput(_("No reachable node has a stopped Consul server."), hint=hint)
     consequences = [
         Consequence(Severity.OK, _("No data is lost"), _("The servers start with the data that they have."))
     ]
-    if 2 * (len(survey.survivors) + len(survey.stopped)) <= len(survey.peers):
-        consequences.insert(0, Consequence(Severity.WARN, _("Even with them, a majority of the servers is missing")))
+    if 2 * (len(survey.survivors) + len(survey.stopped_hosts)) <= len(survey.peers):
+        consequences.insert(0, Consequence(Severity.WARN, _("Starting these servers is not enough for a quorum")))
     return Plan(
         title=_("Start the stopped Consul servers"),
         cluster=cluster,
-        steps=tuple(map(_start_step, survey.stopped)),
+        steps=tuple(map(_start_step, survey.stopped_hosts)),
         consequences=tuple(consequences),
-        undo=_("Stop them again."),
-        touches=TOUCHES,
+        undo_text=_("Stop them again."),
+        affected_resources=AFFECTED_RESOURCES,
         icon=ICON,
-    ).verified_by(_has_leader(survey.stopped))
+    ).with_postconditions(_has_leader(survey.stopped_hosts))
 
 
 @replannable
@@ -65,24 +65,24 @@ def plan_rebuild_quorum(survey: QuorumSurvey, cluster: str) -> Plan:
         cluster=cluster,
         steps=steps,
         consequences=tuple(_rebuild_consequences(survey)),
-        undo=_("Stop the servers, replace each raft directory with its copy, and start them."),
-        cancel_effect=_("Until peers.json has been written everywhere, the servers are started again unchanged."),
-        touches=TOUCHES,
+        undo_text=_("Stop the servers, replace each raft directory with its copy, and start them."),
+        cancel_effect_text=_("Until peers.json has been written everywhere, the servers are started again unchanged."),
+        affected_resources=AFFECTED_RESOURCES,
         icon=ICON,
-        rollback=True,
-        follow_up=Recipe(_plan_start_rebuilt, (survivors, cluster), {}, plan_time()),
+        rollback_on_failure=True,
+        follow_up_recipe=Recipe(_plan_start_rebuilt, (survivors, cluster), {}, plan_time()),
     )
 
 
 def _plan_start_rebuilt(survivors: Sequence[AgentHost], cluster: str) -> Plan:
     steps = tuple(map(_start_step, survivors))
-    plan = Plan(_("Start the stopped Consul servers"), cluster, steps, touches=TOUCHES, icon=ICON)
-    return plan.verified_by(_has_leader(survivors))
+    plan = Plan(_("Start the stopped Consul servers"), cluster, steps, affected_resources=AFFECTED_RESOURCES, icon=ICON)
+    return plan.with_postconditions(_has_leader(survivors))
 
 
 def _require_no_leader(survey: QuorumSurvey) -> None:
     if len({host.leader for host in survey.hosts if host.leader}) > 1:
-        raise InvalidInput(_("The agents name different leaders."), hint=_("Run “nasclustergui status” for details."))
+        raise InvalidInput(_("The agents report different leaders."), hint=_("Run “nasclustergui status” for details."))
     if survey.leader:
         raise AlreadyInEffect(
             _("Consul has a leader, {node}, and needs no recovery.").format(node=survey.name_of(survey.leader))
@@ -114,12 +114,16 @@ def _rebuild_consequences(survey: QuorumSurvey) -> Iterator[Consequence]:
         "If they run elsewhere or return with their data, they can form a second cluster. "
         "Keep them off, and empty their data directories before they rejoin."
     )
-    yield Consequence(Severity.CRITICAL, _("These servers are given up: {nodes}").format(nodes=missing), text)
-    text = _("Writes that the remaining servers have received but never confirmed take effect.")
+    yield Consequence(
+        Severity.CRITICAL,
+        _("These servers are removed from the Raft configuration: {nodes}").format(nodes=missing),
+        text,
+    )
+    text = _("Uncommitted writes in the Raft log of the remaining servers take effect.")
     yield Consequence(Severity.CRITICAL, _("Changes that only the lost servers had are gone"), text)
-    if survey.stopped:
-        title = _("Consul is only stopped on {nodes}").format(
-            nodes=summarize_names(host.node for host in survey.stopped)
+    if survey.stopped_hosts:
+        title = _("Consul on {nodes} is stopped, not permanently lost").format(
+            nodes=summarize_names(host.node for host in survey.stopped_hosts)
         )
         yield Consequence(Severity.WARN, title, _("Try to start it first, which loses nothing."))
     voters = len(survey.survivors)
@@ -144,9 +148,9 @@ def _stop_step(host: AgentHost) -> Step:
         command=Command(("systemctl", "stop", "--", host.unit), timeout=180.0),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        undo=_start_command(host),
+        undo_command=_start_command(host),
         undo_text=_("Undo: start it"),
-    ).verified_by(unit_is_stopped(host.unit), undo=[responds])
+    ).with_postconditions(unit_is_stopped(host.unit), after_undo=[responds])
 
 
 def _backup_step(host: AgentHost, suffix: str) -> Step:
@@ -162,10 +166,10 @@ def _peers_file_step(host: AgentHost, text: str) -> Step:
         command=shell(_WRITE_FILE, path, host.owner, stdin=text.encode()),
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE,
-        undo=Command(("rm", "-f", "--", path)),
+        undo_command=Command(("rm", "-f", "--", path)),
         undo_text=_("Takes effect at the next start"),
-        args=SHOW_STDIN,
-    ).verified_by(file_has_content(path, text), undo=[files_are_deleted(path)])
+        driver_args=SHOW_STDIN,
+    ).with_postconditions(file_content_postcondition(path, text), after_undo=[files_deleted_postcondition(path)])
 
 
 def _has_leader(hosts: Sequence[AgentHost]) -> Postcondition:

@@ -7,10 +7,10 @@ from functools import partial
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.secret import Secret
-from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.errors import ConsulError
@@ -21,7 +21,7 @@ from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT, AgentHo
 
 def survey_quorum(cluster: Cluster, client: ConsulClient, job: Job) -> QuorumSurvey:
     nodes = cluster.profile.nodes
-    results = gather({node.name: partial(_read_host, cluster.nodes[node.name], client) for node in nodes}, job)
+    results = gather_outcomes({node.name: partial(_read_host, cluster.nodes[node.name], client) for node in nodes}, job)
     return QuorumSurvey(
         hosts=tuple(result for result in results.values() if isinstance(result, AgentHost)),
         errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
@@ -35,7 +35,7 @@ def read_peers(agent: ConsulClient, job: Job) -> tuple[str, ...]:
 
 
 def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
-    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, OWN_ADDRESSES).as_read_only()
+    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, NODE_ADDRESSES_SCRIPT).as_read_only()
     tags = require_tagged_lines(node.name, node.run(command, job))
     if "installed" not in tags and "running" not in tags:
         return None
@@ -52,8 +52,10 @@ def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
     )
     if not host.is_running:
         return host
-    agent = client.on(node.name)
+    agent = client.for_node(node.name)
     try:
-        return replace(host, leader=agent.leader(job), peers=read_peers(agent, job) if host.raft_directory else ())
+        return replace(
+            host, leader=agent.read_leader_address(job), peers=read_peers(agent, job) if host.raft_directory else ()
+        )
     except ConsulError as error:
         return replace(host, api_error=str(error))

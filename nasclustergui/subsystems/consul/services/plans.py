@@ -13,12 +13,12 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.services import ServiceDefinition, validate_service
 from nasclustergui.subsystems.consul import planning
-from nasclustergui.subsystems.consul.commands import ApiChange
-from nasclustergui.subsystems.consul.maintenance.plans import SYNC_TIMEOUT, TOUCHES, maintenance_step
-from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulState, maintenance_check
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
+from nasclustergui.subsystems.consul.maintenance.plans import AFFECTED_RESOURCES, SYNC_TIMEOUT, maintenance_step
+from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulState, find_maintenance_check
 from nasclustergui.subsystems.consul.services.registration import (
-    definition_summary,
-    instance_summary,
+    definition_fingerprint,
+    instance_fingerprint,
     registration_body,
 )
 
@@ -44,7 +44,7 @@ def plan_register(
     for name in dict.fromkeys(nodes):
         node = planning.require_node(state, planning.consul_node_name(state, name))
         existing = planning.find_instance(state, node.name, service.instance_id)
-        if existing is None or instance_summary(existing) != definition_summary(service, node):
+        if existing is None or instance_fingerprint(existing) != definition_fingerprint(service, node):
             steps += _register_steps(service, node, existing)
             replaced += [name] if existing else []
     if replaced and not replace_existing:
@@ -58,11 +58,11 @@ def plan_register(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(_registration_consequences(service, replaced)),
-        undo=_("Register it again with its earlier settings.") if replaced else _("Deregister the service."),
+        undo_text=_("Register it again with its earlier settings.") if replaced else _("Deregister the service."),
         confirmation_name=service.name,
-        touches=TOUCHES,
+        affected_resources=AFFECTED_RESOURCES,
         icon="plus",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -71,21 +71,21 @@ def _register_steps(service: ServiceDefinition, node: ConsulNode, existing: Cons
     names = {"service": service.instance_id, "node": agent}
     title = _("Register {service} on {node}").format(**names)
     query = {"replace-existing-checks": "true"} if existing else {}
-    change = ApiChange("/v1/agent/service/register", query, body=registration_body(service, node), agent=agent)
+    change = ApiWriteRequest("/v1/agent/service/register", query, body=registration_body(service, node), agent=agent)
     is_listed = Postcondition(
         _("The catalog lists {service} on {node}").format(**names),
         "services.instance",
-        {"node": node.name, "id": service.instance_id, "summary": definition_summary(service, node)},
+        {"node": node.name, "id": service.instance_id, "summary": definition_fingerprint(service, node)},
         timeout=SYNC_TIMEOUT,
     )
     if existing is None:
         step = planning.api_step(title, change, undo=_deregistration(node, service.instance_id))
-        yield step.verified_by(is_listed, undo=[_is_not_listed(node, service.instance_id)])
+        yield step.with_postconditions(is_listed, after_undo=[_is_not_listed(node, service.instance_id)])
         return
-    yield planning.api_step(title, change, risk=Risk.CAUTION).verified_by(is_listed)
-    if maintenance := maintenance_check(existing.checks):  # It is one of the replaced checks.
+    yield planning.api_step(title, change, risk=Risk.CAUTION).with_postconditions(is_listed)
+    if maintenance := find_maintenance_check(existing.checks):  # It is one of the replaced checks.
         step = maintenance_step(node, existing.id, enable=True, reason=maintenance.notes)
-        yield replace(step, undo=None, undo_text="", undo_postconditions=())
+        yield replace(step, undo_command=None, undo_text="", undo_postconditions=())
 
 
 def _registration_consequences(service: ServiceDefinition, replaced: Sequence[str]) -> Iterator[Consequence]:
@@ -114,7 +114,7 @@ def plan_deregister_instance(state: ConsulState, node: str, instance_id: str, cl
 
 def _deregistration_plan(state: ConsulState, name: str, instances: Sequence[ConsulInstance], cluster: str) -> Plan:
     nodes = {instance.node: planning.require_node(state, instance.node) for instance in instances}
-    consequences = list(planning.withdrawal_consequences(state, instances))
+    consequences = list(planning.instance_loss_consequences(state, instances))
     if down := [node.display_name for node in nodes.values() if node.is_down]:
         title = _("No Consul agent is running on {nodes}").format(nodes=summarize_names(down))
         text = _("Only the catalog's entry is removed. An agent that returns registers its services again.")
@@ -126,9 +126,9 @@ def _deregistration_plan(state: ConsulState, name: str, instances: Sequence[Cons
         cluster=cluster,
         steps=tuple(_deregister_step(nodes[instance.node], instance.id) for instance in instances),
         consequences=tuple(consequences),
-        undo=_("Register it again with its earlier settings."),
+        undo_text=_("Register it again with its earlier settings."),
         confirmation_name=name,
-        touches=TOUCHES,
+        affected_resources=AFFECTED_RESOURCES,
         icon="trash-2",
     )
 
@@ -136,13 +136,15 @@ def _deregistration_plan(state: ConsulState, name: str, instances: Sequence[Cons
 def _deregister_step(node: ConsulNode, instance_id: str) -> Step:
     title = _("Deregister {service} on {node}").format(service=instance_id, node=node.display_name)
     step = planning.api_step(title, _deregistration(node, instance_id), risk=Risk.CAUTION)
-    return step.verified_by(_is_not_listed(node, instance_id))
+    return step.with_postconditions(_is_not_listed(node, instance_id))
 
 
-def _deregistration(node: ConsulNode, instance_id: str) -> ApiChange:
+def _deregistration(node: ConsulNode, instance_id: str) -> ApiWriteRequest:
     if node.is_alive:
-        return ApiChange(planning.instance_path("deregister", instance_id), agent=planning.require_agent(node))
-    return ApiChange("/v1/catalog/deregister", body={"Node": node.name, "ServiceID": instance_id})
+        return ApiWriteRequest(
+            planning.instance_api_path("deregister", instance_id), agent=planning.require_agent(node)
+        )
+    return ApiWriteRequest("/v1/catalog/deregister", body={"Node": node.name, "ServiceID": instance_id})
 
 
 def _is_not_listed(node: ConsulNode, instance_id: str) -> Postcondition:

@@ -41,12 +41,12 @@ def _skips_verification(check: CheckDefinition) -> bool:
     return check.tls_skip_verify and check.protocol is CheckProtocol.HTTPS
 
 
-def definition_summary(service: ServiceDefinition, node: ConsulNode) -> str:
-    """Return the `instance_summary` of the instance that the definition creates on the node."""
+def definition_fingerprint(service: ServiceDefinition, node: ConsulNode) -> str:
+    """Return the `instance_fingerprint` of the instance that the definition creates on the node."""
     notes = [_check_notes(service.check)] if service.check else []
     return json.dumps([service.name, service.address or node.address, service.port, sorted(service.tags), notes])
 
 
-def instance_summary(instance: ConsulInstance) -> str:
+def instance_fingerprint(instance: ConsulInstance) -> str:
     notes = [check.notes for check in instance.checks if check.status is not CheckStatus.MAINTENANCE]
     return json.dumps([instance.name, instance.address, instance.port, sorted(instance.tags), notes])

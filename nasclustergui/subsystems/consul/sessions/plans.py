@@ -10,9 +10,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.consul import planning
-from nasclustergui.subsystems.consul.commands import ApiChange
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.model import AclResource, ConsulSession, ConsulState
 
 SHORT_ID_LENGTH = 8
@@ -26,18 +26,18 @@ def plan_destroy_session(state: ConsulState, id_prefix: str, cluster: str) -> Pl
     datacenter = planning.remote_datacenter(state)
     step = planning.api_step(
         _("Destroy session {session}").format(session=short_id),
-        ApiChange(f"/v1/session/destroy/{session.id}", {"dc": datacenter}),
+        ApiWriteRequest(f"/v1/session/destroy/{session.id}", {"dc": datacenter}),
         risk=Risk.DESTRUCTIVE if session.behavior == "delete" else Risk.CAUTION,
     )
     is_gone = Postcondition(_("The session has ended"), "sessions.gone", {"id": session.id, "datacenter": datacenter})
     return Plan(
         title=step.title,
         cluster=cluster,
-        steps=(step.verified_by(is_gone),),
+        steps=(step.with_postconditions(is_gone),),
         consequences=tuple(_consequences(state, session)),
-        undo=_("Only its owner can create a new session and acquire the locks again."),
+        undo_text=_("Only its owner can create a new session and acquire the locks again."),
         confirmation_name=short_id,
-        touches=("consul/sessions",),
+        affected_resources=("consul/sessions",),
         icon="lock-open",
         takes_cluster_lock=False,  # The session may be the one that holds it.
     )
@@ -55,10 +55,16 @@ def _require_session(state: ConsulState, id_prefix: str) -> ConsulSession:
 
 def _consequences(state: ConsulState, session: ConsulSession) -> Iterator[Consequence]:
     if session.behavior == "delete":
-        yield Consequence(Severity.CRITICAL, _("The keys that it holds are deleted"))
+        yield Consequence(Severity.CRITICAL, _("The keys that the session holds are deleted"))
     title = _("“{session}” on {node} loses its locks")
     title = title.format(session=session.name or session.id, node=state.display_name(session.node))
-    yield Consequence(Severity.WARN, title, _("Its owner is not stopped, and may go on as if it still held them."))
+    yield Consequence(
+        Severity.WARN,
+        title,
+        _("The process that owns the session is not stopped, and may continue as if it still held the locks."),
+    )
     if session.lock_delay_seconds >= 1:
-        title = _("Nobody can acquire them for {time}").format(time=duration(session.lock_delay_seconds))
+        title = _("The locks cannot be acquired for {time} (lock delay)").format(
+            time=format_duration(session.lock_delay_seconds)
+        )
         yield Consequence(Severity.INFO, title)

@@ -15,7 +15,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.local.files import open_regular
+from nasclustergui.local.files import open_regular_file
 
 _METADATA = "meta.json"
 _STATE = "state.bin"
@@ -47,7 +47,7 @@ def inspect_snapshot(path: Path, job: Job) -> SnapshotFile:
 
 def open_snapshot(path: Path) -> IO[bytes]:
     try:
-        return open_regular(path)
+        return open_regular_file(path)
     except OSError as error:
         raise _read_error(path, error) from error
 
@@ -95,7 +95,7 @@ def _verified_metadata(file: IO[bytes], job: Job) -> bytes:
 def _sha256(file: IO[bytes], job: Job) -> str:
     digest = hashlib.sha256()
     while chunk := file.read(_CHUNK_BYTES):
-        job.check()
+        job.raise_if_cancelled()
         digest.update(chunk)
     return digest.hexdigest()
 

@@ -14,7 +14,7 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import day_time, size
+from nasclustergui.core.units import format_day_and_time, format_size
 from nasclustergui.local.new_files import check_new_path, timestamped_path
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.cli.queries import read_state
@@ -26,14 +26,14 @@ def save(session: Session, options: Namespace) -> Exit:
     path = _new_path(options.file)
     state = read_state(session, options.datacenter)
     if not (state.has_leader or options.stale):
-        raise InvalidInput(_("Consul has no leader."), hint=_("Use --stale to save what a server last knew."))
+        raise InvalidInput(_("Consul has no leader."), hint=_("Use --stale to save a server's last known state."))
     return run_plan_command(session, plan_save_snapshot(state, path, session.profile.name), options)
 
 
 def inspect(_session: Session, options: Namespace) -> Exit:
     snapshot = _inspect(options.file)
     headings = (_("Created"), _("Raft index"), _("Size"), "SHA-256")
-    values = (day_time(snapshot.taken_at), str(snapshot.index), size(snapshot.size), snapshot.sha256)
+    values = (format_day_and_time(snapshot.taken_at), str(snapshot.index), format_size(snapshot.size), snapshot.sha256)
     return print_result(options, asdict(snapshot), [headings, values])
 
 

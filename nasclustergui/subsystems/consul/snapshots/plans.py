@@ -11,15 +11,15 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.core.units import day_time
-from nasclustergui.subsystems.consul.commands import DRIVER, ApiChange, own_command
+from nasclustergui.core.units import format_day_and_time
+from nasclustergui.subsystems.consul.commands import DRIVER, ApiWriteRequest, app_cli_command
 from nasclustergui.subsystems.consul.model import ConsulState
 from nasclustergui.subsystems.consul.planning import api_step, remote_datacenter, require_leader
 from nasclustergui.subsystems.consul.snapshots.archive import SnapshotFile
 
-SAVE = ("nasclustergui", "consul", "snapshot", "save")
-RESTORE = ("nasclustergui", "consul", "snapshot", "restore")
-MARKER_PREFIX = "/v1/kv/cluster/restore-marker/"
+SAVE_ARGV = ("nasclustergui", "consul", "snapshot", "save")
+RESTORE_ARGV = ("nasclustergui", "consul", "snapshot", "restore")
+RESTORE_MARKER_PREFIX = "/v1/kv/cluster/restore-marker/"
 
 
 @replannable
@@ -33,9 +33,9 @@ def plan_save_snapshot(state: ConsulState, path: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(_save_step(state, path),),
         consequences=tuple(consequences),
-        undo=_("Delete the file."),
-        cancel_effect=_("No file is left behind."),
-        touches=("consul/snapshot",),
+        undo_text=_("Delete the file."),
+        cancel_effect_text=_("Cancelling leaves no file behind."),
+        affected_resources=("consul/snapshot",),
         icon="download",
         takes_cluster_lock=False,  # The snapshot would contain the lock.
     )
@@ -48,11 +48,11 @@ def _save_step(state: ConsulState, path: str) -> Step:
     step = Step(
         title=_("Save the current state of {datacenter}").format(datacenter=state.datacenter),
         node="",
-        command=own_command(*SAVE, path, *flags, datacenter=remote_datacenter(state)),
+        command=app_cli_command(*SAVE_ARGV, path, *flags, datacenter=remote_datacenter(state)),
         driver=DRIVER,
     )
     description = _("The saved file is complete and its checksums match")
-    return step.verified_by(Postcondition(description, "snapshots.saved", {"path": path}, timeout=0.0))
+    return step.with_postconditions(Postcondition(description, "snapshots.saved", {"path": path}, timeout=0.0))
 
 
 @replannable
@@ -65,43 +65,47 @@ def plan_restore_snapshot(state: ConsulState, snapshot: SnapshotFile, backup_pat
         cluster=cluster,
         steps=(*backup_steps, *_restore_steps(state, snapshot)),
         consequences=tuple(_restore_consequences(state, snapshot)),
-        undo=_("Restore {file}.").format(file=backup_path) if backup_path else _("The current state is not saved."),
-        cancel_effect=_("Consul restores either the whole snapshot or nothing."),
+        undo_text=_("Restore {file}.").format(file=backup_path)
+        if backup_path
+        else _("The current state is not saved."),
+        cancel_effect_text=_("Consul restores either the whole snapshot or nothing."),
         confirmation_name=state.datacenter,
-        touches=("consul",),
+        affected_resources=("consul",),
         icon="upload",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
 def _restore_steps(state: ConsulState, snapshot: SnapshotFile) -> Iterator[Step]:
     """Nothing in Consul's API shows that a restore took place, except that a newer key disappears."""
     datacenter = remote_datacenter(state)
-    marker = f"{MARKER_PREFIX}{plan_time():.3f}"
+    marker = f"{RESTORE_MARKER_PREFIX}{plan_time():.3f}"
     args = {"marker": marker, "datacenter": datacenter}
-    is_gone = Postcondition(_("The marker key is gone"), "snapshots.marker_gone", args, timeout=60.0)
+    is_gone = Postcondition(
+        _("The marker key written before the restore is gone"), "snapshots.marker_gone", args, timeout=60.0
+    )
     yield api_step(
         _("Write a marker key that the restore must remove"),
-        ApiChange(marker, {"dc": datacenter}),
-        undo=ApiChange(marker, {"dc": datacenter}, method="DELETE"),
-    ).verified_by(undo=[is_gone])
+        ApiWriteRequest(marker, {"dc": datacenter}),
+        undo=ApiWriteRequest(marker, {"dc": datacenter}, method="DELETE"),
+    ).with_postconditions(after_undo=[is_gone])
     options = {"sha256": snapshot.sha256, "datacenter": datacenter, "confirm": state.datacenter}
     yield Step(
-        title=_("Restore the snapshot of {time}").format(time=day_time(snapshot.taken_at)),
+        title=_("Restore the snapshot of {time}").format(time=format_day_and_time(snapshot.taken_at)),
         node="",
-        command=own_command(*RESTORE, snapshot.path, "--no-backup", **options),
+        command=app_cli_command(*RESTORE_ARGV, snapshot.path, "--no-backup", **options),
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE,
-    ).verified_by(is_gone)
+    ).with_postconditions(is_gone)
 
 
 def _restore_consequences(state: ConsulState, snapshot: SnapshotFile) -> Iterator[Consequence]:
-    title = _("All changes since {time} are lost").format(time=day_time(snapshot.taken_at))
+    title = _("All changes since {time} are lost").format(time=format_day_and_time(snapshot.taken_at))
     text = _("This includes keys, sessions, locks and ACL tokens. Agents register their own services again.")
     yield Consequence(Severity.CRITICAL, title, text)
     if not any(server.id in snapshot.server_ids for server in state.servers):
-        text = _("It comes from another datacenter, or all servers have been replaced since.")
-        yield Consequence(Severity.CRITICAL, _("The snapshot knows none of the current servers"), text)
-    if state.access.acls_enabled:
+        text = _("The snapshot comes from another datacenter, or all servers have been replaced since it was taken.")
+        yield Consequence(Severity.CRITICAL, _("The snapshot lists none of the current servers"), text)
+    if state.token_access.acls_enabled:
         text = _("Have a management token from that time at hand.")
         yield Consequence(Severity.WARN, _("Newer ACL tokens stop working, possibly including yours"), text)

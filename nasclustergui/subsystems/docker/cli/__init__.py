@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count
+from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.docker.cli import stack_parser
 from nasclustergui.subsystems.docker.flags import FORM_FLAGS
@@ -27,7 +27,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_nested_command(
         group="service",
         name="show",
-        text=_("show a service's settings, its tasks and their errors"),
+        help_text=_("show a service's settings, its tasks and their errors"),
         handler="run:show",
         positionals=_positional_help("service"),
     )
@@ -37,12 +37,12 @@ def add(parser: argparse.ArgumentParser) -> None:
         commands.add_nested_command(
             group=kind,
             name=action,
-            text=text,
+            help_text=text,
             handler="run:change",
             positionals=_positional_help(*options, action=action),
-            change=True,
+            runs_plan=True,
             aliases=_ALIASES.get(f"{kind} {action}", ()),
-            group_text=group_help,
+            group_help=group_help,
         )
     _add_commands_with_options(commands)
     _add_access_commands(commands)
@@ -65,12 +65,12 @@ def _add_list_commands(commands: CommandGroup) -> None:
         "volume": (_("manage the volumes on each node"), _("list the Docker volumes")),
     }
     for kind, (group_text, text) in groups.items():
-        commands.add_nested_command(kind, "list", text, "run:list_objects", group_text=group_text)
+        commands.add_nested_command(kind, "list", text, "run:list_objects", group_help=group_text)
 
 
 def _positional_help(*options: str, action: str = "") -> dict[str, str]:
     """Return the help of each positional argument. The `action` "create" takes a name that does not exist yet."""
-    name = _("the name to give it") if action == "create" else _("the name, as shown by “list”")
+    name = _("the name of the new object") if action == "create" else _("the name, as shown by “list”")
     file = _("a file, or “-” for standard input")
     return {option: file if option == "file" else name for option in options}
 
@@ -113,10 +113,10 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
             commands.add_nested_command(
                 group="service",
                 name=action,
-                text=text,
+                help_text=text,
                 handler="run:create_or_update_service",
                 positionals=_positional_help("service", action=action),
-                change=True,
+                runs_plan=True,
                 aliases=_ALIASES.get(f"service {action}", ()),
             )
         )
@@ -125,20 +125,20 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
         commands.add_nested_command(
             group="container",
             name="convert",
-            text=text,
+            help_text=text,
             handler="run:convert_container",
             positionals=_positional_help("name"),
-            change=True,
+            runs_plan=True,
             aliases=_ALIASES["container convert"],
         )
     )
     scale = commands.add_nested_command(
         group="service",
         name="scale",
-        text=_("set the number of replicas"),
+        help_text=_("set the number of replicas"),
         handler="run:change",
         positionals=_positional_help("service"),
-        change=True,
+        runs_plan=True,
     )
     scale.add_argument("replicas", type=int, metavar="N", help=_("the number of replicas"))
     rebalance = commands.add_nested_command(
@@ -146,29 +146,29 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
         "rebalance",
         _("rebalance tasks evenly across the nodes"),
         "run:change",
-        change=True,
+        runs_plan=True,
         aliases=_ALIASES["service rebalance"],
     )
-    rebalance.add_argument("services", nargs="*", metavar="SERVICE", help=_("only these (default: all)"))
+    rebalance.add_argument("services", nargs="*", metavar="SERVICE", help=_("the services to rebalance (default: all)"))
     label = commands.add_nested_command(
         group="node",
         name="label",
-        text=_("set node labels, which placement constraints can refer to"),
+        help_text=_("set node labels, which placement constraints can refer to"),
         handler="run:label",
         positionals=_positional_help("node"),
-        change=True,
+        runs_plan=True,
     )
     label.add_argument("labels", nargs="+", metavar="LABEL", help=_("a label such as disk=ssd; “disk=” removes it"))
     init = commands.add_nested_command(
         group="swarm",
         name="init",
-        text=_("create a swarm with this node as its manager"),
+        help_text=_("create a swarm with this node as its manager"),
         handler="run:change",
         positionals={"node": _("a node of the profile")},
-        change=True,
+        runs_plan=True,
     )
     init.add_argument("--address", metavar="ADDRESS", default="", help=_("the address to advertise to the other nodes"))
-    join = commands.add_nested_command("swarm", "join", _("join nodes to the swarm"), "run:change", change=True)
+    join = commands.add_nested_command("swarm", "join", _("join nodes to the swarm"), "run:change", runs_plan=True)
     join.add_argument("nodes", nargs="+", metavar="NODE", help=_("node names from the profile"))
     join.add_argument("--manager", action="store_true", help=_("join as managers instead of workers"))
     logs = commands.add_command("logs", _("show container logs, with the node of each line"), "run:logs")
@@ -178,7 +178,11 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
     )
     logs.add_argument("--follow", action="store_true", help=_("keep printing new entries"))
     logs.add_argument(
-        "--tail", type=entry_count, default=500, metavar="N", help=_("show the last N lines of each log (default: 500)")
+        "--tail",
+        type=non_negative_int,
+        default=500,
+        metavar="N",
+        help=_("show the last N lines of each log (default: 500)"),
     )
 
 
@@ -189,11 +193,11 @@ def _add_access_commands(commands: CommandGroup) -> None:
     login = commands.add_nested_command(
         group="registry",
         name="login",
-        text=text,
+        help_text=text,
         handler="access:login",
         positionals=registry,
-        change=True,
-        group_text=_("manage access to image registries"),
+        runs_plan=True,
+        group_help=_("manage access to image registries"),
     )
     login.add_argument("--username", required=True, metavar="NAME", help=_("the registry user name"))
     text = _("log in on this node instead of the managers; can be repeated")
@@ -202,16 +206,16 @@ def _add_access_commands(commands: CommandGroup) -> None:
     login.add_argument("--password-file", dest="secret_file", default="", metavar="FILE", help=text)
 
     unlock = commands.add_nested_command(
-        "swarm", "unlock", _("unlock locked managers with the unlock key"), "access:unlock", change=True
+        "swarm", "unlock", _("unlock locked managers with the unlock key"), "access:unlock", runs_plan=True
     )
-    unlock.add_argument("nodes", nargs="*", metavar="NODE", help=_("only these (default: all)"))
+    unlock.add_argument("nodes", nargs="*", metavar="NODE", help=_("the services to rebalance (default: all)"))
     text = _("read the key from this file instead of the terminal or standard input")
     unlock.add_argument("--key-file", dest="secret_file", default="", metavar="FILE", help=text)
 
     commands.add_nested_command(
         group="container",
         name="shell",
-        text=_("open a shell in a container"),
+        help_text=_("open a shell in a container"),
         handler="access:shell",
         positionals=_positional_help("name"),
     )

@@ -15,7 +15,7 @@ from nasclustergui.local.audit import AuditEntry, AuditKind
 from nasclustergui.remote.docker.shell import run_attached
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.cli.run import read_state, split_node_and_name
-from nasclustergui.subsystems.docker.commands import container_shell
+from nasclustergui.subsystems.docker.commands import container_shell_argv
 from nasclustergui.subsystems.docker.plans import require_engine
 from nasclustergui.subsystems.docker.plans.access import plan_login, plan_unlock
 
@@ -59,9 +59,9 @@ def shell(session: Session, options: Namespace) -> Exit:
     As with terminals in the window, a read-only profile forbids it, and keystrokes are not logged.
     """
     profile = session.profile
-    if profile.recording_notice or profile.read_only:
+    if profile.playback_mode_message or profile.read_only:
         raise ReadOnly(
-            profile.recording_notice or _("This cluster's profile is read-only. A terminal can change anything.")
+            profile.playback_mode_message or _("Terminals are disabled because this cluster's profile is read-only.")
         )
     node, name = split_node_and_name(session, options.name)
     engine = require_engine(read_state(session), node)
@@ -73,7 +73,7 @@ def shell(session: Session, options: Namespace) -> Exit:
 
     node_profile = profile.node(node)
     user = (node_profile.user if node_profile else "") or profile.ssh.user
-    argv = container_shell(container.id, terminal=is_interactive())
+    argv = container_shell_argv(container.id, terminal=is_interactive())
     session.audit.write(
         AuditEntry(
             AuditKind.TERMINAL, profile.name, title=_("Terminal opened"), node=node, login=user, outcome="opened"

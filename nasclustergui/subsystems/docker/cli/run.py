@@ -12,7 +12,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
-from nasclustergui.console.terminal import print_line, print_note
+from nasclustergui.console.terminal import print_line, print_stderr
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -35,7 +35,7 @@ def read_state(session: Session) -> DockerState:
     if errors and len(errors) == len(state.engines):
         raise ServiceDown(errors[0])
     for text in errors:
-        print_note(text)
+        print_stderr(text)
     return state
 
 
@@ -90,10 +90,13 @@ def logs(session: Session, options: Namespace) -> Exit:
     def on_lines(lines: Sequence[ContainerLogLine]) -> None:
         for line in lines:
             print_line(
-                json.dumps(line._asdict()) if options.json else f"{line.position} | {_one_line(line.text)}", exact=True
+                json.dumps(line._asdict()) if options.json else f"{line.position} | {_one_line(line.text)}",
+                keep_nbsp=True,
             )
 
-    run_query(session, _("Read the logs"), lambda job: session.require_manager(DOCKER).logs(query, on_lines, job))
+    run_query(
+        session, _("Read the logs"), lambda job: session.require_manager(DOCKER).stream_logs(query, on_lines, job)
+    )
     return Exit.OK
 
 
@@ -131,7 +134,7 @@ def _node_plan(session: Session, options: Namespace) -> Plan:
     state = read_state(session)
     cluster = session.profile.name
     if options.action in ("promote", "demote"):
-        return swarm.plan_role(state, options.node, manager=options.action == "promote", cluster=cluster)
+        return swarm.plan_role(state, options.node, as_manager=options.action == "promote", cluster=cluster)
     availabilities = {"drain": Availability.DRAIN, "pause": Availability.PAUSE, "activate": Availability.ACTIVE}
     return swarm.plan_availability(state, options.node, availabilities[options.action], cluster)
 
@@ -163,7 +166,7 @@ def _object_plan(session: Session, options: Namespace) -> Plan:
     if options.kind in ("container", "volume"):
         node, name = split_node_and_name(session, options.name)
     if options.kind == "container":
-        return objects.plan_container(read_state(session), node, name, options.action, cluster)
+        return objects.plan_container_action(read_state(session), node, name, options.action, cluster)
     if options.action == "create":
         content = _read_content(options.file) if "file" in options else b""
         return objects.plan_create_object(read_state(session), options.kind, name, content, cluster)
@@ -205,12 +208,12 @@ def convert_container(session: Session, options: Namespace) -> Exit:
     objects.require_container(state, node, name)
     spec, caveats = run_query(session, _("Inspect the container"), partial(docker.read_container_spec, node, name))
     for text in caveats:
-        print_note(text)
-    shared = run_query(session, _("Read the mounts"), docker.shared_paths)
+        print_stderr(text)
+    shared = run_query(session, _("Read the mounts"), docker.read_gluster_mount_points)
     nodes = set(session.nodes)
     on_all_nodes = tuple(path for path, mounted_on in shared.items() if nodes <= set(mounted_on))
     final_spec = spec_from_input(_given_flags(options), spec)
-    planner = partial(services.plan_convert_container, shared=on_all_nodes)
+    planner = partial(services.plan_convert_container, shared_directories=on_all_nodes)
     return _run_planner(session, options, planner, state, node, name, final_spec)
 
 

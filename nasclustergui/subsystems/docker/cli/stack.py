@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.local.files import read_file, read_standard_input
@@ -22,11 +22,11 @@ from nasclustergui.subsystems.docker.compose.read import ComposeStack, read_comp
 from nasclustergui.subsystems.docker.compose.source import (
     RelativeFileReader,
     absolute_path,
+    load_stack_source,
     read_overrides,
-    remember_source,
-    remembered_source,
+    save_stack_source,
 )
-from nasclustergui.subsystems.docker.compose.versions import manager_version
+from nasclustergui.subsystems.docker.compose.versions import oldest_manager_version
 from nasclustergui.subsystems.docker.flags import split_assignment
 from nasclustergui.subsystems.docker.model import DockerState
 
@@ -52,10 +52,10 @@ def redeploy(session: Session, options: Namespace) -> Exit:
 
     `--var` takes precedence over a saved value, which takes precedence over the environment.
     """
-    source = remembered_source(session.profile.name, options.stack)
+    source = load_stack_source(session.profile.name, options.stack)
     hint = _("Deploy the stack from its file once.")
     if source is None:
-        text = _("No source for stack “{name}” is saved on this workstation.")
+        text = _("This workstation has no record of the Compose files of stack “{name}”.")
         raise NotFound(text.format(name=options.stack), field="stack", hint=hint)
     if source.edited or not source.files[0]:
         text = _("Stack “{name}” was last deployed from text that is not saved in a file.")
@@ -65,7 +65,7 @@ def redeploy(session: Session, options: Namespace) -> Exit:
     if missing := [name for name in source.secret_variables if name not in variables and name not in os.environ]:
         text = _("The values of secret variables are not saved: {names}.").format(names=", ".join(missing))
         raise InvalidInput(text, field="variables", hint=_("Set them in the environment or with --var."))
-    print_note(_("Deploying from {files}").format(files=", ".join(source.files)))
+    print_stderr(_("Deploying from {files}").format(files=", ".join(source.files)))
     state = read_state(session)
     return _deploy(session, state, _read_stack(state, options.stack, source.files, variables), options)
 
@@ -73,7 +73,7 @@ def redeploy(session: Session, options: Namespace) -> Exit:
 def _deploy(session: Session, state: DockerState, stack: ComposeStack, options: Namespace) -> Exit:
     if options.yes:  # without --yes, the plan shows these warnings
         for remark in stack.warnings:
-            print_note(str(remark))
+            print_stderr(str(remark))
     try:
         plan = plan_deploy(state, stack, session.profile.name, prune=options.prune, pull=options.pull)
     except AlreadyInEffect:
@@ -86,12 +86,12 @@ def _deploy(session: Session, state: DockerState, stack: ComposeStack, options: 
 
 
 def _save_source(session: Session, stack: ComposeStack, options: Namespace) -> None:
-    if options.dry_run or options.script or session.profile.recording_notice:
+    if options.dry_run or options.script or session.profile.playback_mode_message:
         return
     try:
-        remember_source(session.profile.name, stack.name, stack.source)
+        save_stack_source(session.profile.name, stack.name, stack.source)
     except NasError as error:
-        print_note(str(error))
+        print_stderr(str(error))
 
 
 def diff(session: Session, options: Namespace) -> Exit:
@@ -99,11 +99,11 @@ def diff(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     stack = _read_stack(state, options.stack, [options.file, *options.overrides], _given_variables(options))
     for remark in (*stack.deploy_errors, *stack.warnings):
-        print_note(str(remark))
+        print_stderr(str(remark))
     empty_text = _("There are no differences.")
     if secrets := incomparable_secrets(state, stack):
         text = _("Whether these secrets match their files can only be checked by deploying: {names}.")
-        print_note(text.format(names=", ".join(secrets)))
+        print_stderr(text.format(names=", ".join(secrets)))
         empty_text = _("Everything else is unchanged.")
 
     changes = [change for change in compare_stack(state, stack) if change.kind != "same"]
@@ -143,5 +143,5 @@ def _read_stack(state: DockerState, name: str, files: Sequence[str], variables: 
         read_file=RelativeFileReader(os.path.dirname(path) or os.curdir),
         source=path,
         overrides=read_overrides(overrides),
-        docker_version=manager_version(state),
+        docker_version=oldest_manager_version(state),
     )

@@ -11,30 +11,30 @@ def add_commands(commands: CommandGroup) -> None:
     name = {"stack": _("the name, as shown by “list”")}
     text = _("roll back the last change of each service in a stack")
     commands.add_nested_command(
-        group="stack", name="rollback", text=text, handler="stack:rollback", positionals=name, change=True
+        group="stack", name="rollback", help_text=text, handler="stack:rollback", positionals=name, runs_plan=True
     )
     text = _("stop and delete a stack's services; volumes are kept")
     commands.add_nested_command(
-        group="stack", name="remove", text=text, handler="stack:remove", positionals=name, change=True
+        group="stack", name="remove", help_text=text, handler="stack:remove", positionals=name, runs_plan=True
     )
 
     source = {"file": _("a file, or “-” for standard input"), "stack": _("the name of a new or existing stack")}
     deploy = commands.add_nested_command(
         group="stack",
         name="deploy",
-        text=_("deploy a stack from a Compose file"),
+        help_text=_("deploy a stack from a Compose file"),
         handler="stack:deploy",
         positionals=source,
-        change=True,
+        runs_plan=True,
     )
     text = _("redeploy a stack with the files and variables of its last deployment")
     redeploy = commands.add_nested_command(
-        group="stack", name="redeploy", text=text, handler="stack:redeploy", positionals=name, change=True
+        group="stack", name="redeploy", help_text=text, handler="stack:redeploy", positionals=name, runs_plan=True
     )
     diff = commands.add_nested_command(
         group="stack",
         name="diff",
-        text=_("show what a deployment would change; exit with 1 if there are differences"),
+        help_text=_("show what a deployment would change; exit with 1 if there are differences"),
         handler="stack:diff",
         positionals=source,
     )

@@ -26,7 +26,7 @@ class StackChange(NamedTuple):
 def compare_stack(state: DockerState, stack: ComposeStack) -> tuple[StackChange, ...]:
     """Return the changes to all services, followed by the other objects that differ."""
     changes = compare_services(state, stack.name, stack.services)
-    for definition in compare_definitions(state, stack.file):
+    for definition in compare_definitions(state, stack.merged_config):
         name = f"{definition.kind} {definition.name}"
         if definition.differences:
             changes.append(StackChange(name, "changed", definition.differences))
@@ -40,7 +40,7 @@ def incomparable_secrets(state: DockerState, stack: ComposeStack) -> list[str]:
     """Return the names of the secrets whose content only Docker can compare with the file."""
     return [
         definition.name
-        for definition in compare_definitions(state, stack.file)
+        for definition in compare_definitions(state, stack.merged_config)
         if definition.match is DefinitionMatch.UNKNOWN
     ]
 

@@ -57,7 +57,7 @@ def compare_definitions(state: DockerState, file: Mapping[str, Any]) -> list[Com
     existing: dict[tuple[str, str], list[DockerObject]] = {}
     for docker_object in state.objects:
         existing.setdefault((docker_object.kind, docker_object.name), []).append(docker_object)
-    members = {member.node for member in state.members}
+    members = {member.profile_node for member in state.members}
 
     compared = []
     for kind, entry in _own_entries(file):

@@ -30,7 +30,7 @@ class SwarmReader(Protocol):
 def matches_deployed_file(stack: str, services: Sequence[str], deploy: Command) -> Postcondition:
     """Expect the services to match the deployed file.
 
-    The expected settings may contain secrets, so they are taken from the input of `deploy` and not stored in `args`.
+    The expected settings may contain secrets, so they come from the input of `deploy`, not from `driver_args`.
     """
     description = _("The settings of {names} match the Compose file").format(names=", ".join(services))
     return Postcondition(description, "stack_deployed", {"stack": stack}, timeout=SPEC_TIMEOUT, command=deploy)

@@ -157,7 +157,7 @@ class WhitespaceInNameError(EnvFileError):
         self.name = name
 
 
-def read_differently_by_compose(
+def variables_parsed_differently(
     text: str, literal: Mapping[str, str | None], external: Mapping[str, str], budget: ExpansionBudget
 ) -> list[str]:
     """Return the variables of an env_file that `docker compose` would parse differently from `parse_env_file`."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.core.yaml_lines import LineMessage, yaml_error
 
 NO_LINE = 0  # the line number of a message about a whole file or stack
@@ -25,4 +25,4 @@ class ExpansionBudget:
         self._remaining -= amount
         if self._remaining < 0:
             text = _("With its variables, port ranges and files, the stack is larger than {size}.")
-            raise yaml_error(LineMessage(NO_LINE, text.format(size=size(MAX_EXPANDED_BYTES))))
+            raise yaml_error(LineMessage(NO_LINE, text.format(size=format_size(MAX_EXPANDED_BYTES))))

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from typing import Any
 
-from nasclustergui.core.yaml_lines import Path
-from nasclustergui.subsystems.docker.compose.schema import UserMapping
+from nasclustergui.core.yaml_lines import YamlPath
+from nasclustergui.subsystems.docker.compose.schema import FreeFormMapping
 
-OnIgnored = Callable[[Path], None]  # A `Path` is a sequence of YAML keys, such as ("services", "web", "image").
+OnIgnored = Callable[[YamlPath], None]
 
 _REPLACED_LISTS = ("command", "entrypoint", "test", "aliases")  # replaced as a whole; other lists are joined
 _ZERO_OVERRIDES = ("replicas", "parallelism", "retries", "max_attempts")  # any other 0 counts as "not set"
@@ -39,11 +39,11 @@ def merge_files(base: dict[str, Any], override: dict[str, Any], on_ignored: OnIg
     return merged
 
 
-def _merge_mappings(base: dict[str, Any], override: dict[str, Any], path: Path, on_ignored: OnIgnored) -> Any:
+def _merge_mappings(base: dict[str, Any], override: dict[str, Any], path: YamlPath, on_ignored: OnIgnored) -> Any:
     merged = type(base)(base)
     for key, value in override.items():
         # In user-defined mappings such as labels, even an empty value overrides the earlier one.
-        empty_overrides = isinstance(base, UserMapping) and path[-1] != "environment"
+        empty_overrides = isinstance(base, FreeFormMapping) and path[-1] != "environment"
         if key not in base or empty_overrides:
             merged[key] = value
         else:
@@ -51,7 +51,7 @@ def _merge_mappings(base: dict[str, Any], override: dict[str, Any], path: Path, 
     return merged
 
 
-def _merge_values(base: Any, override: Any, path: Path, on_ignored: OnIgnored) -> Any:
+def _merge_values(base: Any, override: Any, path: YamlPath, on_ignored: OnIgnored) -> Any:
     key = str(path[-1])
     if isinstance(base, dict):
         if path[2:] == ("logging",) and _drivers_differ(base, override):

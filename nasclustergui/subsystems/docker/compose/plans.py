@@ -11,7 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import observed_by_follow
+from nasclustergui.core.postcondition import verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.yaml_lines import yaml_error
@@ -37,12 +37,12 @@ from nasclustergui.subsystems.docker.compose.sent_file import encode_file, servi
 from nasclustergui.subsystems.docker.flags import split_options
 from nasclustergui.subsystems.docker.model import STACK_LABEL, DockerObject, DockerState, ServiceSpec, SwarmService
 from nasclustergui.subsystems.docker.plans import (
-    command_node,
     docker_plan,
     docker_step,
-    info,
+    info_consequence,
     not_in_swarm_error,
-    warning,
+    require_manager_node,
+    warning_consequence,
 )
 from nasclustergui.subsystems.docker.plans.objects import plan_create_object
 from nasclustergui.subsystems.docker.plans.services import (
@@ -83,15 +83,17 @@ def plan_deploy(state: DockerState, stack: ComposeStack, cluster: str, prune: bo
     changes = {change.service: change for change in compare_services(state, stack.name, stack.services)}
     specs = [spec for spec in stack.services if pull or changes[spec.name].kind != "same"]
     orphaned = [name for name, change in changes.items() if change.kind == "gone"]
-    definitions = compare_definitions(state, stack.file)
+    definitions = compare_definitions(state, stack.merged_config)
     _reject_conflicts(definitions)
 
-    consequences = [warning(str(remark)) for remark in stack.warnings]
+    consequences = [warning_consequence(str(remark)) for remark in stack.warnings]
     steps = _secret_and_config_steps(state, stack, definitions, cluster, consequences=consequences)
     if orphaned and prune:
         steps.insert(0, _prune_step(state, orphaned, consequences))
     elif orphaned:
-        consequences.append(info(_("Not in the file, but left running: {names}").format(names=", ".join(orphaned))))
+        consequences.append(
+            info_consequence(_("Not in the file, but left running: {names}").format(names=", ".join(orphaned)))
+        )
     if not steps and not specs:
         hint = _("To get newer images under the same tags, pull the images again (--pull).")
         raise AlreadyInEffect(_("Stack {name} already matches the file.").format(name=stack.name), hint=hint)
@@ -108,7 +110,7 @@ def plan_deploy(state: DockerState, stack: ComposeStack, cluster: str, prune: bo
     return docker_plan(
         title=_("Deploy stack {name}").format(name=stack.name),
         cluster=cluster,
-        resource=("service",),
+        affected_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=undo,
@@ -141,19 +143,24 @@ def _reject_conflicts(definitions: Iterable[ComparedDefinition]) -> None:
 def _prune_step(state: DockerState, names: Sequence[str], consequences: list[Consequence]) -> Step:
     """Return the step that removes these services, and append its warnings to `consequences`."""
     listed = ", ".join(names)
-    consequences.append(warning(_("{name} will no longer be available").format(name=listed), _("Volumes are kept.")))
+    consequences.append(
+        warning_consequence(_("{name} will no longer be available").format(name=listed), _("Volumes are kept."))
+    )
     losses = list(_anonymous_volume_warnings(state, [state.services_by_name[name] for name in names]))
     consequences += losses
     title = _("Remove {names}").format(names=listed)
     remove = docker_step(
-        title, command_node(state), docker("service", "rm", *names), risk=Risk.DESTRUCTIVE if losses else Risk.CAUTION
+        title,
+        require_manager_node(state),
+        docker("service", "rm", *names),
+        risk=Risk.DESTRUCTIVE if losses else Risk.CAUTION,
     )
-    return remove.verified_by(driver.services_are_removed(names))
+    return remove.with_postconditions(driver.services_are_removed(names))
 
 
 def _mount_sources(spec: ServiceSpec) -> dict[str, str]:
     """Map each mount target to its source."""
-    mounts = (split_options(text, known=["source", "target"]).known for text in spec["mount"])
+    mounts = (split_options(text, known_keys=["source", "target"]).known_options for text in spec["mount"])
     return {mount["target"]: mount.get("source", "") for mount in mounts}
 
 
@@ -161,7 +168,7 @@ def _anonymous_volume_warnings(state: DockerState, services: Iterable[SwarmServi
     for service in services:
         if targets := state.anonymous_volumes(service):
             title = _("The data of {name} in {paths} is deleted").format(name=service.name, paths=", ".join(targets))
-            yield warning(title, _("Docker deletes an anonymous volume together with its container."))
+            yield warning_consequence(title, _("Docker deletes an anonymous volume together with its container."))
 
 
 def _service_consequences(
@@ -177,7 +184,7 @@ def _service_consequences(
     running = state.services_by_name.get(spec.name)
     if running is None:
         yield from spec_warnings(future_state, spec)
-        yield info(_("{name} is new").format(name=spec.name), _format_changes(change.differences))
+        yield info_consequence(_("{name} is new").format(name=spec.name), _format_changes(change.differences))
         return
     if running.spec.stack != stack.name:
         raise NameTaken(_("A service “{name}” already exists outside the stack.").format(name=spec.name))
@@ -193,14 +200,15 @@ def _service_consequences(
         old_source = sources.get(target)
         if source and old_source and source != old_source:
             title = _("{name} sees different data in {target}").format(name=spec.name, target=target)
-            yield warning(
-                title, _("It mounts {new} instead of {old}. Nothing is copied.").format(new=source, old=old_source)
+            yield warning_consequence(
+                title,
+                _("The service mounts {new} instead of {old}. Nothing is copied.").format(new=source, old=old_source),
             )
     if change.kind == "same":
         text = _("If the registry has a newer image under this tag, the tasks are replaced.")
-        yield info(_("{name} pulls {image} again").format(name=spec.name, image=spec.image), text)
+        yield info_consequence(_("{name} pulls {image} again").format(name=spec.name, image=spec.image), text)
     else:
-        yield info(_("{name} changes").format(name=spec.name), _format_changes(change.differences))
+        yield info_consequence(_("{name} changes").format(name=spec.name), _format_changes(change.differences))
 
 
 def _replaces_tasks(old: ServiceSpec, new: ServiceSpec) -> bool:
@@ -216,12 +224,13 @@ def _old_worker_warnings(state: DockerState, stack: ComposeStack) -> Iterator[Co
             for member in state.members
             if versions.major_version(member.version) < feature.min_engine_version
         ]
-        if old and any(versions.occurrences(service, feature) for service in stack.file["services"].values()):
+        if old and any(versions.occurrences(service, feature) for service in stack.merged_config["services"].values()):
             title = _("Docker on {nodes} ignores “{name}”").format(nodes=", ".join(old), name=feature.path[-1])
             text = _(
-                "It requires Docker {needed} or newer. Keep the service off these nodes with a placement constraint."
+                "This option requires Docker {needed} or newer. "
+                "Keep the service off these nodes with a placement constraint."
             )
-            yield warning(title, text.format(needed=feature.min_engine_version))
+            yield warning_consequence(title, text.format(needed=feature.min_engine_version))
 
 
 def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[ServiceSpec], *, pull: bool) -> list[Step]:
@@ -247,21 +256,25 @@ def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[Servi
         listed = " ".join(names)
         title = _("Deploy {names}").format(names=listed)
         undo = _remove_command(stack.name) if is_new else None
-        # `follow="service"` makes the step wait until the tasks of these services are running.
+        # The background task makes the step wait until the tasks of these services are running.
         deploy = docker_step(
             title,
-            command_node(state),
+            require_manager_node(state),
             command,
             undo=undo,
             risk=Risk.CAUTION,
-            follow="service",
-            args={"services": listed},
+            background_task="service",
+            driver_args={"services": listed},
         )
-        converged = observed_by_follow(_("The requested tasks of {names} are running").format(names=", ".join(names)))
+        converged = verified_by_task_waiter(
+            _("The requested tasks of {names} are running").format(names=", ".join(names))
+        )
         conditions = [converged, driver.matches_deployed_file(stack.name, names, command)]
         if pull:
             conditions.append(driver.images_are_resolved(names))
-        steps.append(deploy.verified_by(*conditions, undo=[driver.stack_is_removed(stack.name)] if undo else []))
+        steps.append(
+            deploy.with_postconditions(*conditions, after_undo=[driver.stack_is_removed(stack.name)] if undo else [])
+        )
     return steps
 
 
@@ -304,10 +317,10 @@ def _secret_and_config_steps(
         elif definition.existing.stack == stack.name:
             steps.append(_label_step(state, stack.name, definition, dict(definition.existing.labels) | labels))
             text = _("Docker compares it with the file and fails if the content differs. Only its labels change.")
-            consequences.append(info(unchanged, text))
+            consequences.append(info_consequence(unchanged, text))
         else:
             consequences.append(
-                warning(unchanged, _("It is not possible to check whether the file has the same content."))
+                warning_consequence(unchanged, _("It is not possible to check whether the file has the same content."))
             )
     return steps
 
@@ -321,16 +334,20 @@ def _label_step(state: DockerState, stack: str, definition: ComparedDefinition, 
     file = encode_file({"version": versions.BASE_SCHEMA, f"{definition.kind}s": {"content": entry}})
     command = shell(resource_text("docker", "compare_content.sh"), stack, file.decode(), stdin=definition.entry["data"])
     title = _("Compare {name} with its file").format(name=definition.name)
-    command = replace(command, recorded=False)  # keep it out of session recordings
-    compare_content = docker_step(title, command_node(state), command)
-    return compare_content.verified_by(
+    command = replace(command, include_in_recording=False)  # keep it out of session recordings
+    compare_content = docker_step(title, require_manager_node(state), command)
+    return compare_content.with_postconditions(
         driver.has_fingerprint(definition.kind, definition.name, labels[FINGERPRINT_LABEL])
     )
 
 
 def _state_after_deploy(state: DockerState, stack: ComposeStack, changed: Collection[str]) -> DockerState:
     """Return the expected state after the deployment, with the file's objects and the changed services."""
-    new = [(section.removesuffix("s"), item) for section in OBJECT_SECTIONS for item in stack.file[section].values()]
+    new = [
+        (section.removesuffix("s"), item)
+        for section in OBJECT_SECTIONS
+        for item in stack.merged_config[section].values()
+    ]
     objects = [
         DockerObject(kind, id="", name=item["name"]) for kind, item in new if "data" in item or not item["external"]
     ]
@@ -347,24 +364,26 @@ def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a rollback of each service's last change, newest first."""
     steps = []
     consequences = []
-    for service in sorted(_require_stack(state, name), key=lambda service: -service.updated):
+    for service in sorted(_require_stack(state, name), key=lambda service: -service.updated_at):
         if service.previous_spec:
             rollback = rollback_step(state, service.name)
             steps.append(rollback)
             consequences += [item for item in rollback_consequences(state, service) if item.severity >= Severity.WARN]
             consequences.append(
-                info(rollback.title, _format_changes(service_differences(service.spec, service.previous_spec)))
+                info_consequence(
+                    rollback.title, _format_changes(service_differences(service.spec, service.previous_spec))
+                )
             )
         else:
             title = _("{name} is left unchanged").format(name=service.name)
-            consequences.append(warning(title, _("It has never been changed.")))
+            consequences.append(warning_consequence(title, _("The service has no previous version to roll back to.")))
     if not steps:
         raise NotFound(_("{name} has never been changed, so there is nothing to roll back to.").format(name=name))
     undo = _("Roll back again to reapply the change.")
     return docker_plan(
         title=_("Roll back stack {name}").format(name=name),
         cluster=cluster,
-        resource=("service",),
+        affected_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=undo,
@@ -379,24 +398,28 @@ def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
         for docker_object in state.objects
         if docker_object.stack == name and docker_object.kind in ("secret", "config")
     )
-    consequences = [warning(_("{name} will no longer be available").format(name=names))]
+    consequences = [warning_consequence(_("{name} will no longer be available").format(name=names))]
     if deleted:
         text = _("Docker never reveals the content of a secret. Keep the source files.")
-        consequences.append(warning(_("Secrets and configs are deleted: {names}").format(names=deleted), text))
+        consequences.append(
+            warning_consequence(_("Secrets and configs are deleted: {names}").format(names=deleted), text)
+        )
     anonymous = list(_anonymous_volume_warnings(state, _require_stack(state, name)))
     consequences += anonymous
-    consequences.append(info(_("Volumes are kept on the nodes"), _("The stack uses them again if it is redeployed.")))
+    consequences.append(
+        info_consequence(_("Volumes are kept on the nodes"), _("The stack reuses the volumes if it is redeployed."))
+    )
     title = _("Remove stack {name}").format(name=name)
     risk = Risk.DESTRUCTIVE if deleted or anonymous else Risk.CAUTION
     steps = [
-        docker_step(title, command_node(state), _remove_command(name), risk=risk).verified_by(
+        docker_step(title, require_manager_node(state), _remove_command(name), risk=risk).with_postconditions(
             driver.stack_is_removed(name)
         )
     ]
     plan = docker_plan(
         title,
         cluster,
-        resource=("service",),
+        affected_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=_("Deploy it again from its file."),

@@ -1,6 +1,6 @@
 """Read Compose files into a stack as `docker stack deploy` interprets them, and report what it ignores.
 
-A `Path` is a sequence of YAML keys, such as ("services", "web", "image").
+A `YamlPath` is a sequence of YAML keys, such as ("services", "web", "image").
 The long form is the file with all of Compose's short syntax expanded.
 """
 
@@ -15,15 +15,15 @@ from typing import Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.masking import is_secret_name, mask_word
+from nasclustergui.core.masking import is_secret_name, mask_argument
 from nasclustergui.core.text import decode_text
-from nasclustergui.core.units import count, size
-from nasclustergui.core.yaml_lines import LineMessage, Path, yaml_error
+from nasclustergui.core.units import format_count, format_size
+from nasclustergui.core.yaml_lines import LineMessage, YamlPath, yaml_error
 from nasclustergui.subsystems.docker.commands import masked_value
 from nasclustergui.subsystems.docker.compose import env_files, versions
 from nasclustergui.subsystems.docker.compose.limits import MAX_COMPOSE_FILES, MAX_FILE_BYTES, NO_LINE, ExpansionBudget
 from nasclustergui.subsystems.docker.compose.merge import merge_files
-from nasclustergui.subsystems.docker.compose.schema import ComposeText, UserMapping, normalize
+from nasclustergui.subsystems.docker.compose.schema import ComposeText, FreeFormMapping, normalize
 from nasclustergui.subsystems.docker.compose.source import StackSource
 from nasclustergui.subsystems.docker.compose.variables import ComposeVariables
 from nasclustergui.subsystems.docker.flags import (
@@ -54,7 +54,7 @@ class ComposeStack:
         warnings: Warnings about things that Docker handles differently from what the file suggests.
         deploy_errors: Errors for which Docker would reject the deployment.
         unset_variables: The variables without a value.
-        file: The merged file in long form. File-based secrets and configs include their "data".
+        merged_config: The merged file in long form. File-based secrets and configs include their "data".
         source: The file paths and non-secret variables, which can be saved for a later redeployment.
     """
 
@@ -63,7 +63,7 @@ class ComposeStack:
     warnings: tuple[LineMessage, ...]
     deploy_errors: tuple[LineMessage, ...]
     unset_variables: tuple[str, ...]
-    file: Mapping[str, Any] = field(repr=False)
+    merged_config: Mapping[str, Any] = field(repr=False)
     source: StackSource = field(default_factory=StackSource)
 
 
@@ -114,7 +114,7 @@ def read_compose(
 
     services = tuple(service_spec(merged.file, key, stack) for key in merged.file["services"])
     remarks = [
-        LineMessage(NO_LINE, _("Variable {name} has no value.").format(name=name)) for name in all_variables.unset
+        LineMessage(NO_LINE, _("Variable {name} has no value.").format(name=name)) for name in all_variables.unset_names
     ]
     remarks += [
         compose_file.with_file_name(remark)
@@ -129,9 +129,9 @@ def read_compose(
         deploy_errors=tuple(
             compose_file.with_file_name(fault) for compose_file in compose_files for fault in compose_file.deploy_errors
         ),
-        unset_variables=tuple(all_variables.unset),
-        file=merged.file,
-        source=_source_without_secrets(paths, all_variables.used, services),
+        unset_variables=tuple(all_variables.unset_names),
+        merged_config=merged.file,
+        source=_source_without_secrets(paths, all_variables.used_external_values, services),
     )
 
 
@@ -166,7 +166,9 @@ def _read_referenced_file(read_file: FileReader, name: str, budget: ExpansionBud
     except OSError as error:
         raise _UnreadableFileError(_("The file “{name}” cannot be read.").format(name=name)) from error
     if len(content) > MAX_FILE_BYTES:
-        raise _UnreadableFileError(_("{file} is larger than {size}.").format(file=name, size=size(MAX_FILE_BYTES)))
+        raise _UnreadableFileError(
+            _("{file} is larger than {size}.").format(file=name, size=format_size(MAX_FILE_BYTES))
+        )
     budget.spend(len(content))
     return content
 
@@ -205,7 +207,7 @@ def _source_without_secrets(
         is_masked_somewhere = bool(value) and plain.count(value) > masked.count(value)
         # quoting changes its spelling in a command, so it cannot be searched for
         needs_quoting = "'" in value or '"' in value
-        is_secret = is_secret_name(name) or mask_word(entry) != entry or is_masked_somewhere
+        is_secret = is_secret_name(name) or mask_argument(entry) != entry or is_masked_somewhere
         if fits_one_line and not is_secret and not (needs_quoting and masked_pairs):
             retained[name] = value
     return StackSource(paths, retained, tuple(name for name in used if name not in retained))
@@ -245,7 +247,7 @@ class _ComposeFile(ComposeText):
         """Prefix a message with the name of the override file. A bare line number refers to the main file."""
         return LineMessage(NO_LINE, f"{self._override_name}: {remark}") if self._override_name else remark
 
-    def depth_of(self, path: Path) -> int:
+    def depth_of(self, path: YamlPath) -> int:
         """Return how many leading keys of the path exist in this file."""
         value = self.data
         for depth, key in enumerate(path):
@@ -254,32 +256,32 @@ class _ComposeFile(ComposeText):
             value = value[key]
         return len(path)
 
-    def read_referenced_file(self, name: str, path: Path, problems: list[LineMessage]) -> bytes:
+    def read_referenced_file(self, name: str, path: YamlPath, problems: list[LineMessage]) -> bytes:
         try:
-            return _read_referenced_file(self._context.read_file, name, self.budget)
+            return _read_referenced_file(self._context.read_file, name, self.expansion_budget)
         except FileNotFoundError:
-            self.report(problems, path, _("The file “{name}” cannot be read."), name=name)
+            self.add_finding(problems, path, _("The file “{name}” cannot be read."), name=name)
         except _UnreadableFileError as error:
             problems.append(self.message_at(path, str(error)))
         return b""
 
-    def _resolve_environment(self, service: dict[str, Any], path: Path) -> None:
-        environment = UserMapping()
+    def _resolve_environment(self, service: dict[str, Any], path: YamlPath) -> None:
+        environment = FreeFormMapping()
         for file in service.pop("env_file", ()):
             environment |= self._read_env_file(file, path)
         environment |= service.get("environment", {})
         for name, value in environment.items():
-            if not value and (external_value := self.variables.use(name)) is not None:
-                self.budget.spend(len(external_value))
+            if not value and (external_value := self.variables.get_and_mark_used(name)) is not None:
+                self.expansion_budget.spend(len(external_value))
                 environment[name] = external_value
         service["environment"] = environment
 
-    def _read_env_file(self, file: str, path: Path) -> dict[str, str | None]:
+    def _read_env_file(self, file: str, path: YamlPath) -> dict[str, str | None]:
         text = decode_text(self.read_referenced_file(file, path, self.errors))
         try:
             literal = env_files.parse_env_file(text)
         except env_files.WhitespaceInNameError as error:
-            self.report(
+            self.add_finding(
                 self.errors, path, _("The name “{name}” in {file} contains whitespace."), name=error.name, file=file
             )
             return {}
@@ -289,36 +291,36 @@ class _ComposeFile(ComposeText):
         quoted = {name for name, value in literal.items() if value and value[0] in "'\""}
         for name in quoted:
             remark = _("The quotes around the value of {name} in {file} are part of the value.")
-            self.report(self.warnings, path, remark, name=name, file=file)
-        for name in env_files.read_differently_by_compose(text, literal, self.variables.values, self.budget):
+            self.add_finding(self.warnings, path, remark, name=name, file=file)
+        for name in env_files.variables_parsed_differently(text, literal, self.variables.values, self.expansion_budget):
             if name not in quoted:
                 remark = _(
                     "The value of {name} in {file} is taken literally, including variables, comments and whitespace."
                 )
-                self.report(self.warnings, path, remark, name=name, file=file)
+                self.add_finding(self.warnings, path, remark, name=name, file=file)
         return {name: value for name, value in literal.items() if value is not None or name in self.variables.values}
 
-    def _resolve_bind_mounts(self, service: dict[str, Any], path: Path) -> None:
+    def _resolve_bind_mounts(self, service: dict[str, Any], path: YamlPath) -> None:
         for index, mount_entry in enumerate(service.get("volumes", ())):
             source = mount_entry.setdefault("source", "")
             if mount_entry["type"] != "bind" or source.startswith("/"):
                 continue
             location = (*path, "volumes", index)
             if not source:
-                self.report(self.errors, location, _("“{name}” is missing."), name="source")
+                self.add_finding(self.errors, location, _("“{name}” is missing."), name="source")
                 continue
             absolute = f"/root{source[1:]}" if source.startswith("~") else f"{self._context.folder}/{source}"
             mount_entry["source"] = posixpath.normpath(absolute).replace("//", "/")
             text = _("“{path}” refers to {absolute_path} on each node that runs the service, not on this workstation.")
-            self.report(self.warnings, location, text, path=source, absolute_path=mount_entry["source"])
+            self.add_finding(self.warnings, location, text, path=source, absolute_path=mount_entry["source"])
 
     def _check_port_addresses(self, service: str) -> None:
         for index, port in enumerate(self.data["services"][service].get("ports", ())):
             if (address := re.match(r"(\[[^\]]*\]|[\d.]+):.*:", str(port))) and address[1] != "0.0.0.0":
                 text = _("Docker publishes the port on all addresses of all nodes, not only on {address}.")
-                self.report(self.warnings, ("services", service, "ports", index), text, address=address[1])
+                self.add_finding(self.warnings, ("services", service, "ports", index), text, address=address[1])
 
-    def _drop_unsupported(self, service: dict[str, Any], path: Path) -> None:
+    def _drop_unsupported(self, service: dict[str, Any], path: YamlPath) -> None:
         """Remove the settings that the swarm's Docker version does not support."""
         major = versions.major_version(self._context.docker_version)
         for feature in versions.FEATURES:
@@ -343,7 +345,7 @@ class _ComposeFile(ComposeText):
             )
 
     def _version_hint(self, major: int) -> str:
-        text = _("It requires Docker {needed} or newer on all managers (found: {found}).")
+        text = _("This option requires Docker {needed} or newer on all managers (found: {found}).")
         return text.format(needed=major, found=self._context.docker_version or _("unknown"))
 
 
@@ -351,13 +353,14 @@ def _check_counts(file: Mapping[str, Any]) -> None:
     if len(file.get("services", ())) > MAX_ENTRIES:
         raise yaml_error(
             LineMessage(
-                NO_LINE, _("The application supports at most {n} services per stack.").format(n=count(MAX_ENTRIES))
+                NO_LINE,
+                _("The application supports at most {n} services per stack.").format(n=format_count(MAX_ENTRIES)),
             )
         )
     for section in OBJECT_SECTIONS:
         if len(file.get(section, ())) > MAX_ENTRIES:
             text = _("A stack can have at most {n} entries under “{section}”.")
-            raise yaml_error(LineMessage(NO_LINE, text.format(n=count(MAX_ENTRIES), section=section)))
+            raise yaml_error(LineMessage(NO_LINE, text.format(n=format_count(MAX_ENTRIES), section=section)))
 
 
 class _MergedFiles:
@@ -384,19 +387,19 @@ class _MergedFiles:
             self._check_references(service, ("services", name))
 
     def _merge(self, override: _ComposeFile) -> None:
-        def on_ignored(path: Path) -> None:
+        def on_ignored(path: YamlPath) -> None:
             text = _("“{name}” keeps its earlier value: in a stack, an empty value, 0 or “false” does not override it.")
-            override.report(override.warnings, path, text, name=path[-1])
+            override.add_finding(override.warnings, path, text, name=path[-1])
 
         self.file = merge_files(self.file, override.file, on_ignored)
 
-    def _origin(self, path: Path) -> _ComposeFile:
+    def _origin(self, path: YamlPath) -> _ComposeFile:
         """Return the last file that has the path, or the longest part of it."""
         return max(reversed(self._files), key=lambda compose_file: compose_file.depth_of(path))
 
-    def _add_deploy_error(self, path: Path, text: str, **details: object) -> None:
+    def _add_deploy_error(self, path: YamlPath, text: str, **details: object) -> None:
         origin = self._origin(path)
-        origin.report(origin.deploy_errors, path, text, **details)
+        origin.add_finding(origin.deploy_errors, path, text, **details)
 
     def _complete_definition(self, entry: dict[str, Any], section: str, key: str) -> None:
         external = entry.get("external", False)
@@ -410,7 +413,7 @@ class _MergedFiles:
             data = origin.read_referenced_file(entry.get("file", ""), (section, key, "file"), origin.deploy_errors)
             entry |= {"external": True, "data": data}  # it is created before the services
 
-    def _check_settings(self, service: dict[str, Any], path: Path) -> None:
+    def _check_settings(self, service: dict[str, Any], path: YamlPath) -> None:
         deploy = service.setdefault("deploy", {})
         image = service.get("image", "")
         restart = service.pop("restart", "")
@@ -429,9 +432,12 @@ class _MergedFiles:
                     (*path, "deploy", key), _("A service in job mode cannot have “{name}”."), name=key
                 )
         if restart == "no" and not policy:
-            text = _("Docker restarts it anyway. Use “deploy.restart_policy.condition: none” to prevent that.")
+            text = _(
+                "Docker restarts the service's tasks despite “restart: no”. "
+                "Use “deploy.restart_policy.condition: none” to prevent that."
+            )
             origin = self._origin((*path, "restart"))
-            origin.report(origin.warnings, (*path, "restart"), text)
+            origin.add_finding(origin.warnings, (*path, "restart"), text)
         if policy.get("condition") in ("always", "unless-stopped"):
             policy["condition"] = "any"  # Docker rejects the policy names of `docker run` here
         if service.get("healthcheck", {}).get("disable"):
@@ -440,7 +446,7 @@ class _MergedFiles:
             del service["healthcheck"]["test"]
             self._add_deploy_error((*path, "healthcheck", "test"), _("The health check has no command."))
 
-    def _check_references(self, service: dict[str, Any], path: Path) -> None:
+    def _check_references(self, service: dict[str, Any], path: YamlPath) -> None:
         """Check that everything a service uses is defined in the file."""
         used = [(section, item["source"]) for section in ("secrets", "configs") for item in service.get(section, ())]
         used += [("networks", key) for key in service.get("networks", ())]

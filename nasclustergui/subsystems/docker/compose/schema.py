@@ -1,6 +1,6 @@
 """Validate a Compose file against resources/docker/compose.json and normalize it to the long form.
 
-The long form is the file with all of Compose's short syntax expanded. A `Path` is a sequence of YAML keys.
+The long form is the file with all of Compose's short syntax expanded. A `YamlPath` is a sequence of YAML keys.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.text import decode_text
-from nasclustergui.core.units import size
-from nasclustergui.core.yaml_lines import LineMessage, Path, YamlLines, yaml_error
+from nasclustergui.core.units import format_size
+from nasclustergui.core.yaml_lines import LineMessage, YamlDocument, YamlPath, yaml_error
 from nasclustergui.subsystems.docker.compose.interpolation import InterpolationError, interpolate
 from nasclustergui.subsystems.docker.compose.limits import MAX_COMMAND_LENGTH, MAX_FILE_BYTES, NO_LINE, ExpansionBudget
 from nasclustergui.subsystems.docker.compose.variables import ComposeVariables
@@ -71,7 +71,7 @@ class UntypedScalar(str):
     """
 
 
-class ComposeText(YamlLines):
+class ComposeText(YamlDocument):
     """One Compose file with its variables interpolated.
 
     Later stages add their findings: `errors` in the file's structure, `deploy_errors` for which Docker would reject the
@@ -84,22 +84,24 @@ class ComposeText(YamlLines):
         self.deploy_errors: list[LineMessage] = []
         self.warnings: list[LineMessage] = []
         self.variables = variables
-        self.budget = budget
+        self.expansion_budget = budget
         if len(raw) > MAX_FILE_BYTES:
             raise yaml_error(
-                LineMessage(NO_LINE, _("A Compose file can be at most {size}.").format(size=size(MAX_FILE_BYTES)))
+                LineMessage(
+                    NO_LINE, _("A Compose file can be at most {size}.").format(size=format_size(MAX_FILE_BYTES))
+                )
             )
         super().__init__(decode_text(raw))
 
-    def report(self, findings: list[LineMessage], path: Path, text: str, /, **values: object) -> None:
+    def add_finding(self, findings: list[LineMessage], path: YamlPath, text: str, /, **values: object) -> None:
         """Add a finding to `findings`, which is one of this file's three lists of errors and warnings."""
         findings.append(self.message_at(path, text.format(**values)))
 
-    def scalar(self, node: Any, path: Path) -> Any:
+    def scalar(self, node: Any, path: YamlPath) -> Any:
         """Convert a scalar as Docker does: "22:22" and dates are strings."""
         text = node.value
         kind = node.tag.rpartition(":")[2]
-        self.budget.spend(len(text))
+        self.expansion_budget.spend(len(text))
         if kind == "null":
             return None
         if kind == "bool":
@@ -116,16 +118,16 @@ class ComposeText(YamlLines):
                 "“docker compose” would give this line a different value. "
                 "A stack does not expand variables inside a default, and reads “$A-b” as “${{A-b}}”."
             )
-            self.report(self.warnings, path, remark)
+            self.add_finding(self.warnings, path, remark)
         return UntypedScalar(filled)
 
     def _compose_value(self, text: str) -> str | None:
         try:
-            return interpolate(text, lambda name, has_fallback: self.variables.values.get(name), self.budget)
+            return interpolate(text, lambda name, has_fallback: self.variables.values.get(name), self.expansion_budget)
         except InterpolationError:
             return None
 
-    def _substitute(self, match: re.Match[str], path: Path) -> str:
+    def _substitute(self, match: re.Match[str], path: YamlPath) -> str:
         if match[1]:
             return "$"
         name, operator, argument = match.groups()[1:4] if match[2] else match.groups()[4:]
@@ -135,15 +137,15 @@ class ComposeText(YamlLines):
                     self.message_at(path, _("Docker stacks do not support “{name}”.").format(name="${A:+b}"))
                 )
             raise yaml_error(self.message_at(path, _("“$” starts a variable. For a literal dollar sign, write “$$”.")))
-        value = self.variables.use(name)
+        value = self.variables.get_and_mark_used(name)
         if value or (value is not None and operator not in (":-", ":?")):
-            self.budget.spend(len(value))
+            self.expansion_budget.spend(len(value))
             return value
         if operator in ("?", ":?"):
             text = _("Required variable {name} has no value: {reason}")
             raise yaml_error(self.message_at(path, text.format(name=name, reason=argument or name)))
         if not operator:
-            self.variables.unset[name] = None
+            self.variables.unset_names[name] = None
         return argument or ""
 
 
@@ -168,7 +170,7 @@ def _number(text: str) -> int | float | None:
     return None
 
 
-class UserMapping(dict[str, str | None]):
+class FreeFormMapping(dict[str, str | None]):
     """A mapping with user-defined keys, such as labels or environment variables."""
 
 
@@ -210,10 +212,10 @@ def _command_words(value: Any) -> list[str]:
         raise ValueError(N_("a command with balanced quotes")) from None
 
 
-def _user_mapping(value: Any) -> UserMapping:
+def _user_mapping(value: Any) -> FreeFormMapping:
     """Parse a mapping or a list of NAME=value. Numbers are formatted as in Go: 1.0 becomes "1"."""
     if not isinstance(value, dict):
-        return UserMapping(
+        return FreeFormMapping(
             {
                 name: text if has_value else None
                 for name, has_value, text in (entry.partition("=") for entry in _unique_strings(value))
@@ -222,7 +224,7 @@ def _user_mapping(value: Any) -> UserMapping:
     if any(isinstance(item, bool | list | dict) for item in value.values()):
         raise ValueError(N_("a mapping of names to strings. “true” needs quotes"))
     texts = {name: f"{item:.15g}" if isinstance(item, float) else str(item) for name, item in value.items()}
-    return UserMapping({name: None if value[name] is None else text for name, text in texts.items()})
+    return FreeFormMapping({name: None if value[name] is None else text for name, text in texts.items()})
 
 
 def _extra_hosts(value: Any) -> list[str]:
@@ -319,7 +321,7 @@ def load_schema() -> dict[str, Any]:
     return json.loads(resource_text("docker", "compose.json"))  # type: ignore[no-any-return]
 
 
-def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()) -> Iterator[Any]:
+def normalize(text: ComposeText, value: Any, rule: Any = "file", path: YamlPath = ()) -> Iterator[Any]:
     """Yield the long form of a value, or nothing if it is invalid.
 
     `rule` is the name of a schema entry or of a value type (such as "duration"), a regular expression, a list with the
@@ -328,7 +330,7 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
     rule = load_schema().get(rule, rule) if isinstance(rule, str) else rule
     if rule == "permissions" and isinstance(value, UntypedScalar) and re.fullmatch(r"0[0-7]{2,}", value):
         remark = _("A stack reads mode {mode} from a variable as a decimal number. Write 0o{octal}.")
-        text.report(text.warnings, path, remark, mode=value, octal=value[1:])
+        text.add_finding(text.warnings, path, remark, mode=value, octal=value[1:])
     try:
         if isinstance(rule, dict) and (isinstance(value, dict) or (value is None and _NULL_ALLOWED in rule)):
             yield _normalize_mapping(text, value or {}, rule, path)
@@ -336,7 +338,7 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
             if _SHORT_SYNTAX_KEY not in rule or value is None:
                 raise ValueError(N_("a mapping"))
             for long_form in _SHORT_SYNTAX[rule[_SHORT_SYNTAX_KEY]](value):
-                text.budget.spend(_PORT_COST if rule[_SHORT_SYNTAX_KEY] == "port" else 0)
+                text.expansion_budget.spend(_PORT_COST if rule[_SHORT_SYNTAX_KEY] == "port" else 0)
                 yield long_form
         elif isinstance(rule, list):
             if not isinstance(value, list):
@@ -354,13 +356,15 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
             raise ValueError(re.sub(r"\(.*", "", rule).strip("|").replace("|", " | "))
     except ValueError as error:
         name = ".".join(map(str, path)) or _("the file")
-        text.report(text.errors, path, _("“{name}” must be {expected}."), name=name, expected=_(str(error)))
+        text.add_finding(text.errors, path, _("“{name}” must be {expected}."), name=name, expected=_(str(error)))
 
 
-def _normalize_mapping(text: ComposeText, value: dict[str, Any], rule: dict[str, Any], path: Path) -> dict[str, Any]:
+def _normalize_mapping(
+    text: ComposeText, value: dict[str, Any], rule: dict[str, Any], path: YamlPath
+) -> dict[str, Any]:
     result: dict[str, Any] = {}
     for key in sorted({*rule.get(_REQUIRED_KEYS, ())} - {*value}):
-        text.report(text.errors, path, _("“{name}” is missing."), name=key)
+        text.add_finding(text.errors, path, _("“{name}” is missing."), name=key)
     for key, item in value.items():
         key_path = (*path, key)
         key_rule = _rule_for_key(rule, key)
@@ -382,7 +386,7 @@ def _rule_for_key(rule: dict[str, Any], key: str) -> Any:
     return rule.get(key) or _UNSUPPORTED
 
 
-def _report_unsupported_key(text: ComposeText, path: Path, rule: dict[str, Any], *, is_rejected: bool) -> None:
+def _report_unsupported_key(text: ComposeText, path: YamlPath, rule: dict[str, Any], *, is_rejected: bool) -> None:
     key = str(path[-1])
     may_suggest = is_rejected and len(text.errors) < _MAX_SUGGESTIONS
     advice = ""
@@ -391,4 +395,4 @@ def _report_unsupported_key(text: ComposeText, path: Path, rule: dict[str, Any],
     elif may_suggest and (similar := get_close_matches(key, rule, n=1, cutoff=0.75)):
         advice = _("Did you mean “{name}”?").format(name=similar[0])
     message = _("Docker stacks do not support “{name}”.") if is_rejected else _("Docker ignores “{name}”.")
-    text.report(text.errors if is_rejected else text.warnings, path, f"{message} {advice}".strip(), name=key)
+    text.add_finding(text.errors if is_rejected else text.warnings, path, f"{message} {advice}".strip(), name=key)

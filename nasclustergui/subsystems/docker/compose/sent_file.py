@@ -17,12 +17,14 @@ _NOT_LITERAL_IN_YAML = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 
 def services_file(stack: ComposeStack, names: Collection[str]) -> dict[str, Any]:
     """Return the file that deploys these services of the stack."""
-    services = {key: service for key, service in stack.file["services"].items() if f"{stack.name}_{key}" in names}
+    services = {
+        key: service for key, service in stack.merged_config["services"].items() if f"{stack.name}_{key}" in names
+    }
     file: dict[str, Any] = {"version": schema_for(services), "services": services}
     for section in OBJECT_SECTIONS:
         file[section] = {
             key: {"external": True, "name": entry["name"]} if entry["external"] else entry
-            for key, entry in stack.file[section].items()
+            for key, entry in stack.merged_config[section].items()
         }
     return file
 

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.local.files import read_file, save_text
 from nasclustergui.local.paths import data_dir
-from nasclustergui.recording.retention import cluster_folder
+from nasclustergui.recording.retention import cluster_recordings_dir
 from nasclustergui.subsystems.docker.compose.limits import MAX_FILE_BYTES
 
 
@@ -68,12 +68,12 @@ def read_overrides(paths: Sequence[str]) -> list[tuple[str, bytes]]:
     return [(absolute_path(path), read_file(path, MAX_FILE_BYTES, field="overrides")) for path in paths]
 
 
-def remember_source(cluster: str, stack: str, source: StackSource) -> None:
+def save_stack_source(cluster: str, stack: str, source: StackSource) -> None:
     """Store the source of a stack. Raise NasError if it cannot be written."""
     save_text(_source_file(cluster, stack), json.dumps(asdict(source), indent=2))
 
 
-def remembered_source(cluster: str, stack: str) -> StackSource | None:
+def load_stack_source(cluster: str, stack: str) -> StackSource | None:
     """Return the source of the stack's last deployment from this workstation.
 
     Raise InvalidInput if the record is corrupt.
@@ -99,4 +99,6 @@ def remembered_source(cluster: str, stack: str) -> StackSource | None:
 
 
 def _source_file(cluster: str, stack: str) -> Path:
-    return data_dir() / "stacks" / cluster_folder(cluster).name / f"{quote(stack, safe='', errors='replace')}.json"
+    return (
+        data_dir() / "stacks" / cluster_recordings_dir(cluster).name / f"{quote(stack, safe='', errors='replace')}.json"
+    )

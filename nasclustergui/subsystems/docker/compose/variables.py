@@ -11,8 +11,8 @@ class ComposeVariables:
     """External values (from the dialog, `--var` or the shell) take precedence over `.env`.
 
     Attributes:
-        used: The external values that were referenced, directly or through `.env`.
-        unset: The referenced names that have neither a value nor a default, in order.
+        used_external_values: The external values that were referenced, directly or through `.env`.
+        unset_names: The referenced names that have neither a value nor a default, in order.
     """
 
     def __init__(self, external: Mapping[str, str], dotenv: Mapping[str, Assignment]) -> None:
@@ -20,10 +20,10 @@ class ComposeVariables:
         self._dotenv = dotenv
         self._seen: set[str] = set()
         self.values = {name: assignment.value for name, assignment in dotenv.items()} | dict(external)
-        self.used: dict[str, str] = {}
-        self.unset: dict[str, None] = {}
+        self.used_external_values: dict[str, str] = {}
+        self.unset_names: dict[str, None] = {}
 
-    def use(self, name: str) -> str | None:
+    def get_and_mark_used(self, name: str) -> str | None:
         """Return a variable's value, and record that the stack depends on it."""
         pending = [name]
         while pending:
@@ -32,8 +32,8 @@ class ComposeVariables:
                 continue
             self._seen.add(current)
             if current in self._external:
-                self.used[current] = self._external[current]
+                self.used_external_values[current] = self._external[current]
             elif current in self._dotenv:
-                self.unset.update(dict.fromkeys(self._dotenv[current].unset_references))
+                self.unset_names.update(dict.fromkeys(self._dotenv[current].unset_references))
                 pending += self._dotenv[current].references
         return self.values.get(name)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from nasclustergui.core.yaml_lines import Path
+from nasclustergui.core.yaml_lines import YamlPath
 from nasclustergui.subsystems.docker.model import DockerState
 
 BASE_SCHEMA = "3.9"
@@ -48,21 +48,23 @@ def major_version(version: str) -> int:
     return int(number[1]) if number else 0
 
 
-def manager_version(state: DockerState) -> str:
+def oldest_manager_version(state: DockerState) -> str:
     """Return the oldest Docker version among the managers, as any of them may run the deployment or become
     the leader.
     """
-    versions = [member.version for member in state.members if member.manager]
-    versions += [engine.version for engine in state.engines if engine.manager and engine.id in state.members_by_id]
+    versions = [member.version for member in state.members if member.is_manager]
+    versions += [
+        engine.version for engine in state.engines if engine.is_manager and engine.swarm_node_id in state.members_by_id
+    ]
     return min(filter(None, versions), key=major_version, default="")
 
 
-def occurrences(service: Mapping[str, Any], feature: ComposeFeature) -> list[tuple[Path, dict[str, Any]]]:
+def occurrences(service: Mapping[str, Any], feature: ComposeFeature) -> list[tuple[YamlPath, dict[str, Any]]]:
     """Return each use of the feature in a service: its path, and the mapping that holds the key."""
     return list(_find(service, feature.path, ()))
 
 
-def _find(value: Any, pattern: tuple[str, ...], path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
+def _find(value: Any, pattern: tuple[str, ...], path: YamlPath) -> Iterator[tuple[YamlPath, dict[str, Any]]]:
     key = pattern[0]
     if key == "*":
         for index, entry in value.items() if isinstance(value, dict) else enumerate(value):

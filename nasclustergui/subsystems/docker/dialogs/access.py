@@ -54,7 +54,14 @@ class RegistryLoginDialog(PlanForm):
             nodes = [engine.node for engine in self._state.engines if engine.is_usable]
         registry = self.registry.text().strip()
         password = Secret(self.password.text())
-        return plan_login(self._state, registry, self.username.text().strip(), password, nodes, self._cluster_name)
+        return plan_login(
+            self._state,
+            registry,
+            self.username.text().strip(),
+            password=password,
+            nodes=nodes,
+            cluster=self._cluster_name,
+        )
 
 
 class UnlockManagersDialog(PlanForm):

@@ -25,7 +25,9 @@ _SIZE = QSize(600, 0)
 
 def _nodes_outside_swarm(state: DockerState) -> dict[str, bool]:
     """Map each node that is not in the swarm to whether it is in another one."""
-    engines = (engine for engine in state.engines if engine.is_usable and engine.id not in state.members_by_id)
+    engines = (
+        engine for engine in state.engines if engine.is_usable and engine.swarm_node_id not in state.members_by_id
+    )
     return {engine.node: engine.local_node_state != "inactive" for engine in engines}
 
 
@@ -47,7 +49,7 @@ class CreateSwarmDialog(PlanForm):
         self.node.setCurrentIndex(max(0, self.node.findData(node)))
         self.address.setText(hosts.get(self.node.currentText(), ""))
         self.node.currentTextChanged.connect(lambda name: self.address.setText(hosts.get(name, "")))
-        hint = _("The address at which the other nodes reach it")
+        hint = _("The address at which other nodes reach this node")
         fields = (
             self.add_field("node", _("First node"), self.node),
             self.add_field("address", _("Address"), self.address, hint),
@@ -174,5 +176,10 @@ class CreateObjectDialog(PlanForm):
         content = read_file(self.file.edit.text()) if self.file.edit.text() else Secret(typed)
         options = [option for option, check in self.options.items() if check.isChecked()]
         return plan_create_object(
-            self._state, self._kind, self.name.text().strip(), content, self._cluster_name, options
+            self._state,
+            self._kind,
+            self.name.text().strip(),
+            content=content,
+            cluster=self._cluster_name,
+            options=options,
         )

@@ -26,7 +26,7 @@ from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Field,
     Label,
-    box,
+    as_widget,
     button,
     col,
     combo,
@@ -57,27 +57,27 @@ class ServiceDialog(PlanForm):
         self.suggestion_fields: dict[str, SuggestionsField] = {}
         tabs = defaultdict[str, list[QWidget]](list)
         for (tab, _line), flags in groupby(FORM_FLAGS, lambda flag: FORM_FLAGS[flag].form):
-            tabs[_(tab)].append(box(side_by_side(*map(self._make_field, flags))))
+            tabs[_(tab)].append(as_widget(side_by_side(*map(self._make_field, flags))))
         bar, pages = build_tabs(
-            _("Settings"), {tab: box(col(*lines, FLEXIBLE_SPACE, gap=10)) for tab, lines in tabs.items()}
+            _("Settings"), {tab: as_widget(col(*lines, FLEXIBLE_SPACE, gap=10)) for tab, lines in tabs.items()}
         )
         self.mount_warning = Label("", "body", "warn", wrap=True)
         self.notes = col(gap=6)
         self.exclude_button = button(_("Exclude these nodes"), small=True, on_click=self._exclude_nodes)
-        self._mount_warning_row = box(row(stretched(self.mount_warning), self.exclude_button))
+        self._mount_warning_row = as_widget(row(stretched(self.mount_warning), self.exclude_button))
         self.build_layout(
             self.notes,
             bar,
             stretched(
                 FormScrollArea(
-                    box(col(pages, self._mount_warning_row, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
+                    as_widget(col(pages, self._mount_warning_row, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
                 )
             ),
         )
         for docker_object in state.objects:
             if (
                 docker_object.kind in self.suggestion_fields
-                and not docker_object.internal
+                and not docker_object.is_builtin
                 and docker_object.scope == "swarm"
             ):
                 self.suggestion_fields[docker_object.kind].add_suggestions(docker_object.name)
@@ -92,7 +92,10 @@ class ServiceDialog(PlanForm):
         self.show_spec(state.services_by_name[name].spec if name else ServiceSpec())
         self.fields["image" if name else "name"].editor.setFocus()
         context.reader.read(
-            self, lambda manager, job: manager.shared_paths(job), self.suggest_shared_mounts, lambda _error: None
+            self,
+            lambda manager, job: manager.read_gluster_mount_points(job),
+            self.suggest_shared_mounts,
+            lambda _error: None,
         )
 
     def _make_field(self, flag: str) -> Field:
@@ -133,7 +136,7 @@ class ServiceDialog(PlanForm):
         return {
             path: missing
             for path, mounted_on in used.items()
-            if (missing := [item for item in eligible if item.node not in mounted_on])
+            if (missing := [item for item in eligible if item.profile_node not in mounted_on])
         }
 
     def _exclude_nodes(self) -> None:
@@ -200,7 +203,7 @@ class ConvertContainerDialog(ServiceDialog):
         self.show_spec(spec)
 
     def _show_error(self, error: NasError) -> None:
-        self._not_ready_reason = error.with_hint
+        self._not_ready_reason = error.message_with_hint
         self.refresh()
 
     def make_plan(self) -> Plan:

@@ -28,20 +28,20 @@ from nasclustergui.subsystems.docker.compose.source import (
     RelativeFileReader,
     StackSource,
     absolute_path,
+    load_stack_source,
     read_overrides,
-    remember_source,
-    remembered_source,
+    save_stack_source,
 )
-from nasclustergui.subsystems.docker.compose.versions import manager_version
+from nasclustergui.subsystems.docker.compose.versions import oldest_manager_version
 from nasclustergui.subsystems.docker.dialogs import DockerDialogContext
 from nasclustergui.subsystems.docker.model import DockerState
-from nasclustergui.subsystems.docker.plans import warning
+from nasclustergui.subsystems.docker.plans import warning_consequence
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
-from nasclustergui.ui.theme.states import STATES, DisplayState
+from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.list_fields import FilesField, LinesEdit, PathField
 from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, col, side_by_side, stretched
@@ -89,12 +89,12 @@ class StackDialog(FormDialog):
         self.fields["overrides"] = self.overrides
         self._file_text: str | None = None
         self._secret_variables: tuple[str, ...] = ()
-        self.findings = Tree([(_("Consequences"), STRETCH)], name=_("Consequences"), severity_first=False)
+        self.findings = Tree([(_("Consequences"), STRETCH)], accessible_name=_("Consequences"), sort_by_severity=False)
         self.findings.clicked.connect(self._go_to_line)
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
         self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._request_preview)
         self.file.edit.textChanged.connect(self._load)
-        self.revalidate_on_change(self.prune, self.pull, self.overrides.lines, self.file.edit)
+        self.revalidate_on_change(self.prune, self.pull, self.overrides.lines_edit, self.file.edit)
         self.setAcceptDrops(True)
         for editor in (self.file.edit, self.text):
             editor.setAcceptDrops(False)  # the dialog handles drops
@@ -113,7 +113,7 @@ class StackDialog(FormDialog):
             cluster = self._cluster_name
             self._reader.read(
                 self,
-                lambda _manager, _job: remembered_source(cluster, name),
+                lambda _manager, _job: load_stack_source(cluster, name),
                 self._fill_in_source,
                 self._show_file_error,
             )
@@ -125,11 +125,11 @@ class StackDialog(FormDialog):
         self._secret_variables = source.secret_variables
         lines = [f"{name}={value}" for name, value in source.variables.items() if value]
         self.variables.set_lines([*lines, *(f"{name}=" for name in source.secret_variables)])
-        self.overrides.lines.set_lines(source.files[1:])
+        self.overrides.lines_edit.set_lines(source.files[1:])
         self.file.edit.setText(source.files[0])
 
     def _show_file_error(self, error: NasError) -> None:
-        self.file.set_invalid(str(error))
+        self.file.set_error_text(str(error))
 
     # ---- The Compose file
 
@@ -177,7 +177,7 @@ class StackDialog(FormDialog):
             variables=variables,
             prune=self.prune.isChecked(),
             pull=self.pull.isChecked(),
-            overrides=self.overrides.lines.lines(),
+            overrides=self.overrides.lines_edit.lines(),
             edited=text != self._file_text,
         )
 
@@ -189,7 +189,7 @@ class StackDialog(FormDialog):
             raise InvalidInput(_("A stack needs a Compose file and a name."))
         if missing := [name for name in self._secret_variables if f"{name}=" in self.variables.lines()]:
             text = _("The values of secret variables are not saved: {names}.").format(names=", ".join(missing))
-            raise InvalidInput(text, field="env", hint=_("Enter them again."))
+            raise InvalidInput(text, field="env", hint=_("Enter the values again."))
         if entered != previewed:
             self._preview_timer.start()
             raise InvalidInput(_("Reading…"))
@@ -216,7 +216,7 @@ class StackDialog(FormDialog):
             typed = [line.partition("=")[0].strip() for line in self.variables.lines()]
             unset = (f"{name}=" for name in stack.unset_variables if name not in typed)
             self.variables.set_lines((*self.variables.lines(), *unset))
-            lines = [warning(str(remark)) for remark in stack.warnings]
+            lines = [warning_consequence(str(remark)) for remark in stack.warnings]
         if isinstance(plan, Plan):
             lines = [*plan.consequences]
         elif isinstance(plan, InvalidInput):
@@ -236,7 +236,7 @@ def _build_preview(entered: StackFormInput, state: DockerState, cluster: str) ->
         read_file=RelativeFileReader(os.path.dirname(path) or None),
         source=path,
         overrides=read_overrides(entered.overrides),
-        docker_version=manager_version(state),
+        docker_version=oldest_manager_version(state),
     )
     stack = replace(stack, source=replace(stack.source, edited=entered.edited))
     try:
@@ -246,35 +246,37 @@ def _build_preview(entered: StackFormInput, state: DockerState, cluster: str) ->
 
 
 def _consequence_row(index: int, consequence: Consequence) -> Row:
-    icon, role = STATES[consequence.severity.name.lower()]
-    title = Cell(consequence.title, CellKind.NAME, icon, role="" if consequence.severity is Severity.INFO else role)
+    icon, role = STATE_ICON_AND_COLOR[consequence.severity.name.lower()]
+    title = Cell(
+        consequence.title, CellKind.NAME, icon, color_role="" if consequence.severity is Severity.INFO else role
+    )
     return Row(
         f"{index}",
         (title,),
         tuple(Row(f"{index}/{text}", (Cell(text),)) for text in consequence.text.splitlines()),
-        open=True,
+        initially_expanded=True,
     )
 
 
 class StackSourceFlow(Flow):
     """Saves which files and variables a stack came from, once its deployment plan has ended."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._jobs = jobs
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
-        if plan.recipe is None or job.state is JobState.CANCELLED or isinstance(error, LockHeld | PlanOutdated):
+        if plan.rebuild_recipe is None or job.state is JobState.CANCELLED or isinstance(error, LockHeld | PlanOutdated):
             return
-        for stack in plan.recipe.args:  # the arguments that the plan was built from
+        for stack in plan.rebuild_recipe.args:  # the arguments that the plan was built from
             if isinstance(stack, ComposeStack):
                 self._save_source(plan.cluster, stack)
 
     def _save_source(self, cluster: str, stack: ComposeStack) -> None:
         self._jobs.submit(
             self,
-            Job("remember the stack's source", quiet=True),
-            lambda _job: remember_source(cluster, stack.name, stack.source),
+            Job("remember the stack's source", unlisted=True),
+            lambda _job: save_stack_source(cluster, stack.name, stack.source),
             lambda _nothing: None,
-            lambda error: self.notice.emit(DisplayState.WARNING, str(error)),
+            lambda error: self.toast_requested.emit(DisplayState.WARNING, str(error)),
         )

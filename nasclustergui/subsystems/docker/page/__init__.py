@@ -18,7 +18,7 @@ from nasclustergui.core.series import SeriesStore
 from nasclustergui.local.files import save_text
 from nasclustergui.machines.model import Link, NodesState
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.docker.commands import container_shell
+from nasclustergui.subsystems.docker.commands import container_shell_argv
 from nasclustergui.subsystems.docker.dialogs.access import UnlockManagersDialog
 from nasclustergui.subsystems.docker.dialogs.forms import CreateSwarmDialog, JoinSwarmDialog
 from nasclustergui.subsystems.docker.dialogs.service import ServiceDialog
@@ -28,11 +28,11 @@ from nasclustergui.subsystems.docker.manager import DockerManager
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService, SwarmTask
 from nasclustergui.subsystems.docker.page import actions, rows
 from nasclustergui.subsystems.docker.page.detail import ServiceDetail
-from nasclustergui.subsystems.docker.page.summary import ServiceDetails
+from nasclustergui.subsystems.docker.page.summary import ServiceSidePane
 from nasclustergui.subsystems.docker.plans.swarm import plan_force_new_cluster
 from nasclustergui.subsystems.docker.subsystem import DOCKER, FAILURE_DETECTION_SECONDS
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.embedded_page import EmbeddedPage
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import Page, ServicePage
@@ -53,7 +53,7 @@ _STACK_ACTIONS = {"open-stack": "service", "redeploy-stack": "edit", "remove-sta
 FLOW = StackSourceFlow  # the window creates this helper and tells it when a plan has ended
 
 
-def make(session: Session, jobs: Jobs) -> DockerPage:
+def make(session: Session, jobs: JobRunner) -> DockerPage:
     """Create the page for a cluster's window."""
     return DockerPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(DOCKER)))
 
@@ -87,24 +87,26 @@ class DockerPage(ServicePage):
         self.container_logs = LogFollowPanel(reader, save_text)
         for panel in (self.logs, self.container_logs):
             panel.setMinimumHeight(theme.px(200))
-        self.details = ServiceDetails(self.logs)
+        self.details = ServiceSidePane(self.logs)
         kinds = {"network": _("Networks"), "volume": _("Volumes"), "secret": _("Secrets"), "config": _("Configs")}
         choices = [(_("All types"), ""), *((title, kind) for kind, title in kinds.items())]
         self.type_filter = combo(choices, _("Type"))
         self.service_rows = rows.ServiceRowBuilder(self._shows_tasks_of)
         tabs = self._build_tabs(reader)
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         self.set_page_layout(PageLayout(_("Docker views"), tabs, banners=[self.banner]))
         self.tabs = self.page_layout.tabs
         deploy = button(_("Deploy stack…"), icon="boxes", on_click=partial(self.body.start_action, StackDialog))
         self._create_button = button(_("Create service…"), "primary", "plus", on_click=self._create_service)
         self.header_buttons = [deploy, self._create_button]
         self.tabs.tab_changed.connect(lambda _tab_id: self._update_view())
-        self.tabs.filter.textChanged.connect(lambda _text: self._update_view())  # a filter also searches the tasks
+        self.tabs.filter_field.textChanged.connect(
+            lambda _text: self._update_view()
+        )  # a filter also searches the tasks
         self.type_filter.currentIndexChanged.connect(lambda _index: self._update_view())
         self.body.tree.expanded.connect(self._on_expanded)
-        self.body.tree.row_changed.connect(lambda _key: self._update_details())
+        self.body.tree.current_row_changed.connect(lambda _key: self._update_details())
         self.page_layout.detail_closed.connect(self._update_details)
 
     def _build_tabs(self, reader: BackgroundReader[DockerManager]) -> list[Tab]:
@@ -113,23 +115,23 @@ class DockerPage(ServicePage):
         def flat_table(
             title: str, content: Callable[[DockerState, bool], rows.TableContent], row_actions: Sequence[RowAction]
         ) -> actions.DockerTable:
-            tree = build_table(title, content(DockerState(), False).columns, flat=True, severity_first=False)
+            tree = build_table(title, content(DockerState(), False).columns, flat=True, sort_by_severity=False)
             return actions.DockerTable(*common, tree, partial(_table_rows, content), row_actions)
 
         def filtered_objects(state: DockerState, is_stale: bool) -> rows.TableContent:
             return rows.object_table(state, is_stale, only_kind=self.type_filter.currentData())
 
         self.body = actions.ServicesTable(*common, rows.service_tree(), self.service_rows, actions.service_actions())
-        self.body.filter_hint = N_("Filter services")
+        self.body.filter_placeholder = N_("Filter services")
         self.body.details_pane = self.details
         self.body.empty_message = (
             _("No services yet"),
             _("A service runs containers on several nodes and reschedules them when a node fails."),
         )
         nodes = flat_table(_("Nodes"), rows.member_table, actions.member_actions())
-        nodes.filter_hint = N_("Filter nodes")
+        nodes.filter_placeholder = N_("Filter nodes")
         containers = flat_table(_("Containers"), rows.container_table, actions.container_actions())
-        containers.filter_hint = N_("Filter containers")
+        containers.filter_placeholder = N_("Filter containers")
         containers.details_pane = self.container_logs
         containers.empty_message = (_("No containers"), _("No node has reported a container."))
         objects = flat_table(_("Networks and data"), filtered_objects, actions.object_actions())
@@ -157,9 +159,9 @@ class DockerPage(ServicePage):
     def set_cluster(self, nodes: NodesState, _series: SeriesStore, _events: Sequence[Event]) -> None:
         """Mark the tasks of an unreachable node as unknown until the swarm has had time to detect the failure."""
         read_at = self._state.swarm_read_at if self._state else 0.0
-        lost = (node for node in nodes.nodes if node.link is Link.LOST)
+        lost = (node for node in nodes.nodes if node.connection_state is Link.LOST)
         unreachable = frozenset(
-            node.name for node in lost if read_at < (node.seen_at or 0.0) + FAILURE_DETECTION_SECONDS
+            node.name for node in lost if read_at < (node.last_seen_at or 0.0) + FAILURE_DETECTION_SECONDS
         )
         if unreachable != self.service_rows.unreachable_nodes:
             self.service_rows.unreachable_nodes = unreachable
@@ -190,7 +192,7 @@ class DockerPage(ServicePage):
         self.logs.shut_down()
         self.container_logs.shut_down()
         if self.detail is not None:
-            self.detail.logs.panel.stop()
+            self.detail.logs_tab.panel.stop()
 
     def run_action(self, action: str) -> bool:
         """Run an action: "docker.service:web" selects a row, and "docker.drain:node3" also presses its button."""
@@ -219,7 +221,7 @@ class DockerPage(ServicePage):
         """Show the detail page of a service of the Services tab."""
         if self.detail is None:
             self.detail = ServiceDetail(self._profile, self.body, self.open_shell)
-            self.connect_sections(self.detail.tasks)
+            self.connect_sections(self.detail.tasks_table)
             for page, title in self._embedded_pages.items():
                 if (content := page.create_object_tab()) is not None:
                     self.detail.add_object_tab(page.page_id, title, content)
@@ -234,7 +236,7 @@ class DockerPage(ServicePage):
     def _show_tab(self, tab_id: str) -> None:
         self.page_layout.close_detail()
         self.tabs.show_tab(tab_id)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
 
     def _update_view(self) -> None:
         """Update the visible table. While an embedded page is shown, update the table of services instead."""
@@ -242,7 +244,7 @@ class DockerPage(ServicePage):
         table = self.tables.get(self.tabs.current_id, self.body)
         table.show_state(state, self._error)
         if self.tabs.current_id in self.tables:
-            table.set_filter(self.tabs.filter.text())
+            table.set_filter(self.tabs.filter_field.text())
         disabled_reason = table.disabled_reason(ServiceDialog)
         for widget in self.header_buttons:
             widget.set_enabled(not disabled_reason, disabled_reason)
@@ -282,28 +284,28 @@ class DockerPage(ServicePage):
 
     def _shows_tasks_of(self, service: str) -> bool:
         tree = self.body.tree
-        return bool(self.tabs.filter.text()) or tree.isExpanded(tree.rows.find(service))
+        return bool(self.tabs.filter_field.text()) or tree.isExpanded(tree.tree_model.find(service))
 
     def _on_expanded(self, index: QModelIndex) -> None:
-        if self.body.tree.rows.key(index) in self.service_rows.collapsed:
+        if self.body.tree.tree_model.key(index) in self.service_rows.collapsed:
             self._update_view()
 
     def _empty_state_action(self) -> _ButtonAction:
         """Return the text and handler of the button that an empty table offers."""
         state = self.body.state
-        is_working = state.swarm_id and state.quorum and state.queried_manager
+        is_working = state.swarm_id and state.has_quorum and state.queried_manager
         if is_working and self.tabs.current_id != "objects":
             return _ButtonAction(_("Create service…"), self._create_service)
         objects = self.tables["objects"]
         kind = self.type_filter.currentData() or "network"
-        create = next((action for action in objects.row_actions.values() if action.id == kind), None)
+        create = next((action for action in objects.actions_by_button.values() if action.id == kind), None)
         if is_working and create is not None:
-            return _ButtonAction(create.text, partial(objects.press, kind))
+            return _ButtonAction(create.text, partial(objects.trigger_action, kind))
         if not state.swarm_id and any(engine.is_usable for engine in state.engines):
             return _ButtonAction(_("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog))
         if not any(engine.is_usable or engine.error for engine in state.engines):
-            return _ButtonAction(_("Install Docker…"), partial(self.command.emit, "service.install:docker"))
-        return _ButtonAction(_("Refresh"), partial(self.command.emit, "docker.read"))
+            return _ButtonAction(_("Install Docker…"), partial(self.command_requested.emit, "service.install:docker"))
+        return _ButtonAction(_("Refresh"), partial(self.command_requested.emit, "docker.read"))
 
     # ---- Actions
 
@@ -316,7 +318,7 @@ class DockerPage(ServicePage):
         tabs_with_action = (
             tab_id
             for tab_id, table in self.tables.items()
-            if any(row_action.id == action_id for row_action in table.row_actions.values())
+            if any(row_action.id == action_id for row_action in table.actions_by_button.values())
         )
         tab_id = _SHOW_ACTIONS.get(action_id) or next(tabs_with_action, None)
         if tab_id is None:
@@ -325,7 +327,7 @@ class DockerPage(ServicePage):
         table = self.tables[tab_id]
         if action_id in _SHOW_ACTIONS:
             return not key or table.tree.select_key(key)
-        return table.tree.select_key(key) and table.press(action_id)
+        return table.tree.select_key(key) and table.trigger_action(action_id)
 
     def _on_row_action(self, action_id: str, source_row: Row) -> None:
         if action_id == "open":
@@ -341,17 +343,19 @@ class DockerPage(ServicePage):
         """Open a terminal with a shell in the container, or in the task's container."""
         if isinstance(target, SwarmTask):
             member = self.body.state.members_by_id.get(target.node_id)
-            if member is None or not member.node:
-                self.notice.emit(DisplayState.WARNING, _("The node of this task is not in the profile."))
+            if member is None or not member.profile_node:
+                self.toast_requested.emit(DisplayState.WARNING, _("The node of this task is not in the profile."))
                 return
-            node = member.node
-            container_id = target.container
+            node = member.profile_node
+            container_id = target.container_id
             name = next((service.name for service in self.body.state.services if target in service.tasks), "")
         else:
             node = target.node
             container_id = target.container.id
             name = target.container.service or target.container.name
-        self.command.emit(f"terminal.run:{shlex.join((node, name, *container_shell(container_id[:12])))}")
+        self.command_requested.emit(
+            f"terminal.run:{shlex.join((node, name, *container_shell_argv(container_id[:12])))}"
+        )
 
     def _show_log_panel(self, source_row: Row) -> None:
         """Show the logs of a container or a stack next to its table."""
@@ -363,7 +367,7 @@ class DockerPage(ServicePage):
             assert isinstance(item, tuple)
             panel = self.logs
             query = ContainerLogQuery(tuple(f"services/{service.name}" for service in item), follow=True)
-        panel.follow(source_row.cells[0].text, lambda manager, deliver, job: manager.logs(query, deliver, job))
+        panel.follow(source_row.cells[0].text, lambda manager, deliver, job: manager.stream_logs(query, deliver, job))
         tree = self.tables[self.tabs.current_id].tree
         # the table has just become smaller
         single_shot_timer(self, 0, lambda: tree.scrollTo(tree.currentIndex())).start()
@@ -381,7 +385,7 @@ def subtitle_text(state: DockerState) -> str:
         n = sum(engine.is_usable for engine in state.engines)
         return ngettext("Docker on {n} node, no swarm", "Docker on {n} nodes, no swarm", n).format(n=n) if n else ""
     n = len(state.services)
-    leader = state.leader if state.quorum else None
+    leader = state.leader if state.has_quorum else None
     parts = (
         ngettext("{n} node", "{n} nodes", len(state.members)).format(n=len(state.members)),
         ngettext("{n} manager", "{n} managers", state.manager_count).format(n=state.manager_count),

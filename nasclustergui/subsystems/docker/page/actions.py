@@ -1,7 +1,4 @@
-"""The page's tables and the actions on their rows.
-
-An action's `make` is the dialog class that it opens or the function that builds its plan.
-"""
+"""The page's tables and the actions on their rows."""
 
 from __future__ import annotations
 
@@ -14,8 +11,9 @@ from nasclustergui.subsystems.docker.compose.plans import plan_stack_remove, pla
 from nasclustergui.subsystems.docker.dialogs import access, forms, service, stack
 from nasclustergui.subsystems.docker.health import is_reachable
 from nasclustergui.subsystems.docker.model import SwarmService, SwarmTask
-from nasclustergui.subsystems.docker.plans import command_node, images, services, swarm
-from nasclustergui.subsystems.docker.plans.objects import plan_container, plan_remove_object
+from nasclustergui.subsystems.docker.page.rows import NodeContainer
+from nasclustergui.subsystems.docker.plans import images, require_manager_node, services, swarm
+from nasclustergui.subsystems.docker.plans.objects import plan_container_action, plan_remove_object
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.widgets.parts import Button
 
@@ -36,14 +34,17 @@ class DockerTable(ActionTable):
         """Split a row key, such as "NODE/CONTAINER", into the arguments of its action."""
         return key.strip().split("/")
 
-    def check(self) -> None:
+    def require_dialogs_available(self) -> None:
         """Raise InvalidInput if the swarm cannot be changed."""
-        command_node(self.state)
+        require_manager_node(self.state)
 
-    def disabled_reason(self, make: Callable[..., Any] | None, *args: object) -> str:
+    def disabled_reason(self, plan_or_dialog_factory: Callable[..., Any] | None, *args: object) -> str:
         """Return why an action is disabled. Unlocking and registry login work without quorum."""
         return super().disabled_reason(
-            None if make in (access.UnlockManagersDialog, access.RegistryLoginDialog) else make, *args
+            None
+            if plan_or_dialog_factory in (access.UnlockManagersDialog, access.RegistryLoginDialog)
+            else plan_or_dialog_factory,
+            *args,
         )
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
@@ -52,7 +53,7 @@ class DockerTable(ActionTable):
         has_usable_engine = any(engine.is_usable for engine in self.state.engines)
         if unread and not has_usable_engine:
             title = _("Docker was not found on the nodes that could be read")
-            text = _("Not read: {nodes}").format(nodes=summarize_names(unread))
+            text = _("Could not be queried: {nodes}").format(nodes=summarize_names(unread))
         elif not has_usable_engine:
             title = _("Docker is not installed on any node")
             text = _("Install it on the nodes that should run containers.")
@@ -62,26 +63,30 @@ class DockerTable(ActionTable):
                 "Each node runs Docker on its own. In a swarm, they share services and take over from a node "
                 "that fails."
             )
-        elif not (self.state.quorum and self.state.queried_manager):
+        elif not (self.state.has_quorum and self.state.queried_manager):
             title = _("It is unknown what the swarm is running")
-            text = _("The managers cannot report this while the swarm has no leader.")
+            text = _("The managers cannot report the swarm's state while it has no leader.")
         return "container", title, text, (self.empty_button,)
 
 
 class ServicesTable(DockerTable):
     """The stacks, services and tasks."""
 
-    def disabled_reason(self, make: Callable[..., Any] | None, *args: object) -> str:
+    def disabled_reason(self, plan_or_dialog_factory: Callable[..., Any] | None, *args: object) -> str:
         """Return why an action is disabled. Those that change nothing also work on a stale state."""
-        return "" if make is None and self.state is not None else super().disabled_reason(make, *args)
+        return (
+            ""
+            if plan_or_dialog_factory is None and self.state is not None
+            else super().disabled_reason(plan_or_dialog_factory, *args)
+        )
 
     def activate_row(self) -> None:
         """Open the detail page of a service, or of a task's service. A stack is expanded or collapsed."""
-        if not self.press("open"):
+        if not self.trigger_action("open"):
             super().activate_row()
 
 
-destructive_action = partial(RowAction, kind="danger-quiet")
+destructive_action = partial(RowAction, button_kind="danger-quiet")
 
 
 def _is_running_task(item: object) -> bool:
@@ -102,32 +107,63 @@ def service_actions() -> tuple[RowAction, ...]:
     def is_stack(item: object) -> bool:
         return isinstance(item, tuple)  # a stack's row holds the tuple of its services
 
-    change = partial(RowAction, group="change")
+    change = partial(RowAction, menu_group="change")
     return (
-        RowAction("open", _("Open"), "arrow-right", applies_to=lambda item: not is_stack(item), button=True),
-        RowAction("logs", _("Logs"), "scroll-text", button=True),
+        RowAction("open", _("Open"), "arrow-right", applies_to=lambda item: not is_stack(item), has_button=True),
+        RowAction("logs", _("Logs"), "scroll-text", has_button=True),
         RowAction("shell", _("Shell"), "terminal", applies_to=_is_running_task),
         change(
             id="scale",
             text=_("Scale…"),
             icon="trending-up",
-            make=forms.ScaleServiceDialog,
+            plan_or_dialog_factory=forms.ScaleServiceDialog,
             applies_to=lambda item: is_service(item) and not item.spec.is_global,
-            button=True,
+            has_button=True,
         ),
         change(
-            id="edit", text=_("Edit…"), icon="pencil", make=service.ServiceDialog, applies_to=is_service, button=True
+            id="edit",
+            text=_("Edit…"),
+            icon="pencil",
+            plan_or_dialog_factory=service.ServiceDialog,
+            applies_to=is_service,
+            has_button=True,
         ),
-        change(id="edit", text=_("Redeploy…"), icon="pencil", make=stack.StackDialog, applies_to=is_stack),
-        change(id="rollback", text=_("Roll back…"), icon="undo-2", make=services.plan_rollback, applies_to=is_service),
-        change(id="rollback", text=_("Roll back…"), icon="undo-2", make=plan_stack_rollback, applies_to=is_stack),
-        change(id="restart", text=_("Restart…"), icon="rotate-cw", make=services.plan_restart, applies_to=is_service),
-        change(id="pull", text=_("Pull image…"), icon="download", make=images.plan_pull, applies_to=is_service),
+        change(
+            id="edit", text=_("Redeploy…"), icon="pencil", plan_or_dialog_factory=stack.StackDialog, applies_to=is_stack
+        ),
+        change(
+            id="rollback",
+            text=_("Roll back…"),
+            icon="undo-2",
+            plan_or_dialog_factory=services.plan_rollback,
+            applies_to=is_service,
+        ),
+        change(
+            id="rollback",
+            text=_("Roll back…"),
+            icon="undo-2",
+            plan_or_dialog_factory=plan_stack_rollback,
+            applies_to=is_stack,
+        ),
+        change(
+            id="restart",
+            text=_("Restart…"),
+            icon="rotate-cw",
+            plan_or_dialog_factory=services.plan_restart,
+            applies_to=is_service,
+        ),
+        change(
+            id="pull",
+            text=_("Pull image…"),
+            icon="download",
+            plan_or_dialog_factory=images.plan_pull,
+            applies_to=is_service,
+        ),
         change(
             id="spread",
             text=pgettext("swarm tasks", "Rebalance…"),
             icon="scale",
-            make=lambda state, name, cluster: services.plan_rebalance(state, (name,), cluster),
+            plan_or_dialog_factory=lambda state, name, cluster: services.plan_rebalance(state, (name,), cluster),
             applies_to=is_service,
         ),
         destructive_action("remove", _("Remove…"), "trash-2", services.plan_remove, is_service),
@@ -139,29 +175,29 @@ def member_actions() -> tuple[RowAction, ...]:
     set_availability = swarm.plan_availability
     set_role = swarm.plan_role
     leave = swarm.plan_leave
-    swarm_action = partial(RowAction, table_wide=True, group="swarm")
+    swarm_action = partial(RowAction, needs_no_selection=True, menu_group="swarm")
     return (
         RowAction(
             id="unlock",
             text=_("Unlock…"),
             icon="lock-open",
-            make=access.UnlockManagersDialog,
-            applies_to=lambda member: member.manager and not is_reachable(member),
+            plan_or_dialog_factory=access.UnlockManagersDialog,
+            applies_to=lambda member: member.is_manager and not is_reachable(member),
         ),
         RowAction(
             id="drain",
             text=_("Drain…"),
             icon="log-out",
-            make=set_availability,
+            plan_or_dialog_factory=set_availability,
             applies_to=lambda member: member.availability != "drain",
             extra_args=("drain",),
-            button=True,
+            has_button=True,
         ),
         RowAction(
             id="pause",
             text=_("Pause…"),
             icon="pause",
-            make=set_availability,
+            plan_or_dialog_factory=set_availability,
             applies_to=lambda member: member.availability == "active",
             extra_args=("pause",),
         ),
@@ -169,31 +205,31 @@ def member_actions() -> tuple[RowAction, ...]:
             id="activate",
             text=_("Activate…"),
             icon="play",
-            make=set_availability,
+            plan_or_dialog_factory=set_availability,
             applies_to=lambda member: member.availability != "active",
             extra_args=("active",),
-            button=True,
+            has_button=True,
         ),
         RowAction(
             id="promote",
             text=_("Promote…"),
             icon="circle-arrow-up",
-            make=set_role,
-            applies_to=lambda member: not member.manager,
+            plan_or_dialog_factory=set_role,
+            applies_to=lambda member: not member.is_manager,
             extra_args=(True,),
-            group="role",
+            menu_group="role",
         ),
         RowAction(
             id="demote",
             text=_("Demote…"),
             icon="circle-arrow-down",
-            make=set_role,
-            applies_to=lambda member: member.manager,
+            plan_or_dialog_factory=set_role,
+            applies_to=lambda member: member.is_manager,
             extra_args=(False,),
-            group="role",
+            menu_group="role",
         ),
-        RowAction("edit", _("Labels…"), "pencil", forms.NodeLabelsDialog, group="role"),
-        swarm_action("join", _("Add nodes…"), "plus", forms.JoinSwarmDialog, button=True),
+        RowAction("edit", _("Labels…"), "pencil", forms.NodeLabelsDialog, menu_group="role"),
+        swarm_action("join", _("Add nodes…"), "plus", forms.JoinSwarmDialog, has_button=True),
         swarm_action("rotate", _("Rotate tokens…"), "key-round", swarm.plan_rotate_tokens),
         swarm_action("login", _("Registry login…"), "log-in", access.RegistryLoginDialog),
         destructive_action("remove", _("Leave swarm…"), "unplug", leave, lambda member: member.ready),
@@ -204,30 +240,30 @@ def member_actions() -> tuple[RowAction, ...]:
 def container_actions() -> tuple[RowAction, ...]:
     """Return the container actions. Containers of services are managed through their service."""
 
-    def is_standalone(item: Any) -> bool:
+    def is_standalone(item: NodeContainer) -> bool:
         return not item.container.service
 
-    def is_active(item: Any) -> bool:
+    def is_active(item: NodeContainer) -> bool:
         return is_standalone(item) and item.container.is_active
 
-    def is_running(item: Any) -> bool:
+    def is_running(item: NodeContainer) -> bool:
         return is_standalone(item) and item.container.state == "running"
 
     return (
-        RowAction("logs", _("Logs"), "scroll-text", group="inspect", button=True),
+        RowAction("logs", _("Logs"), "scroll-text", menu_group="inspect", has_button=True),
         RowAction(
             "shell",
             _("Shell"),
             "terminal",
             applies_to=lambda item: item.container.state == "running",
-            group="inspect",
-            button=True,
+            menu_group="inspect",
+            has_button=True,
         ),
         RowAction(
             id="start",
             text=_("Start…"),
             icon="play",
-            make=plan_container,
+            plan_or_dialog_factory=plan_container_action,
             applies_to=lambda item: is_standalone(item) and not is_active(item),
             extra_args=("start",),
         ),
@@ -235,36 +271,38 @@ def container_actions() -> tuple[RowAction, ...]:
             id="restart",
             text=_("Restart…"),
             icon="rotate-cw",
-            make=plan_container,
+            plan_or_dialog_factory=plan_container_action,
             applies_to=is_running,
             extra_args=("restart",),
-            button=True,
+            has_button=True,
         ),
         RowAction(
             id="stop",
             text=_("Stop…"),
             icon="circle-stop",
-            make=plan_container,
+            plan_or_dialog_factory=plan_container_action,
             applies_to=is_active,
             extra_args=("stop",),
-            kind="caution",
+            button_kind="caution",
         ),
         RowAction(
             id="adopt",
             text=_("Convert to service…"),
             icon="boxes",
-            make=service.ConvertContainerDialog,
+            plan_or_dialog_factory=service.ConvertContainerDialog,
             applies_to=is_standalone,
         ),
-        destructive_action("remove", _("Remove…"), "trash-2", plan_container, is_standalone, ("remove",)),
+        destructive_action("remove", _("Remove…"), "trash-2", plan_container_action, is_standalone, ("remove",)),
     )
 
 
 def object_actions() -> tuple[RowAction, ...]:
-    create_action = partial(RowAction, icon="plus", make=forms.CreateObjectDialog, table_wide=True)
+    create_action = partial(
+        RowAction, icon="plus", plan_or_dialog_factory=forms.CreateObjectDialog, needs_no_selection=True
+    )
     return (
         create_action("network", _("Create network…"), extra_args=("network",)),
         create_action("secret", _("Create secret…"), extra_args=("secret",)),
         create_action("config", _("Create config…"), extra_args=("config",)),
-        destructive_action("remove", _("Remove…"), "trash-2", plan_remove_object, lambda item: not item.internal),
+        destructive_action("remove", _("Remove…"), "trash-2", plan_remove_object, lambda item: not item.is_builtin),
     )

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.files import save_text
 from nasclustergui.subsystems.docker.commands import masked_value
-from nasclustergui.subsystems.docker.flags import FLAGS, short_syntax
+from nasclustergui.subsystems.docker.flags import SERVICE_FLAGS, short_syntax
 from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec, SwarmService, SwarmTask
 from nasclustergui.subsystems.docker.page import actions, rows
@@ -33,7 +33,7 @@ _MIN_TASKS_HEIGHT = 190
 class LogsTab(Section):
     """Follows the log of a service or task, but only while it is visible."""
 
-    filter_hint = N_("Filter lines")
+    filter_placeholder = N_("Filter lines")
 
     def __init__(self, services: actions.DockerTable) -> None:
         super().__init__(services.reader)
@@ -50,11 +50,11 @@ class LogsTab(Section):
             self.on_shown()
 
     def set_filter(self, text: str) -> None:
-        self.panel.filter.setText(text)
+        self.panel.filter_field.setText(text)
 
     def on_shown(self) -> None:
         query = self._query
-        self.panel.follow(self._title, lambda manager, deliver, job: manager.logs(query, deliver, job))
+        self.panel.follow(self._title, lambda manager, deliver, job: manager.stream_logs(query, deliver, job))
 
     def on_hidden(self) -> None:
         self.panel.stop()
@@ -65,7 +65,7 @@ class ServiceDetail(DetailPage):
 
     Attributes:
         name: The name of the service.
-        tasks: The table of tasks in the summary.
+        tasks_table: The table of tasks in the summary.
     """
 
     def __init__(
@@ -75,37 +75,37 @@ class ServiceDetail(DetailPage):
         self.name = ""
         self._services = services
         self._open_shell = open_shell
-        self._actions = [action for action in actions.service_actions() if action.make is not None]
+        self._actions = [action for action in actions.service_actions() if action.plan_or_dialog_factory is not None]
         self._object_tabs: list[ObjectTab] = []
         self._spec: ServiceSpec | None = None
-        self.tasks = ActionTable(
+        self.tasks_table = ActionTable(
             reader=services.reader,
             profile=profile,
             loading_text=_("Loading Docker data…"),
             tree=rows.task_tree(),
-            rows=lambda state, stale: rows.task_rows(state, state.services_by_name[self.name], stale),
+            rows_factory=lambda state, stale: rows.task_rows(state, state.services_by_name[self.name], stale),
             actions=actions.task_actions(),
             title=_("Tasks"),
         )
-        self.tasks.default_action = "logs"
-        self.tasks.tree.set_placeholder(_("This service has no tasks."))
-        tasks_card = Panel(col(self.tasks, margins=(1, 1, 1, 8)))
+        self.tasks_table.default_action = "logs"
+        self.tasks_table.tree.set_placeholder(_("This service has no tasks."))
+        tasks_card = Panel(col(self.tasks_table, margins=(1, 1, 1, 8)))
         tasks_card.setMinimumHeight(theme.px(_MIN_TASKS_HEIGHT))
-        self.summary = ServiceSummary(below=[tasks_card])
-        self.logs = LogsTab(services)
-        self.settings = build_table(_("Service settings"), _setting_columns(), flat=True, severity_first=False)
+        self.summary = ServiceSummary(footer_widgets=[tasks_card])
+        self.logs_tab = LogsTab(services)
+        self.settings = build_table(_("Service settings"), _setting_columns(), flat=True, sort_by_severity=False)
         self.action_buttons = {
             action: tool_button(action.text, action.icon, partial(self._start, action))
             for action in self._actions
-            if action.button
+            if action.has_button
         }
         tabs = [
-            Tab("logs", _("Logs"), self.logs),
+            Tab("logs", _("Logs"), self.logs_tab),
             Tab("configuration", _("Configuration"), TableTab(self.settings, N_("Filter settings"))),
         ]
         buttons = list(self.action_buttons.values())
         super().__init__(_("Services"), self.summary, tabs, buttons=buttons, menu=self._menu_groups)
-        self.tasks.action_requested.connect(self._on_task_action)
+        self.tasks_table.action_requested.connect(self._on_task_action)
         self.tabs.tab_changed.connect(self._on_tab_changed)
 
     def add_object_tab(self, tab_id: str, title: str, content: ObjectTab) -> None:
@@ -126,7 +126,7 @@ class ServiceDetail(DetailPage):
         status = service_row.cells[rows.STATUS_COLUMN]
         self.set_title(self.name, status.state, status.text, subtitle=service.spec.image)
         self.summary.show_service(state, service_row)
-        self.tasks.show_state(state, error)
+        self.tasks_table.show_state(state, error)
         if service.spec is not self._spec:
             self._spec = service.spec
             _show_settings(self.settings, service.spec)
@@ -137,13 +137,13 @@ class ServiceDetail(DetailPage):
     def show_logs(self, source_row: Row) -> None:
         """Switch to the log of the row's task, or else of the whole service."""
         if isinstance(source_row.data, SwarmTask):
-            self.logs.show_log(source_row.cells[0].text, f"tasks/{source_row.data.id}")
+            self.logs_tab.show_log(source_row.cells[0].text, f"tasks/{source_row.data.id}")
         self.tabs.show_tab("logs")
 
     def _disabled_reason(self, action: RowAction, service: SwarmService) -> str:
         if not action.applies_to(service):
             return _("A global service runs one task on every node.")  # only scaling depends on the service
-        return self._services.disabled_reason(action.make, self.name)
+        return self._services.disabled_reason(action.plan_or_dialog_factory, self.name)
 
     def _menu_groups(self) -> MenuGroups:
         service = self._services.state.services_by_name[self.name]
@@ -157,15 +157,15 @@ class ServiceDetail(DetailPage):
                     disabled_reason=self._disabled_reason(action, service),
                     destructive=action.id == "remove",
                 )
-                groups.setdefault(action.group, []).append(entry)
+                groups.setdefault(action.menu_group, []).append(entry)
         return groups.values()
 
     def _start(self, action: RowAction) -> None:
-        assert action.make is not None
-        self._services.start_action(action.make, self.name)
+        assert action.plan_or_dialog_factory is not None
+        self._services.start_action(action.plan_or_dialog_factory, self.name)
 
     def _select_service_log(self) -> None:
-        self.logs.show_log(self.name, f"services/{self.name}")
+        self.logs_tab.show_log(self.name, f"services/{self.name}")
 
     def _on_tab_changed(self, tab_id: str) -> None:
         if tab_id != "logs":  # the tab may have shown the log of a single task
@@ -184,7 +184,7 @@ def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:
 
     def title(setting: tuple[str, str]) -> tuple[str, str]:
         name, _value = setting
-        flag = FLAGS.get(name)
+        flag = SERVICE_FLAGS.get(name)
         if flag is None or not flag.title:
             return name, ""
         return _(flag.title), _(flag.subtitle) if flag.subtitle else ""

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, language, summarize_names
-from nasclustergui.core.units import day, duration, exact_time
+from nasclustergui.core.units import exact_time, format_date, format_duration
 from nasclustergui.subsystems.docker.error_messages import explain_error
 from nasclustergui.subsystems.docker.health import (
     is_global_without_tasks,
@@ -31,7 +31,7 @@ from nasclustergui.subsystems.docker.model import (
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.tables.tree import Tree, state_column_width
-from nasclustergui.ui.theme.states import SEVERITY, DisplayState
+from nasclustergui.ui.theme.states import STATE_SORT_RANK, DisplayState
 
 
 class TableContent(NamedTuple):
@@ -58,9 +58,9 @@ def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
     )
 
 
-def minute_text(at: float) -> str:
+def format_date_time(at: float) -> str:
     """Format a local time to the minute, such as "12 Mar 03:12"."""
-    return f"{day(at)} {time.strftime('%H:%M', time.localtime(at))}"
+    return f"{format_date(at)} {time.strftime('%H:%M', time.localtime(at))}"
 
 
 def age_cell(at: float, stale: bool) -> Cell:
@@ -72,8 +72,8 @@ def age_cell(at: float, stale: bool) -> Cell:
 
 @lru_cache(maxsize=4096)  # all tasks of a service get new rows whenever one of them changes
 def _age_cell(at: float, minutes: int, stale: bool, _language: str) -> Cell:
-    text = _("{time} ago").format(time=duration(60 * minutes)) if minutes > 0 else _("just now")
-    return Cell(text, stale=stale, tip=minute_text(at))
+    text = _("{time} ago").format(time=format_duration(60 * minutes)) if minutes > 0 else _("just now")
+    return Cell(text, stale=stale, tip=format_date_time(at))
 
 
 # ---- Services
@@ -90,7 +90,9 @@ def service_tree() -> Tree:
         (_("Tasks"), state_column_width(("Preparing",), "No such image: registry")),
     ]
     headers += [(_("Placement"), 150), (_("Image"), 210), (_("Ports"), 104), (_("Last change"), 124)]
-    return Tree(headers, hide_below_width={4: 1040, 3: 900, 5: 800, 2: 640}, name=_("Swarm services and their tasks"))
+    return Tree(
+        headers, hide_below_width={4: 1040, 3: 900, 5: 800, 2: 640}, accessible_name=_("Swarm services and their tasks")
+    )
 
 
 class ServiceRowBuilder:
@@ -115,10 +117,10 @@ class ServiceRowBuilder:
     def __call__(self, state: DockerState, is_stale: bool) -> list[Row]:
         """Return one row per stack, followed by one for each other service."""
         members = (
-            replace(member, status="disconnected") if member.node in self.unreachable_nodes else member
+            replace(member, status="disconnected") if member.profile_node in self.unreachable_nodes else member
             for member in state.members
         )
-        stale = is_stale or not state.quorum
+        stale = is_stale or not state.has_quorum
         self.state = state = replace(state, members=tuple(members))
         # everything besides its service that a row's text depends on
         cache_key = stale, state.read_at // 60, state.members
@@ -141,10 +143,10 @@ class ServiceRowBuilder:
 
 
 def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row]) -> Row:
-    worst = min(children, key=lambda row: row.rank or 0)
+    worst = min(children, key=lambda row: row.severity_rank or 0)
     text = _("{n} of {total} services").format(n=sum(not lacks_tasks(entry) for entry in services), total=len(services))
     cells = (
-        Cell(name, CellKind.NAME, "boxes", strong=True),
+        Cell(name, CellKind.NAME, "boxes", bold=True),
         Cell(text, CellKind.STATE, state=worst.cells[STATUS_COLUMN].state),
         *(EMPTY_CELL,) * 4,
     )
@@ -152,10 +154,10 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
         key=stack_key(name),
         cells=cells,
         children=tuple(children),
-        sort=(name, worst.rank),
+        sort_values=(name, worst.severity_rank),
         data=services,
-        open=True,
-        rank=worst.rank,
+        initially_expanded=True,
+        severity_rank=worst.severity_rank,
     )
 
 
@@ -166,22 +168,24 @@ def service_status(service: SwarmService) -> tuple[str, str]:
     update = service.update_status
     error = task_failure_reason(service) if missing_task_count(service) or update.state.endswith("paused") else ""
     if missing_task_count(service) and error:
-        return "warn" if service.running else "critical", error
+        return "warn" if service.running_tasks else "critical", error
     if update.state.endswith("paused"):
         return "warn", error or update.message
     if missing_task_count(service):
         return DisplayState.BUSY, _("tasks starting")
     if service.spec.is_job:
-        return (DisplayState.BUSY, _("job running")) if service.running else (DisplayState.OK, _("job completed"))
+        return (DisplayState.BUSY, _("job running")) if service.running_tasks else (DisplayState.OK, _("job completed"))
     if update.state in ("updating", "rollback_started"):
         return DisplayState.BUSY, _("updating") if update.state == "updating" else _("rolling back")
-    return "ok" if service.desired_tasks else "stopped", ""
+    return "ok" if service.desired_task_count else "stopped", ""
 
 
 def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, stale: bool) -> Row:
     spec = service.spec
     badge_state, error = service_status(service)
-    members = [state.members_by_id[task.node_id] for task in service.running if task.node_id in state.members_by_id]
+    members = [
+        state.members_by_id[task.node_id] for task in service.running_tasks if task.node_id in state.members_by_id
+    ]
     nodes = {member.name for member in members}
     unreachable = [member.name for member in members if not is_reachable(member)]
     if unreachable and badge_state == "ok":
@@ -194,24 +198,24 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     newest = _newest_task_ids(service)
     tasks = tasks[:1] if is_collapsed and badge_state not in PROBLEM_STATES else tasks
     children = tuple(_task_row(state, service, task, stale, is_replaced=task.id not in newest) for task in tasks)
-    name = Cell(spec.name, CellKind.NAME, "container", strong=True)
+    name = Cell(spec.name, CellKind.NAME, "container", bold=True)
     image = Cell(spec.image, CellKind.MONO, tip=spec.image)
-    progress = len(service.completed) if spec.is_job else len(service.running) - len(unreachable)
-    status = status_cell(badge_state, f"{progress}/{service.desired_tasks}", error, stale)
+    progress = len(service.completed_tasks) if spec.is_job else len(service.running_tasks) - len(unreachable)
+    status = status_cell(badge_state, f"{progress}/{service.desired_task_count}", error, stale)
     published = service.published_ports
     brief = ", ".join(str(port._replace(mode="ingress")) for port in published)  # the tooltip has the details
     ports = Cell(brief, CellKind.MONO, tip="\n".join(map(str, published)))
-    details = (Cell(node_text, stale=stale), image, ports, age_cell(service.updated, stale))
-    sort = (spec.name, SEVERITY[badge_state], node_text, spec.image, ports.text, service.updated)
-    rank = SEVERITY[badge_state]
+    details = (Cell(node_text, stale=stale), image, ports, age_cell(service.updated_at, stale))
+    sort = (spec.name, STATE_SORT_RANK[badge_state], node_text, spec.image, ports.text, service.updated_at)
+    rank = STATE_SORT_RANK[badge_state]
     return Row(
         key=spec.name,
         cells=(name, status, *details),
         children=children,
-        sort=sort,
+        sort_values=sort,
         data=service,
-        open=badge_state in PROBLEM_STATES,
-        rank=rank,
+        initially_expanded=badge_state in PROBLEM_STATES,
+        severity_rank=rank,
     )
 
 
@@ -224,7 +228,9 @@ def task_tree() -> Tree:
     """Return the table for `task_rows`."""
     headers = [(_("Task"), 200), (_("Status"), STRETCH), (_("Node"), 120), (_("Image"), 210), (_("Container"), 130)]
     headers.append((_("Last change"), 124))
-    return Tree(headers, flat=True, hide_below_width={4: 1000, 3: 800}, name=_("Tasks"), severity_first=False)
+    return Tree(
+        headers, flat=True, hide_below_width={4: 1000, 3: 800}, accessible_name=_("Tasks"), sort_by_severity=False
+    )
 
 
 def task_rows(state: DockerState, service: SwarmService, is_stale: bool) -> list[Row]:
@@ -232,13 +238,13 @@ def task_rows(state: DockerState, service: SwarmService, is_stale: bool) -> list
     newest = _newest_task_ids(service)
     result = []
     for task in sorted(service.tasks, key=lambda task: task.id not in newest):
-        row = _task_row(state, service, task, is_stale or not state.quorum, is_replaced=task.id not in newest)
+        row = _task_row(state, service, task, is_stale or not state.has_quorum, is_replaced=task.id not in newest)
         name, status, node, _image, _ports, age = row.cells
         image = Cell(task.image, CellKind.MONO, tip=task.image)
-        age = age._replace(tip=exact_time(task.since or None))
-        container = Cell(task.container[:12], CellKind.MONO)
-        sort = (*row.sort[:3], task.image, task.container, task.since)
-        result.append(row._replace(cells=(name, status, node, image, container, age), sort=sort))
+        age = age._replace(tip=exact_time(task.state_changed_at or None))
+        container = Cell(task.container_id[:12], CellKind.MONO)
+        sort = (*row.sort_values[:3], task.image, task.container_id, task.state_changed_at)
+        result.append(row._replace(cells=(name, status, node, image, container, age), sort_values=sort))
     return result
 
 
@@ -254,7 +260,7 @@ def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale:
     name = f"{service.name}.{task.slot}" if task.slot else service.name
     node_text = member.name if member else ""
     image = task.image if task.image != service.spec.image else ""
-    since = age_cell(task.since, stale)
+    since = age_cell(task.state_changed_at, stale)
     status = status_cell(badge_state, task.state.capitalize(), error, stale)
     cells = (
         Cell(name, CellKind.NAME, "container"),
@@ -268,7 +274,7 @@ def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale:
         key=f"{service.name}/{task.id}",
         cells=cells,
         children=(),
-        sort=(name, SEVERITY[badge_state], node_text, image, "", task.since),
+        sort_values=(name, STATE_SORT_RANK[badge_state], node_text, image, "", task.state_changed_at),
         data=task,
     )
 
@@ -278,7 +284,7 @@ def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale:
 
 def member_table(state: DockerState, is_stale: bool) -> TableContent:
     """Return the table of swarm nodes."""
-    stale = is_stale or not state.quorum
+    stale = is_stale or not state.has_quorum
     reserved = {
         member.id: [service.spec.reserved_resources for service, _task in state.tasks_on(member.id)]
         for member in state.members
@@ -301,13 +307,13 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
     columns: Sequence[Column[SwarmNode]] = (
         Column(
             _("Node"),
-            lambda member: (member.name, _("leader") if member.leader else ""),
+            lambda member: (member.name, _("leader") if member.is_leader else ""),
             ColumnKind.NAME,
             width=STRETCH,
             icon="server",
-            strong=lambda _member: True,
+            bold=lambda _member: True,
         ),
-        Column(_("Role"), lambda member: _("Manager") if member.manager else _("Worker"), hide_below_width=760),
+        Column(_("Role"), lambda member: _("Manager") if member.is_manager else _("Worker"), hide_below_width=760),
         Column(
             _("Status"),
             member_status,
@@ -315,8 +321,8 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             width=state_column_width((_("Unreachable"),), "heartbeat failure"),
         ),
         Column(_("Tasks"), lambda member: len(reserved[member.id]), ColumnKind.COUNT, width=70),
-        Column(_("CPU reserved"), lambda member: level("cpus", member), ColumnKind.LEVEL, width=136),
-        Column(_("Memory reserved"), lambda member: level("memory", member), ColumnKind.LEVEL, width=136),
+        Column(_("CPU reserved"), lambda member: level("cpus", member), ColumnKind.METER, width=136),
+        Column(_("Memory reserved"), lambda member: level("memory", member), ColumnKind.METER, width=136),
         Column(
             _("Labels"),
             lambda member: ", ".join("=".join(filter(None, entry)) for entry in member.labels),
@@ -341,7 +347,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
     def name(item: NodeContainer) -> Cell:
         """Return the name without the task ID."""
         short = item.container.name.rsplit(".", maxsplit=1)[0] if item.container.service else item.container.name
-        return Cell(short, CellKind.NAME, "container", strong=not item.container.service, tip=item.container.name)
+        return Cell(short, CellKind.NAME, "container", bold=not item.container.service, tip=item.container.name)
 
     def container_status(item: NodeContainer) -> Cell:
         text = item.container.state.capitalize()
@@ -410,7 +416,7 @@ def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> Ta
         Column(_("Used by"), lambda item: ", ".join(sorted(users[item.kind, item.name])) or None, width=240),
         Column(
             title=_("Created"),
-            value=lambda item: item.created or None,
+            value=lambda item: item.created_at or None,
             kind=ColumnKind.TIME,
             width=110,
             hide_below_width=1040,

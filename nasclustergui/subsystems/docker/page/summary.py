@@ -8,12 +8,12 @@ from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.core.units import percent, size
+from nasclustergui.core.units import format_percent, format_size
 from nasclustergui.subsystems.docker.health import service_problems
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
-from nasclustergui.subsystems.docker.page.rows import STATUS_COLUMN, minute_text
+from nasclustergui.subsystems.docker.page.rows import STATUS_COLUMN, format_date_time
 from nasclustergui.ui.pages.detail_page import ObjectTitle
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.tables.cell import Row, natural_sort_key
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
@@ -24,15 +24,17 @@ from nasclustergui.ui.widgets.parts import Banner, Panel, col, row, stretched
 _PREFERRED_DETAILS_HEIGHT = 290
 
 
-class ServiceSummary(Summary):
-    """Why a service is not healthy, its settings, its replicas and its last update, followed by `below`."""
+class ServiceSummary(SummaryCardGrid):
+    """Why a service is not healthy, its settings, its replicas and its last update, followed by `footer_widgets`."""
 
-    def __init__(self, below: Sequence[QWidget] = ()) -> None:
+    def __init__(self, footer_widgets: Sequence[QWidget] = ()) -> None:
         self.banner = Banner(DisplayState.WARNING, title="")
         self.service_card = SummaryCard(_("Service"))
         self.replicas_card = SummaryCard(_("Replicas"))
         self.update_card = SummaryCard(_("Last update"))
-        super().__init__([self.service_card, self.replicas_card, self.update_card], above=[self.banner], below=below)
+        super().__init__(
+            [self.service_card, self.replicas_card, self.update_card], above=[self.banner], below=footer_widgets
+        )
 
     def show_service(self, state: DockerState, service_row: Row) -> None:
         """Show the service of a row of the Services tab."""
@@ -43,13 +45,13 @@ class ServiceSummary(Summary):
         self.banner.setVisible(problem is not None)
         if problem is not None:
             banner_state = DisplayState.STALE if stale else problem.severity.name.lower()
-            self.banner.set_message(banner_state, problem.title, join_sentences(problem.text, *problem.todo))
+            self.banner.set_message(banner_state, problem.title, join_sentences(problem.text, *problem.advice))
         self.service_card.show_facts(list(_service_facts(service)), stale)
         self.replicas_card.show_facts(list(_replica_facts(state, service, service_row)), stale)
         self.update_card.show_facts(list(_update_facts(service)), stale)
 
 
-class StackSummary(Summary):
+class StackSummary(SummaryCardGrid):
     """The services of a stack, where they run and what they use."""
 
     def __init__(self) -> None:
@@ -68,7 +70,7 @@ class StackSummary(Summary):
         self.objects_card.show_facts([Fact(_("Ports"), "\n".join(ports)), *_object_facts(services)], stale)
 
 
-class ServiceDetails(QWidget):
+class ServiceSidePane(QWidget):
     """The details next to the Services tab: logs while they are open, or else the selected service or stack."""
 
     def __init__(self, logs: LogFollowPanel) -> None:
@@ -151,7 +153,7 @@ def _replica_facts(state: DockerState, service: SwarmService, service_row: Row) 
 def _usage_facts(state: DockerState, services: Sequence[SwarmService]) -> Iterator[Fact]:
     """Yield the nodes that the running tasks are on, and the sum of their CPU and memory usage."""
     names = {service.name for service in services}
-    running = [task for service in services for task in service.running]
+    running = [task for service in services for task in service.running_tasks]
     members = (state.members_by_id.get(task.node_id) for task in running)
     nodes = sorted({member.name for member in members if member is not None}, key=natural_sort_key)
     yield Fact(_("Nodes"), summarize_names(nodes, limit=8))
@@ -163,8 +165,8 @@ def _usage_facts(state: DockerState, services: Sequence[SwarmService]) -> Iterat
         if container.service in names and container.cpu is not None and container.memory is not None
     ]
     is_complete = 0 < len(running) <= len(measured)  # a sum of only some tasks would be too low
-    cpu = percent(sum(container.cpu or 0 for container in measured))
-    memory = size(sum(container.memory or 0 for container in measured))
+    cpu = format_percent(sum(container.cpu or 0 for container in measured))
+    memory = format_size(sum(container.memory or 0 for container in measured))
     yield Fact(_("CPU"), cpu if is_complete else "", tip=_("All tasks together, in percent of one CPU"))
     yield Fact(_("Memory"), memory if is_complete else "")
 
@@ -184,7 +186,7 @@ def _update_facts(service: SwarmService) -> Iterator[Fact]:
     yield Fact(_("Status"), states.get(update.state, update.state), DisplayState.WARNING if is_paused else "")
     if update.message and update.state != "completed":
         yield Fact(_("Message"), update.message)
-    yield Fact(_("Changed"), minute_text(service.updated) if service.updated else "")
+    yield Fact(_("Changed"), format_date_time(service.updated_at) if service.updated_at else "")
     if service.previous_spec is not None and service.previous_spec.image != service.spec.image:
         yield Fact(_("Previous image"), service.previous_spec.image)
     yield Fact(_("On failure"), service.spec.value("update-failure-action"))

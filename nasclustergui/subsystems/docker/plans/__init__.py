@@ -16,11 +16,11 @@ from nasclustergui.subsystems.docker.model import DockerEngine, DockerState, Swa
 DRIVER = "docker"
 
 
-def info(title: str, text: str = "") -> Consequence:
+def info_consequence(title: str, text: str = "") -> Consequence:
     return Consequence(Severity.INFO, title, text)
 
 
-def warning(title: str, text: str = "") -> Consequence:
+def warning_consequence(title: str, text: str = "") -> Consequence:
     return Consequence(Severity.WARN, title, text)
 
 
@@ -32,14 +32,14 @@ def docker_step(
     *,
     undo: Command | None = None,
     risk: Risk = Risk.SAFE,
-    check: str = "",
-    follow: str = "",
-    args: Mapping[str, str] | None = None,
+    precondition: str = "",
+    background_task: str = "",
+    driver_args: Mapping[str, str] | None = None,
 ) -> Step:
     """Build a Docker step.
 
-    `check` names a precondition in verifiers.py that is tested just before the command runs, and `follow`
-    a function in driver.py that waits for its work to finish. Both read `args`.
+    `precondition` names a precondition in verifiers.py that is tested just before the command runs, and
+    `background_task` a function in driver.py that waits for its work to finish. Both read `driver_args`.
     """
     undo_text = ""
     if undo:
@@ -53,64 +53,68 @@ def docker_step(
         driver=DRIVER,
         risk=risk,
         undo_text=undo_text,
-        undo=undo,
-        check=check,
-        follow=follow,
-        args=args or {},
+        undo_command=undo,
+        precondition=precondition,
+        background_task=background_task,
+        driver_args=driver_args or {},
     )
 
 
 def docker_plan(
     title: str,
     cluster: str,
-    resource: Iterable[str],
+    affected_resource: Iterable[str],
     steps: Iterable[Step],
     consequences: Iterable[Consequence],
     undo: str = "",
 ) -> Plan:
     """Build a Docker plan.
 
-    `resource` identifies what it changes, such as ("service", "web"). Its last part is the name to type if confirmation
-    is required.
+    `affected_resource` identifies what it changes, such as ("service", "web"). Its last part is the
+    name to type if confirmation is required.
     """
-    names = tuple(resource)
+    names = tuple(affected_resource)
     ordered = tuple(sorted(consequences, key=lambda consequence: -consequence.severity))
     undo = undo or _("Make the reverse change.")
     cancel_effect = _("Docker continues what it has already started.")
-    touches = (resource_path(DRIVER, *names),)  # locked against other plans while this one runs
     name = names[-1] if len(names) > 1 else ""
     return Plan(
         title=title,
         cluster=cluster,
         steps=tuple(steps),
         consequences=ordered,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        cancel_effect=cancel_effect,
+        affected_resources=(resource_path(DRIVER, *names),),
+        cancel_effect_text=cancel_effect,
         icon="container",
     )
 
 
-def command_node(state: DockerState, *, exclude: str = "") -> str:
+def require_manager_node(state: DockerState, *, exclude: str = "") -> str:
     """Return the node on which to run swarm commands: the first responding manager that is not excluded.
 
     Raise InvalidInput if the swarm cannot be changed.
     """
     if not state.swarm_id:
-        raise InvalidInput(_("These nodes are not in a swarm."), hint=_("Create one first."))
-    if not state.quorum and state.locked_nodes:
+        raise InvalidInput(_("These nodes are not in a swarm."), hint=_("Create a swarm first."))
+    if not state.has_quorum and state.locked_nodes:
         text = join_sentences(_("The swarm cannot be changed while its managers are locked"))
         raise InvalidInput(text, hint=_("Unlock {nodes}.").format(nodes=", ".join(state.locked_nodes)))
     if state.is_leaderless:
         raise InvalidInput(
             _("The swarm has no leader, so it cannot be changed at the moment."), hint=leaderless_advice()
         )
-    if not state.quorum:
+    if not state.has_quorum:
         text = _("The swarm has lost quorum, so it cannot be changed.")
         raise InvalidInput(text, hint=_("Bring the managers back online, or force a new cluster from a remaining one."))
     for engine in state.engines:  # some may belong to another swarm
-        if engine.manager and engine.is_usable and engine.id in state.members_by_id and engine.node != exclude:
+        if (
+            engine.is_manager
+            and engine.is_usable
+            and engine.swarm_node_id in state.members_by_id
+            and engine.node != exclude
+        ):
             return engine.node
     raise InvalidInput(_("No other Swarm manager is responding."))
 

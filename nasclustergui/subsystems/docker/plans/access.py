@@ -15,7 +15,14 @@ from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState
-from nasclustergui.subsystems.docker.plans import command_node, docker_plan, docker_step, info, require_engine, warning
+from nasclustergui.subsystems.docker.plans import (
+    docker_plan,
+    docker_step,
+    info_consequence,
+    require_engine,
+    require_manager_node,
+    warning_consequence,
+)
 
 LOGIN_TIMEOUT = 60.0  # seconds
 UNLOCK_TIMEOUT = 15.0  # seconds
@@ -25,7 +32,7 @@ _UNLOCK_KEY = re.compile(r"SWMKEY-1-[A-Za-z0-9+/]{43}")
 
 def default_login_nodes(state: DockerState) -> list[str]:
     """Return the managers, since any of them may pass credentials to tasks. Without a swarm, return all nodes."""
-    return [engine.node for engine in state.engines if engine.is_usable and (engine.manager or not state.swarm_id)]
+    return [engine.node for engine in state.engines if engine.is_usable and (engine.is_manager or not state.swarm_id)]
 
 
 @replannable
@@ -55,19 +62,23 @@ def plan_login(
         title = _("Log {node} in to {registry}").format(node=node, registry=registry)
         accepted = _("{registry} accepts the credentials stored on {node}").format(node=node, registry=registry)
         steps.append(
-            docker_step(title, node, login, risk=Risk.CAUTION).verified_by(command_succeeds(accepted, login_again))
+            docker_step(title, node, login, risk=Risk.CAUTION).with_postconditions(
+                command_succeeds(accepted, login_again)
+            )
         )
     consequences = [
-        warning(
+        warning_consequence(
             _("The password is stored on {nodes}").format(nodes=", ".join(nodes)),
             _("Without a credential helper, it is stored unencrypted in root's ~/.docker/config.json."),
         ),
-        info(_("Services receive the credentials when they are created, or when their image is changed or pulled")),
+        info_consequence(
+            _("Services receive the credentials when they are created, or when their image is changed or pulled")
+        ),
     ]
     title = _("Log in to {registry}").format(registry=registry)
     undo = _("Run “docker logout {registry}” on these nodes.").format(registry=registry)
     return docker_plan(
-        title, cluster, resource=("registry", registry), steps=steps, consequences=consequences, undo=undo
+        title, cluster, affected_resource=("registry", registry), steps=steps, consequences=consequences, undo=undo
     )
 
 
@@ -87,19 +98,22 @@ def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster
 
     unlock = docker("swarm", "unlock", timeout=UNLOCK_TIMEOUT, secret=key)
     steps = [
-        docker_step(_("Unlock {node}").format(node=node), node, unlock).verified_by(
+        docker_step(_("Unlock {node}").format(node=node), node, unlock).with_postconditions(
             postconditions.manager_unlocked(node)
         )
         for node in locked
     ]
     title = _("Unlock {node}").format(node=", ".join(locked))
     consequences = [
-        info(_("The key is not stored"), _("It is needed again after each restart of Docker on a manager."))
+        info_consequence(
+            _("The unlock key is not stored"),
+            _("The unlock key is needed again after each restart of Docker on a manager."),
+        )
     ]
     return docker_plan(
         title,
         cluster,
-        resource=("swarm",),
+        affected_resource=("swarm",),
         steps=steps,
         consequences=consequences,
         undo=_("Restart Docker on the node to lock it again."),
@@ -109,13 +123,16 @@ def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster
 @replannable
 def plan_disable_autolock(state: DockerState, cluster: str) -> Plan:
     """Plan disabling autolock, so that managers restart without the unlock key."""
-    node = command_node(state)
+    node = require_manager_node(state)
     if not any(engine.autolock for engine in state.engines):
         raise AlreadyInEffect(_("Autolock is already disabled."))
     title = _("Disable the swarm's autolock")
     disable = docker_step(title, node, docker("swarm", "update", "--autolock=false"), risk=Risk.CAUTION)
-    disable = replace(disable, undo_text=_("Cannot be undone")).verified_by(postconditions.autolock_disabled())
+    disable = replace(disable, undo_text=_("Can be enabled again manually, with a new key"))
+    disable = disable.with_postconditions(postconditions.autolock_disabled())
     text = _("Anyone with access to a manager's disk can then read the swarm's secrets.")
-    consequences = [warning(_("Managers store their keys unencrypted"), text)]
+    consequences = [warning_consequence(_("Managers store their keys unencrypted"), text)]
     undo = _("Run “docker swarm update --autolock=true” on a manager, and keep the new key that it prints.")
-    return docker_plan(title, cluster, resource=("swarm",), steps=[disable], consequences=consequences, undo=undo)
+    return docker_plan(
+        title, cluster, affected_resource=("swarm",), steps=[disable], consequences=consequences, undo=undo
+    )

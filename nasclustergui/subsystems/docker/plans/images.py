@@ -13,11 +13,11 @@ from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.docker.plans import (
-    command_node,
     docker_plan,
     docker_step,
-    info,
+    info_consequence,
     require_engine,
+    require_manager_node,
     require_service,
 )
 from nasclustergui.subsystems.docker.plans.services import replacement_consequences, service_step, update_command
@@ -37,7 +37,7 @@ def plan_pull(state: DockerState, name: str, cluster: str) -> Plan:
     if "@" in spec.image:
         text = _("{name} refers to its image by digest, so there is no newer version.").format(name=name)
         raise InvalidInput(text, hint=_("Edit the service and specify the image by tag."))
-    node = command_node(state)
+    node = require_manager_node(state)
     consequences = replacement_consequences(state, service)
     update = service_step(
         _("Update {name} to the pulled image").format(name=name),
@@ -48,14 +48,14 @@ def plan_pull(state: DockerState, name: str, cluster: str) -> Plan:
         consequences=consequences,
     )
     undo_conditions = [postconditions.tasks_running(spec)] if spec.digest else []
-    update = update.verified_by(postconditions.tasks_run_pulled_image(spec, node), undo=undo_conditions)
-    consequences.append(info(_("If the image in the registry is unchanged, the tasks keep running")))
+    update = update.with_postconditions(postconditions.tasks_run_pulled_image(spec, node), after_undo=undo_conditions)
+    consequences.append(info_consequence(_("If the image in the registry is unchanged, the tasks keep running")))
     title = _("Pull the image of {name}").format(name=name)
     steps = [_pull_step(node, spec.image), update]
     return docker_plan(
         title,
         cluster,
-        resource=("service", name),
+        affected_resource=("service", name),
         steps=steps,
         consequences=consequences,
         undo=_("Roll back the service."),
@@ -67,11 +67,11 @@ def plan_prefetch(state: DockerState, image: str, nodes: Collection[str], cluste
     """Plan pulling an image on nodes that may have to take over a task."""
     steps = [_pull_step(require_engine(state, node).node, image) for node in nodes]
     title = _("Pull {image} on {node}").format(image=image, node=", ".join(nodes))
-    consequences = [info(_("For a private image, these nodes must be logged in to its registry"))]
+    consequences = [info_consequence(_("For a private image, these nodes must be logged in to its registry"))]
     return docker_plan(
         title,
         cluster,
-        resource=("image",),
+        affected_resource=("image",),
         steps=steps,
         consequences=consequences,
         undo=_("Remove the image with “docker image rm”."),
@@ -82,4 +82,4 @@ def _pull_step(node: str, image: str) -> Step:
     title = _("Pull {image} on {node}").format(image=image, node=node)
     present = _("{node} has image {image}").format(image=image, node=node)
     pull = docker_step(title, node, docker("pull", "--quiet", image, timeout=PULL_TIMEOUT))
-    return pull.verified_by(command_succeeds(present, docker("image", "inspect", "--format={{.Id}}", image)))
+    return pull.with_postconditions(command_succeeds(present, docker("image", "inspect", "--format={{.Id}}", image)))

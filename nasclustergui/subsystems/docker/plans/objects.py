@@ -11,17 +11,17 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import Container, DockerState
 from nasclustergui.subsystems.docker.plans import (
-    command_node,
     docker_plan,
     docker_step,
-    info,
+    info_consequence,
     not_in_swarm_error,
-    warning,
+    require_manager_node,
+    warning_consequence,
 )
 
 MAX_CONTENT_BYTES = {"secret": 500 * 1024, "config": 1000 * 1024}  # bytes
@@ -40,7 +40,7 @@ def require_container(state: DockerState, node: str, name: str) -> Container:
 
 
 @replannable
-def plan_container(state: DockerState, node: str, name: str, action: str, cluster: str) -> Plan:
+def plan_container_action(state: DockerState, node: str, name: str, action: str, cluster: str) -> Plan:
     """Plan an action on a container: "start", "stop", "restart" or "remove"."""
     container = require_container(state, node, name)
     is_running = container.state == "running"
@@ -48,20 +48,27 @@ def plan_container(state: DockerState, node: str, name: str, action: str, cluste
         raise AlreadyInEffect(_("Container {name} is already in that state.").format(name=name))
     make_step = {"start": _start_step, "stop": stop_step, "restart": _restart_step, "remove": _remove_step}[action]
     change = make_step(node, container)
-    consequences = [warning(_("{name} is unavailable while it is stopped").format(name=name))] if is_running else []
+    consequences = (
+        [warning_consequence(_("{name} is unavailable while it is stopped").format(name=name))] if is_running else []
+    )
     undo = ""
     if container.auto_remove and action in ("stop", "remove"):
         consequences.append(auto_removal_warning(container))
         undo = _("This cannot be undone.")
     elif container.auto_remove:
         title = _("If {name} fails to start or exits, Docker deletes it").format(name=name)
-        consequences.append(warning(title, auto_removal_warning(container).text))
+        consequences.append(warning_consequence(title, auto_removal_warning(container).text))
     elif action == "remove":
         text = _("Its volumes and directories are kept on the node.")
-        consequences.append(warning(_("Files written inside the container are lost"), text))
+        consequences.append(warning_consequence(_("Files written inside the container are lost"), text))
         undo = _("This cannot be undone.")
     return docker_plan(
-        change.title, cluster, resource=("container", node, name), steps=[change], consequences=consequences, undo=undo
+        change.title,
+        cluster,
+        affected_resource=("container", node, name),
+        steps=[change],
+        consequences=consequences,
+        undo=undo,
     )
 
 
@@ -81,10 +88,12 @@ def _start_step(node: str, container: Container) -> Step:
     start = docker("start", name, timeout=CONTAINER_TIMEOUT)
     started = postconditions.container_started(node, name)
     if container.auto_remove:
-        return docker_step(title, node, start, risk=Risk.CAUTION).verified_by(started)
+        return docker_step(title, node, start, risk=Risk.CAUTION).with_postconditions(started)
     stop = docker("stop", name, timeout=CONTAINER_TIMEOUT)
-    change = docker_step(title, node, start, undo=stop, args={"undo_check": "container_is_kept", "container": name})
-    return change.verified_by(started, undo=[postconditions.container_stopped(node, name)])
+    change = docker_step(
+        title, node, start, undo=stop, driver_args={"undo_check": "container_is_kept", "container": name}
+    )
+    return change.with_postconditions(started, after_undo=[postconditions.container_stopped(node, name)])
 
 
 def stop_step(node: str, container: Container) -> Step:
@@ -93,16 +102,22 @@ def stop_step(node: str, container: Container) -> Step:
     stop = docker("stop", name, timeout=CONTAINER_TIMEOUT)
     if container.auto_remove:
         title = _("Stop and delete container {name}").format(name=name)
-        return docker_step(title, node, stop, risk=Risk.DESTRUCTIVE).verified_by(
+        return docker_step(title, node, stop, risk=Risk.DESTRUCTIVE).with_postconditions(
             postconditions.container_removed(node, name)
         )
     title = _("Stop container {name}").format(name=name)
     start = docker("start", name, timeout=CONTAINER_TIMEOUT)
     change = docker_step(
-        title, node, stop, undo=start, risk=Risk.CAUTION, check="container_is_kept", args={"container": name}
+        title,
+        node,
+        stop,
+        undo=start,
+        risk=Risk.CAUTION,
+        precondition="container_is_kept",
+        driver_args={"container": name},
     )
     stopped = postconditions.container_stopped(node, name)
-    return change.verified_by(stopped, undo=[postconditions.container_started(node, name)])
+    return change.with_postconditions(stopped, after_undo=[postconditions.container_started(node, name)])
 
 
 def _restart_step(node: str, container: Container) -> Step:
@@ -112,9 +127,14 @@ def _restart_step(node: str, container: Container) -> Step:
     restart = docker("restart", name, timeout=CONTAINER_TIMEOUT)
     check = "" if container.auto_remove else "container_is_kept"
     change = docker_step(
-        _("Restart container {name}").format(name=name), node, restart, risk=risk, check=check, args={"container": name}
+        _("Restart container {name}").format(name=name),
+        node,
+        restart,
+        risk=risk,
+        precondition=check,
+        driver_args={"container": name},
     )
-    return change.verified_by(postconditions.container_started(node, name))
+    return change.with_postconditions(postconditions.container_started(node, name))
 
 
 def _remove_step(node: str, container: Container) -> Step:
@@ -122,8 +142,10 @@ def _remove_step(node: str, container: Container) -> Step:
     remove = docker("rm", "--force", name, timeout=CONTAINER_TIMEOUT)
     check = "" if container.auto_remove else "container_is_kept"
     title = _("Remove container {name}").format(name=name)
-    change = docker_step(title, node, remove, risk=Risk.DESTRUCTIVE, check=check, args={"container": name})
-    return change.verified_by(postconditions.container_removed(node, name))
+    change = docker_step(
+        title, node, remove, risk=Risk.DESTRUCTIVE, precondition=check, driver_args={"container": name}
+    )
+    return change.with_postconditions(postconditions.container_removed(node, name))
 
 
 @replannable
@@ -132,11 +154,18 @@ def plan_start_at_boot(state: DockerState, node: str, name: str, cluster: str) -
     require_container(state, node, name)
     title = _("Start container {name} whenever {node} boots").format(name=name, node=node)
     change = docker_step(title, node, docker("update", "--restart=unless-stopped", name))
-    change = change.verified_by(postconditions.container_restart_policy(node, name, "unless-stopped"))
-    consequences = [info(_("Docker also restarts it whenever it exits, unless it is stopped manually"))]
+    change = change.with_postconditions(postconditions.container_has_restart_policy(node, name, "unless-stopped"))
+    consequences = [
+        info_consequence(_("Docker also restarts the container whenever it exits, unless it is stopped manually"))
+    ]
     undo = _("Restore its previous policy with “docker update --restart”.")
     return docker_plan(
-        title, cluster, resource=("container", node, name), steps=[change], consequences=consequences, undo=undo
+        title,
+        cluster,
+        affected_resource=("container", node, name),
+        steps=[change],
+        consequences=consequences,
+        undo=undo,
     )
 
 
@@ -158,24 +187,29 @@ def plan_create_object(
     stdin = content.encode() if isinstance(content, Secret) else content
     if kind in MAX_CONTENT_BYTES and not 0 < len(stdin) <= MAX_CONTENT_BYTES[kind]:
         text = _("The content must be between 1 byte and {maximum}, but is {size}.")
-        raise InvalidInput(text.format(maximum=size(MAX_CONTENT_BYTES[kind]), size=size(len(stdin))), field="content")
+        raise InvalidInput(
+            text.format(maximum=format_size(MAX_CONTENT_BYTES[kind]), size=format_size(len(stdin))), field="content"
+        )
     title, text = {
-        "network": (_("Create network {name}"), _("Services attached to it can reach each other by name")),
-        "secret": (_("Create secret {name}"), _("Only services that are granted access can read it, in /run/secrets")),
-        "config": (_("Create config {name}"), _("It cannot be changed later, only replaced")),
+        "network": (_("Create network {name}"), _("Services attached to the network can reach each other by name")),
+        "secret": (
+            _("Create secret {name}"),
+            _("Only services that are granted access can read the secret, in /run/secrets"),
+        ),
+        "config": (_("Create config {name}"), _("A config cannot be changed later, only replaced")),
     }[kind]
     arguments = ("--driver", "overlay", *options, name) if kind == "network" else (*options, name, "-")
     command = docker(kind, "create", *arguments, stdin=stdin)
     undo = docker(kind, "rm", name)
-    create = docker_step(title.format(name=name), command_node(state), command, undo=undo)
+    create = docker_step(title.format(name=name), require_manager_node(state), command, undo=undo)
     exists = postconditions.resource_exists(kind, name)
-    steps = [create.verified_by(exists, undo=[postconditions.resource_removed(kind, name)])]
+    steps = [create.with_postconditions(exists, after_undo=[postconditions.resource_removed(kind, name)])]
     return docker_plan(
         steps[0].title,
         cluster,
-        resource=(kind, name),
+        affected_resource=(kind, name),
         steps=steps,
-        consequences=[info(text)],
+        consequences=[info_consequence(text)],
         undo=_("Remove it again."),
     )
 
@@ -193,26 +227,30 @@ def plan_remove_object(state: DockerState, kind: str, name: str, node: str, clus
         if (engine := state.engine(node)) and engine.error:
             raise InvalidInput(engine.error)
         raise NotFound(message, field="name")
-    member_ids = {member.id for member in state.members if node in ("", member.node)}
+    member_ids = {member.id for member in state.members if node in ("", member.profile_node)}
     candidates = [
-        service for service in state.services if not node or any(task.node_id in member_ids for task in service.running)
+        service
+        for service in state.services
+        if not node or any(task.node_id in member_ids for task in service.running_tasks)
     ]
     if users := ", ".join(service.name for service in candidates if (kind, name) in service.spec.used_objects):
         raise InvalidInput(_("“{name}” is used by {services}.").format(services=users, name=name))
     title, text = {
-        "network": (_("Remove network {name}"), _("Standalone containers can no longer use it either")),
+        "network": (_("Remove network {name}"), _("Standalone containers can no longer use the network either")),
         "secret": (_("Remove secret {name}"), _("Its content is lost")),
         "config": (_("Remove config {name}"), _("Its content is lost")),
-        "volume": (_("Remove volume {name}"), _("All data in it is lost")),
+        "volume": (_("Remove volume {name}"), _("All data in the volume is lost")),
     }[kind]
     risk = Risk.CAUTION if kind == "network" else Risk.DESTRUCTIVE
-    remove = docker_step(title.format(name=name), node or command_node(state), docker(kind, "rm", name), risk=risk)
-    steps = [remove.verified_by(postconditions.resource_removed(kind, name, node))]
+    remove = docker_step(
+        title.format(name=name), node or require_manager_node(state), docker(kind, "rm", name), risk=risk
+    )
+    steps = [remove.with_postconditions(postconditions.resource_removed(kind, name, node))]
     return docker_plan(
         steps[0].title,
         cluster,
-        resource=(kind, name),
+        affected_resource=(kind, name),
         steps=steps,
-        consequences=[warning(text)],
+        consequences=[warning_consequence(text)],
         undo=_("Create it again."),
     )

@@ -14,19 +14,19 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec, SwarmService
 from nasclustergui.subsystems.docker.placement import ineligibility_reason, satisfies_constraint
 from nasclustergui.subsystems.docker.plans import (
-    command_node,
     docker_plan,
     docker_step,
-    info,
+    info_consequence,
+    require_manager_node,
     require_member,
     require_service,
-    warning,
+    warning_consequence,
 )
 from nasclustergui.subsystems.docker.plans.objects import require_container, stop_step
 from nasclustergui.subsystems.docker.spec import create_arguments, differences, update_arguments
@@ -45,16 +45,21 @@ def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     title = _("Create service {name}").format(name=spec.name)
     remove = docker("service", "rm", spec.name)
     create = docker_step(
-        title, command_node(state), _create_command(spec), undo=remove, follow="service", args={"services": spec.name}
-    ).verified_by(
+        title,
+        require_manager_node(state),
+        _create_command(spec),
+        undo=remove,
+        background_task="service",
+        driver_args={"services": spec.name},
+    ).with_postconditions(
         postconditions.tasks_converged(spec),
         postconditions.service_has_settings(spec),
-        undo=[postconditions.service_removed(spec.name)],
+        after_undo=[postconditions.service_removed(spec.name)],
     )
     return docker_plan(
         title,
         cluster,
-        resource=("service", spec.name),
+        affected_resource=("service", spec.name),
         steps=[create],
         consequences=spec_warnings(state, spec),
         undo=_("Remove the service."),
@@ -88,11 +93,11 @@ def plan_change(state: DockerState, name: str, spec: ServiceSpec, cluster: str) 
         *_setting_changes(service.spec, spec),
     ]
     if not arguments:
-        all_consequences.append(info(_("The paused update is resumed")))
+        all_consequences.append(info_consequence(_("The paused update is resumed")))
     return docker_plan(
         title,
         cluster,
-        resource=("service", name),
+        affected_resource=("service", name),
         steps=[change],
         consequences=all_consequences,
         undo=_("Roll back the service."),
@@ -109,8 +114,10 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
         raise InvalidInput(text, field="replicas")
     if old_spec.replicas == replicas:
         text = ngettext("{name} already has {n} replica.", "{name} already has {n} replicas.", replicas)
-        raise AlreadyInEffect(text.format(name=name, n=count(replicas)))
-    title = _("Scale {name} from {old} to {new}").format(name=name, old=count(old_spec.replicas), new=count(replicas))
+        raise AlreadyInEffect(text.format(name=name, n=format_count(replicas)))
+    title = _("Scale {name} from {old} to {new}").format(
+        name=name, old=format_count(old_spec.replicas), new=format_count(replicas)
+    )
     command, undo = (docker("service", "scale", "--detach", f"{name}={n}") for n in (replicas, old_spec.replicas))
     scaled = old_spec.with_setting("replicas", str(replicas))
     task_consequences = _change_consequences(state, service, scaled)
@@ -119,7 +126,7 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
     return docker_plan(
         title,
         cluster,
-        resource=("service", name),
+        affected_resource=("service", name),
         steps=[_with_settings_verified(scale, service, scaled)],
         consequences=all_consequences,
     )
@@ -129,15 +136,15 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
 def plan_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan replacing all tasks of a service, with unchanged settings and image."""
     service = require_service(state, name)
-    if not service.desired_tasks and not service.spec.is_global:
+    if not service.desired_task_count and not service.spec.is_global:
         raise InvalidInput(_("{name} is scaled to 0, so there is no task to restart.").format(name=name))
     title = _("Restart service {name}").format(name=name)
     consequences = replacement_consequences(state, service)
     restart = service_step(title, state, service, update_command(name, "--force"), consequences=consequences)
-    restart = replace(restart, risk=Risk.CAUTION).verified_by(postconditions.tasks_replaced(service))
+    restart = replace(restart, risk=Risk.CAUTION).with_postconditions(postconditions.tasks_replaced(service))
     undo = _("There is nothing to undo: the service settings do not change.")
     return docker_plan(
-        title, cluster, resource=("service", name), steps=[restart], consequences=consequences, undo=undo
+        title, cluster, affected_resource=("service", name), steps=[restart], consequences=consequences, undo=undo
     )
 
 
@@ -150,7 +157,12 @@ def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     all_consequences = [*rollback_consequences(state, service), *_setting_changes(service.spec, previous)]
     undo = _("Roll back again to reapply the change.")
     return docker_plan(
-        rollback.title, cluster, resource=("service", name), steps=[rollback], consequences=all_consequences, undo=undo
+        rollback.title,
+        cluster,
+        affected_resource=("service", name),
+        steps=[rollback],
+        consequences=all_consequences,
+        undo=undo,
     )
 
 
@@ -182,19 +194,21 @@ def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
     lost_data = _anonymous_volumes_lost(state, service)
     all_consequences = [_unavailable_warning(name), *lost_data]
     if spec["mount"] and not lost_data:
-        text = _("A new service can use them again.")
-        all_consequences.append(info(_("Its volumes and directories are kept on the nodes"), text))
+        text = _("A new service can reuse these volumes and directories.")
+        all_consequences.append(info_consequence(_("Its volumes and directories are kept on the nodes"), text))
     command = docker("service", "rm", name)
     removed = postconditions.service_removed(name)
     if lost_data:
-        remove = docker_step(title, command_node(state), command, risk=Risk.DESTRUCTIVE).verified_by(removed)
+        remove = docker_step(title, require_manager_node(state), command, risk=Risk.DESTRUCTIVE).with_postconditions(
+            removed
+        )
     else:
         create = _create_command(spec.with_setting("image", spec.pinned_image))
-        remove = docker_step(title, command_node(state), command, undo=create, risk=Risk.CAUTION)
-        remove = remove.verified_by(removed, undo=_restored_conditions(service, changed_to=None))
-    undo = _("Create it again with the same settings.")
+        remove = docker_step(title, require_manager_node(state), command, undo=create, risk=Risk.CAUTION)
+        remove = remove.with_postconditions(removed, after_undo=_restored_conditions(service, changed_to=None))
+    undo = _("Create the service again with the same settings.")
     return docker_plan(
-        title, cluster, resource=("service", name), steps=[remove], consequences=all_consequences, undo=undo
+        title, cluster, affected_resource=("service", name), steps=[remove], consequences=all_consequences, undo=undo
     )
 
 
@@ -211,9 +225,9 @@ def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> 
         force = service_step(
             title.format(name=name), state, service, update_command(name, "--force"), consequences=task_consequences
         )
-        force = force.verified_by(postconditions.tasks_replaced(service))
+        force = force.with_postconditions(postconditions.tasks_replaced(service))
         if not service.spec["placement-pref"]:  # a preference spreads over racks or similar, not over nodes
-            force = force.verified_by(postconditions.tasks_balanced(name))
+            force = force.with_postconditions(postconditions.tasks_balanced(name))
         steps.append(force)
         all_consequences += task_consequences
     if not steps:
@@ -222,7 +236,7 @@ def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> 
     return docker_plan(
         title=_("Rebalance tasks"),
         cluster=cluster,
-        resource=("service",),
+        affected_resource=("service",),
         steps=steps,
         consequences=all_consequences,
         undo=undo,
@@ -231,7 +245,7 @@ def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> 
 
 def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
     """Return whether one node has at least two more tasks of the service than another eligible node."""
-    tasks_per_node = Counter(task.node_id for task in service.running)
+    tasks_per_node = Counter(task.node_id for task in service.running_tasks)
     eligible_counts = [
         tasks_per_node[member.id] for member in state.members if not ineligibility_reason(service.spec, member, state)
     ]
@@ -243,14 +257,19 @@ def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
 
 @replannable
 def plan_convert_container(
-    state: DockerState, node: str, container: str, spec: ServiceSpec, cluster: str, shared: Collection[str] = ()
+    state: DockerState,
+    node: str,
+    container: str,
+    spec: ServiceSpec,
+    cluster: str,
+    shared_directories: Collection[str] = (),
 ) -> Plan:
     """Plan converting a standalone container into a service.
 
-    `shared` lists the directories that are identical on all nodes.
+    `shared_directories` lists the directories that are identical on all nodes.
     """
     existing = require_container(state, node, container)
-    command_node(state)  # raises if the swarm cannot be changed
+    require_manager_node(state)  # raises if the swarm cannot be changed
     if existing.auto_remove:
         text = _("{name} was started with --rm: Docker deletes it when it stops.").format(name=container)
         if existing.anonymous_volumes:
@@ -261,21 +280,27 @@ def plan_convert_container(
         )
         raise InvalidInput(text, hint=hint)
     sources = [name for kind, name in spec.used_objects if kind in ("volume", "bind")]
-    node_local_paths = [source for source in sources if not any(f"{source}/".startswith(f"{path}/") for path in shared)]
+    node_local_paths = [
+        source for source in sources if not any(f"{source}/".startswith(f"{path}/") for path in shared_directories)
+    ]
     text = _("If the service fails to start, it is removed and the container is started again.")
-    all_consequences = [warning(_("{name} is unavailable until the service is running").format(name=container), text)]
+    all_consequences = [
+        warning_consequence(_("{name} is unavailable until the service is running").format(name=container), text)
+    ]
     if node_local_paths and not _is_pinned(spec, node, state):
         spec = spec.with_setting(
             "constraint", *spec["constraint"], f"node.hostname=={require_member(state, node).hostname}"
         )
         text = _("Only this node has {paths}.").format(paths=", ".join(node_local_paths))
-        all_consequences.append(info(_("The service is pinned to {node}, which has its data").format(node=node), text))
+        all_consequences.append(
+            info_consequence(_("The service is pinned to {node}, which has its data").format(node=node), text)
+        )
     create_plan = plan_create(state, spec, cluster)
     title = _("Keep container {name} stopped when {node} boots").format(name=container, node=node)
     keep_stopped = docker_step(title, node, docker("update", "--restart=no", container))
     steps = [
         *create_plan.steps,
-        keep_stopped.verified_by(postconditions.container_restart_policy(node, container, "no")),
+        keep_stopped.with_postconditions(postconditions.container_has_restart_policy(node, container, "no")),
     ]
     if existing.is_active:
         steps.insert(0, stop_step(node, existing))
@@ -284,12 +309,12 @@ def plan_convert_container(
     plan = docker_plan(
         title=title.format(name=container),
         cluster=cluster,
-        resource=("service", spec.name),
+        affected_resource=("service", spec.name),
         steps=steps,
         consequences=[*all_consequences, *create_plan.consequences],
         undo=undo,
     )
-    return replace(plan, rollback=True)
+    return replace(plan, rollback_on_failure=True)
 
 
 # ---- Helpers
@@ -302,7 +327,7 @@ def _create_command(spec: ServiceSpec) -> Command:
 def _is_pinned(spec: ServiceSpec, node: str, state: DockerState) -> bool:
     """Return whether the constraints pin the service to this node, or deliberately exclude it."""
     allowed = {
-        member.node
+        member.profile_node
         for member in state.members
         if all(satisfies_constraint(constraint, member) for constraint in spec["constraint"])
     }
@@ -333,28 +358,34 @@ def service_step(
     """
     risk = Risk.CAUTION if any(consequence.severity is Severity.WARN for consequence in consequences) else Risk.SAFE
     change = docker_step(
-        title, command_node(state), command, undo=undo, risk=risk, follow="service", args={"services": service.name}
+        title,
+        require_manager_node(state),
+        command,
+        undo=undo,
+        risk=risk,
+        background_task="service",
+        driver_args={"services": service.name},
     )
     if undo and any(consequence in consequences for consequence in _anonymous_volumes_lost(state, service)):
         change = replace(change, undo_text=_("The settings can be restored, but not the data"))
-    return change.verified_by(postconditions.tasks_converged(service.spec))
+    return change.with_postconditions(postconditions.tasks_converged(service.spec))
 
 
 def _with_settings_verified(change: Step, service: SwarmService, desired: ServiceSpec) -> Step:
-    undo = _restored_conditions(service, desired) if change.undo else []
-    return change.verified_by(postconditions.service_has_settings(desired, service.spec), undo=undo)
+    undo = _restored_conditions(service, desired) if change.undo_command else []
+    return change.with_postconditions(postconditions.service_has_settings(desired, service.spec), after_undo=undo)
 
 
 def _restored_conditions(service: SwarmService, changed_to: ServiceSpec | None) -> list[Postcondition]:
     """Expect the service to be as before the change. Its tasks must be running only if they were running then."""
     conditions = [postconditions.service_has_settings(service.spec, changed_to)]
-    if len(service.running) >= service.desired_tasks and not service.spec.is_job:
+    if len(service.running_tasks) >= service.desired_task_count and not service.spec.is_job:
         conditions.append(postconditions.tasks_running(service.spec))
     return conditions
 
 
 def _unavailable_warning(name: str) -> Consequence:
-    return warning(_("{name} will no longer be available").format(name=name))
+    return warning_consequence(_("{name} will no longer be available").format(name=name))
 
 
 def _change_consequences(state: DockerState, service: SwarmService, desired: ServiceSpec) -> list[Consequence]:
@@ -375,36 +406,41 @@ def replacement_consequences(
     """Return the consequences of replacing the service's tasks, optionally by tasks with the `desired` settings."""
     spec = desired or service.spec
     if spec.is_job:
-        return [warning(_("Job {name} runs again").format(name=service.name))]
-    if not service.running:
+        return [warning_consequence(_("Job {name} runs again").format(name=service.name))]
+    if not service.running_tasks:
         return []
     if reason := why_update_would_wait(state, spec):
         title = _(
             "The update of {name} will get stuck: there is no capacity for a new task alongside the old ones"
         ).format(name=service.name)
-        replaced = warning(title, join_sentences(reason, start_first_advice()))
+        replaced = warning_consequence(title, join_sentences(reason, start_first_advice()))
     elif spec.value("update-order") != "start-first" and (
-        service.desired_tasks == 1 or spec.value("update-parallelism") == "0"
+        service.desired_task_count == 1 or spec.value("update-parallelism") == "0"
     ):
         text = _(
             "Its tasks are stopped before new ones start. The update and rollback order “start-first” avoids this."
         )
-        replaced = warning(_("{name} is briefly unavailable").format(name=service.name), text)
+        replaced = warning_consequence(_("{name} is briefly unavailable").format(name=service.name), text)
     else:
-        replaced = info(_("The tasks of {name} are replaced in a rolling update").format(name=service.name))
+        replaced = info_consequence(_("The tasks of {name} are replaced in a rolling update").format(name=service.name))
     return [replaced, *_anonymous_volumes_lost(state, service)]
 
 
 def _anonymous_volumes_lost(state: DockerState, service: SwarmService) -> list[Consequence]:
     paths = state.anonymous_volumes(service)
-    if not paths or not service.running:
+    if not paths or not service.running_tasks:
         return []
     title = _("{name} loses its data in {paths}").format(name=service.name, paths=", ".join(paths))
-    return [warning(title, _("These are anonymous volumes, which Docker deletes together with their task."))]
+    return [
+        warning_consequence(title, _("These are anonymous volumes, which Docker deletes together with their task."))
+    ]
 
 
 def _setting_changes(old_spec: ServiceSpec, new_spec: ServiceSpec) -> list[Consequence]:
-    return [info(item.setting, f"{item.old or DASH} → {item.new or DASH}") for item in differences(old_spec, new_spec)]
+    return [
+        info_consequence(item.setting, f"{item.old or DASH} → {item.new or DASH}")
+        for item in differences(old_spec, new_spec)
+    ]
 
 
 def spec_warnings(state: DockerState, spec: ServiceSpec, old_spec: ServiceSpec | None = None) -> Iterator[Consequence]:
@@ -421,8 +457,10 @@ def spec_warnings(state: DockerState, spec: ServiceSpec, old_spec: ServiceSpec |
                 text = _("Port {port} is already published by {service}.").format(port=port.published, service=owner)
                 raise NameTaken(text, field="publish")
         if not port.published and port not in former_ports:
-            text = _("To choose it yourself, enter {port}:{port}.").format(port=port.target)
-            yield info(_("Docker assigns the published port for target port {port}").format(port=port.target), text)
+            text = _("To choose the published port yourself, enter {port}:{port}.").format(port=port.target)
+            yield info_consequence(
+                _("Docker assigns the published port for target port {port}").format(port=port.target), text
+            )
     known = {(docker_object.kind, docker_object.name) for docker_object in state.objects} | {("network", "host")}
     for kind, name in spec.used_objects:
         if kind in _SWARM_OBJECT_KINDS and (kind, name) not in known:
@@ -430,9 +468,9 @@ def spec_warnings(state: DockerState, spec: ServiceSpec, old_spec: ServiceSpec |
             raise NotFound(text, field=kind, hint=_("Create it first."))
     reasons = [ineligibility_reason(spec, member, state) for member in state.members]
     if reasons and all(reasons):
-        yield warning(
+        yield warning_consequence(
             _("No node is eligible for {name}: its tasks stay pending").format(name=spec.name), " ".join(reasons)
         )
     if spec.image.endswith(":latest") and (old_spec is None or old_spec.image != spec.image):
         text = _("The “latest” tag may point to a different image tomorrow. Use a specific tag such as “:1.25”.")
-        yield warning(_("The image has no version tag"), text)
+        yield warning_consequence(_("The image has no version tag"), text)

@@ -12,23 +12,23 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import command_succeeds, observed_by_follow
+from nasclustergui.core.postcondition import command_succeeds, verified_by_task_waiter
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
-from nasclustergui.core.units import count
+from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.docker import postconditions
-from nasclustergui.subsystems.docker.commands import docker, join_swarm
+from nasclustergui.subsystems.docker.commands import docker, join_swarm_command
 from nasclustergui.subsystems.docker.error_messages import leaderless_advice
 from nasclustergui.subsystems.docker.model import Availability, DockerState, SwarmNode
 from nasclustergui.subsystems.docker.placement import ineligibility_reason, predict_moves
 from nasclustergui.subsystems.docker.plans import (
-    command_node,
     docker_plan,
     docker_step,
-    info,
+    info_consequence,
     require_engine,
+    require_manager_node,
     require_member,
-    warning,
+    warning_consequence,
 )
 from nasclustergui.subsystems.docker.plans.objects import auto_removal_warning
 
@@ -41,7 +41,9 @@ _SWARM_RESOURCE = ("swarm",)
 def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan:
     """Plan a new swarm. `address` is where the other nodes reach its first manager."""
     if state.swarm_id or require_engine(state, node).local_node_state != "inactive":
-        raise AlreadyInEffect(_("A swarm already exists."), hint=_("Join {node} to it.").format(node=node))
+        raise AlreadyInEffect(
+            _("A swarm already exists."), hint=_("Join {node} to the existing swarm.").format(node=node)
+        )
     try:
         ip_address(address)
     except ValueError:
@@ -62,7 +64,7 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
     ports = _("Any firewall between the nodes must allow TCP 2377, TCP and UDP 7946, and UDP 4789.")
     consequences = [
         fault_tolerance_note(managers=1),
-        info(_("The other nodes reach it at {address}").format(address=address), ports),
+        info_consequence(_("The other nodes reach the manager at {address}").format(address=address), ports),
     ]
     return docker_plan(
         steps[0].title,
@@ -78,7 +80,9 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
     address = join_address(state)
-    joining = [node for node in dict.fromkeys(nodes) if require_engine(state, node).id not in state.members_by_id]
+    joining = [
+        node for node in dict.fromkeys(nodes) if require_engine(state, node).swarm_node_id not in state.members_by_id
+    ]
     if nodes and not joining:
         raise AlreadyInEffect(_("{node} is already in the swarm.").format(node=next(iter(nodes))), field="nodes")
     steps: list[Step] = []
@@ -90,12 +94,14 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
             leave = _("Leave the old swarm on {node}").format(node=node)
             steps.append(_force_leave_step(leave, node))
             consequences.append(
-                warning(_("{node} leaves its current swarm and discards that swarm's data").format(node=node))
+                warning_consequence(
+                    _("{node} leaves its current swarm and discards that swarm's data").format(node=node)
+                )
             )
         steps.append(join_step(node, address, as_manager=as_manager))
     if not steps:
         raise InvalidInput(_("Select the nodes to join."), field="nodes")
-    consequences.append(info(_("Services may start tasks on these nodes immediately")))
+    consequences.append(info_consequence(_("Services may start tasks on these nodes immediately")))
     title = _("Join {nodes} to the swarm").format(nodes=", ".join(joining))
     return docker_plan(
         title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Remove the nodes from the swarm.")
@@ -104,7 +110,7 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
 
 def join_address(state: DockerState) -> str:
     """Return the address of the manager that joining nodes connect to. Raises InvalidInput."""
-    return require_engine(state, command_node(state)).address
+    return require_engine(state, require_manager_node(state)).address
 
 
 def join_step(node: str, address: str, *, as_manager: bool) -> Step:
@@ -115,7 +121,7 @@ def join_step(node: str, address: str, *, as_manager: bool) -> Step:
         role,
         title=title.format(node=node),
         node=node,
-        command=join_swarm(address, role),
+        command=join_swarm_command(address, role),
         target_node=node,
         undo_command=None if as_manager else _LEAVE,  # a manager that simply leaves would still count towards quorum
     )
@@ -129,41 +135,41 @@ def plan_leave(state: DockerState, name: str, cluster: str) -> Plan:
     the last manager destroys the swarm.
     """
     target = require_member(state, name)
-    engine = state.engine(target.node)
+    engine = state.engine(target.profile_node)
     title = _("Remove {node} from the swarm").format(node=target.name)
-    is_reachable = engine is not None and engine.is_usable and engine.id == target.id
+    is_reachable = engine is not None and engine.is_usable and engine.swarm_node_id == target.id
     if target.ready and not is_reachable:
         text = _("{node} is active in the swarm, but the application cannot reach its Docker engine.").format(
             node=target.name
         )
         raise InvalidInput(text, hint=_("Fix that first, or shut the node down."))
-    if target.manager and state.manager_count == 1:
+    if target.is_manager and state.manager_count == 1:
         return _plan_destroy(state, target, cluster)
-    node = command_node(state, exclude=target.node)
+    node = require_manager_node(state, exclude=target.profile_node)
     steps: list[Step] = []
     consequences = [*_rescheduling_consequences(state, target)]
     if is_reachable and target.availability != Availability.DRAIN:
         steps.append(_availability_step(node, target, Availability.DRAIN))
-    if target.manager:
-        steps.append(_role_change_step(state, target, manager=False))
+    if target.is_manager:
+        steps.append(_role_change_step(state, target, as_manager=False))
         consequences.append(fault_tolerance_note(state.manager_count - 1))
     if is_reachable:
         steps.append(
             _membership_step(
                 role="gone",
                 title=_("Leave the swarm on {node}").format(node=target.name),
-                node=target.node,
+                node=target.profile_node,
                 command=_LEAVE,
-                target_node=target.node,
+                target_node=target.profile_node,
             )
         )
     remove_command = docker("node", "rm", "--force", target.id)
     remove = docker_step(
         _("Remove {node} from the node list").format(node=target.name), node, remove_command, risk=Risk.CAUTION
     )
-    steps.append(remove.verified_by(postconditions.members_removed([target])))
+    steps.append(remove.with_postconditions(postconditions.members_removed([target])))
     return docker_plan(
-        title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Join it to the swarm again.")
+        title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Join the node to the swarm again.")
     )
 
 
@@ -172,23 +178,23 @@ def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
     others = [
         engine.node
         for engine in state.engines
-        if engine.is_usable and engine.id in state.members_by_id and engine.id != last.id
+        if engine.is_usable and engine.swarm_node_id in state.members_by_id and engine.swarm_node_id != last.id
     ]
     title = _("Leave the swarm on {node}")
-    steps = [_force_leave_step(title.format(node=node), node) for node in (*others, last.node)]
+    steps = [_force_leave_step(title.format(node=node), node) for node in (*others, last.profile_node)]
     text = _("These services are stopped and deleted: {names}.").format(
         names=", ".join(state.services_by_name) or _("none")
     )
     destruction = Consequence(
         Severity.CRITICAL, _("{node} is the last manager: the swarm is destroyed").format(node=last.name), text
     )
-    consequences = [destruction, info(_("Volumes and standalone containers are kept on the nodes"))]
+    consequences = [destruction, info_consequence(_("Volumes and standalone containers are kept on the nodes"))]
     undo = _("This cannot be undone. First note down everything that you want to recreate.")
     return replace(
         docker_plan(
             title=_("Destroy the swarm"),
             cluster=cluster,
-            resource=_SWARM_RESOURCE,
+            affected_resource=_SWARM_RESOURCE,
             steps=steps,
             consequences=consequences,
             undo=undo,
@@ -198,18 +204,20 @@ def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
 
 
 @replannable
-def plan_role(state: DockerState, name: str, manager: bool, cluster: str) -> Plan:
+def plan_role(state: DockerState, name: str, as_manager: bool, cluster: str) -> Plan:
     target = require_member(state, name)
-    if target.manager == manager:
-        text = _("{node} is already a manager.") if manager else _("{node} is already a worker.")
+    if target.is_manager == as_manager:
+        text = _("{node} is already a manager.") if as_manager else _("{node} is already a worker.")
         raise AlreadyInEffect(text.format(node=target.name))
-    if manager and not target.ready:
+    if as_manager and not target.ready:
         raise InvalidInput(_("{node} is down.").format(node=target.name))
-    consequences = [fault_tolerance_note(state.manager_count + (1 if manager else -1))]
-    if target.leader:
+    consequences = [fault_tolerance_note(state.manager_count + (1 if as_manager else -1))]
+    if target.is_leader:
         text = _("No changes are possible for a few seconds. Services are unaffected.")
-        consequences.append(info(_("{node} is the leader: another manager takes over").format(node=target.name), text))
-    change = _role_change_step(state, target, manager)
+        consequences.append(
+            info_consequence(_("{node} is the leader: another manager takes over").format(node=target.name), text)
+        )
+    change = _role_change_step(state, target, as_manager)
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
@@ -219,13 +227,13 @@ def plan_availability(state: DockerState, name: str, availability: str, cluster:
     target = require_member(state, name)
     if target.availability == availability:
         raise AlreadyInEffect(_("{node} already has this availability.").format(node=target.name))
-    change = _availability_step(command_node(state), target, Availability(availability))
+    change = _availability_step(require_manager_node(state), target, Availability(availability))
     consequences: list[Consequence] = []
     if availability == Availability.DRAIN:
         consequences += _rescheduling_consequences(state, target)
     elif target.availability == Availability.DRAIN:
         text = _("Running tasks stay where they are. Use “Rebalance…” to move some back.")
-        consequences.append(info(_("New tasks may start on {node}").format(node=target.name), text))
+        consequences.append(info_consequence(_("New tasks may start on {node}").format(node=target.name), text))
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
@@ -243,15 +251,15 @@ def plan_labels(state: DockerState, name: str, labels: Mapping[str, str], cluste
     for spec in dict.fromkeys(service.spec for service, _task in state.tasks_on(target.id)):
         reason = ineligibility_reason(spec, relabelled, state)
         if reason and not ineligibility_reason(spec, target, state):
-            consequences.append(warning(move_title.format(service=spec.name, node=target.name), reason))
+            consequences.append(warning_consequence(move_title.format(service=spec.name, node=target.name), reason))
     command = _label_command(target, old_labels, labels)
     undo_command = _label_command(target, labels, old_labels)
     risk = Risk.CAUTION if consequences else Risk.SAFE
     change = docker_step(
-        title.format(node=target.name), command_node(state), command, undo=undo_command, risk=risk
-    ).verified_by(
-        postconditions.member_labels(target, present=labels, absent=old_labels),
-        undo=[postconditions.member_labels(target, present=old_labels, absent=labels)],
+        title.format(node=target.name), require_manager_node(state), command, undo=undo_command, risk=risk
+    ).with_postconditions(
+        postconditions.member_has_labels(target, present=labels, absent=old_labels),
+        after_undo=[postconditions.member_has_labels(target, present=old_labels, absent=labels)],
     )
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
@@ -271,25 +279,30 @@ def _label_command(target: SwarmNode, old_labels: Mapping[str, str], new_labels:
 def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     """Plan the rotation of both join tokens."""
     titles = {"worker": _("Rotate the worker join token"), "manager": _("Rotate the manager join token")}
-    node = command_node(state)
+    node = require_manager_node(state)
     steps = []
     for role, title in titles.items():
         rotate = docker_step(
             title,
             node,
             docker("swarm", "join-token", "--rotate", "--quiet", role),
-            check="note_join_token",
-            args={"role": role},
+            precondition="note_join_token",
+            driver_args={"role": role},
         )
         steps.append(
-            replace(rotate, undo_text=_("Cannot be undone")).verified_by(postconditions.join_token_rotated(role))
+            replace(rotate, undo_text=_("Cannot be undone")).with_postconditions(
+                postconditions.join_token_rotated(role)
+            )
         )
-    text = _("Saved copies can no longer be used to join a node. The application never shows or stores tokens.")
-    consequences = [info(_("The old tokens become invalid"), text)]
+    text = _(
+        "Saved copies of the old tokens can no longer be used to join a node. "
+        "The application never shows or stores tokens."
+    )
+    consequences = [info_consequence(_("The old tokens become invalid"), text)]
     return docker_plan(
         title=_("Rotate the join tokens"),
         cluster=cluster,
-        resource=_SWARM_RESOURCE,
+        affected_resource=_SWARM_RESOURCE,
         steps=steps,
         consequences=consequences,
         undo=_("This cannot be undone."),
@@ -302,38 +315,42 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     the state.
     """
     engine = require_engine(state, node)
-    if state.quorum:
+    if state.has_quorum:
         raise InvalidInput(_("The swarm has quorum, so there is no need to force a new cluster."), field="node")
-    if not engine.manager:
+    if not engine.is_manager:
         text = _("{node} is not a Swarm manager.") if state.swarm_id else _("There is no swarm.")
         raise InvalidInput(text.format(node=node), field="node")
     if engine.autolock or state.locked_nodes:
         raise autolock_error(node)
-    others = [member for member in state.members if member.manager and member.id != engine.id]
+    others = [member for member in state.members if member.is_manager and member.id != engine.swarm_node_id]
     swarm_dir = f"{engine.data_root}/swarm"  # the manager's Raft state and keys
     backup_dir = f"{swarm_dir}.before-{time.strftime('%Y%m%d-%H%M%S', time.localtime(plan_time()))}"
     title = _("Back up the swarm data on {node}").format(node=node)
     leave = _("Leave the previous swarm on {node}")
     copied = command_succeeds(_("{path} exists").format(path=backup_dir), Command(("test", "-d", f"{backup_dir}/raft")))
     steps = [
-        docker_step(title, node, Command(("cp", "-a", swarm_dir, backup_dir)), check="no_autolock").verified_by(copied)
+        docker_step(
+            title, node, Command(("cp", "-a", swarm_dir, backup_dir)), precondition="no_autolock"
+        ).with_postconditions(copied)
     ]
     responding = [
-        engine.node for engine in state.engines if engine.is_usable and engine.id in {other.id for other in others}
+        engine.node
+        for engine in state.engines
+        if engine.is_usable and engine.swarm_node_id in {other.id for other in others}
     ]
     steps += [_force_leave_step(leave.format(node=other), other) for other in responding]
     force_init = docker("swarm", "init", "--force-new-cluster", "--advertise-addr", engine.address, timeout=60)
     title = _("Restart the swarm with {node} as its only manager").format(node=node)
-    is_leader = observed_by_follow(_("{node} leads a swarm with quorum").format(node=node))
+    is_leader = verified_by_task_waiter(_("{node} leads a swarm with quorum").format(node=node))
     steps.append(
-        docker_step(title, node, force_init, risk=Risk.DESTRUCTIVE, follow="quorum", args={"node": node}).verified_by(
-            is_leader
-        )
+        docker_step(
+            title, node, force_init, risk=Risk.DESTRUCTIVE, background_task="quorum", driver_args={"node": node}
+        ).with_postconditions(is_leader)
     )
     remove_command = docker("node", "rm", "--force", *(item.id for item in others))
     if others:
         remove = docker_step(_("Remove the other managers from the node list"), node, remove_command, risk=Risk.CAUTION)
-        steps.append(remove.verified_by(postconditions.members_removed(others)))
+        steps.append(remove.with_postconditions(postconditions.members_removed(others)))
     # Until Docker is restarted, it can neither create nor use swarm networks on this node.
     title = _("Restart Docker on {node}")
     restart = Command(("systemctl", "restart", "docker"), timeout=120)
@@ -343,14 +360,16 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     risk = Risk.DESTRUCTIVE if auto_removal_warnings else Risk.CAUTION
     steps.append(
         docker_step(
-            title.format(node=node), node, restart, risk=risk, follow="quorum", args={"node": node}
-        ).verified_by(is_leader)
+            title.format(node=node), node, restart, risk=risk, background_task="quorum", driver_args={"node": node}
+        ).with_postconditions(is_leader)
     )
     text = _(
-        "Together they would continue as the old swarm, with all its services. "
-        "Rejoin each of them as soon as it is back."
+        "Together, these managers would continue as the old swarm, with all its services. "
+        "Join each to the new swarm as soon as it is back."
     )
-    abandoned = _("These managers are abandoned: {names}").format(names=", ".join(item.name for item in others))
+    abandoned = _("These managers are excluded from the new swarm: {names}").format(
+        names=", ".join(item.name for item in others)
+    )
     consequences = [
         Consequence(Severity.CRITICAL, abandoned, text),
         *auto_removal_warnings,
@@ -360,9 +379,11 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
         title = _("Most managers are running: the swarm may recover by itself")
         consequences.insert(0, Consequence(Severity.CRITICAL, title, leaderless_advice()))
     text = _("The last changes before the failure may be missing if only a lost manager had them.")
-    consequences.append(warning(_("The swarm continues with the state stored on {node}").format(node=node), text))
+    consequences.append(
+        warning_consequence(_("The swarm continues with the state stored on {node}").format(node=node), text)
+    )
     text = _("Standalone containers without a restart policy remain stopped.")
-    consequences.append(warning(_("All containers on {node} are briefly stopped").format(node=node), text))
+    consequences.append(warning_consequence(_("All containers on {node} are briefly stopped").format(node=node), text))
     undo = _("To restore the previous state, stop Docker on {node}, move {copy} back to {path}, and start Docker.")
     undo = undo.format(node=node, copy=backup_dir, path=swarm_dir)
     title = _("Force a new cluster from {node}").format(node=node)
@@ -392,11 +413,15 @@ def fault_tolerance_note(managers: int) -> Consequence:
     if managers < 3:
         text = _("Without quorum, no changes are possible. Three managers tolerate the loss of one.")
         title = ngettext("The only manager must not fail", "None of the {n} managers may fail", managers)
-        return warning(title.format(n=count(managers)), text)
+        return warning_consequence(title.format(n=format_count(managers)), text)
     spare = (managers - 1) // 2
     title = ngettext("{n} managers tolerate the loss of one", "{n} managers tolerate the loss of {spare}", spare)
-    text = "" if managers % 2 else _("{n} managers would tolerate just as many failures.").format(n=count(managers - 1))
-    return info(title.format(n=count(managers), spare=count(spare)), text)
+    text = (
+        ""
+        if managers % 2
+        else _("{n} managers would tolerate just as many failures.").format(n=format_count(managers - 1))
+    )
+    return info_consequence(title.format(n=format_count(managers), spare=format_count(spare)), text)
 
 
 def _rescheduling_consequences(state: DockerState, target: SwarmNode) -> Iterator[Consequence]:
@@ -406,7 +431,7 @@ def _rescheduling_consequences(state: DockerState, target: SwarmNode) -> Iterato
             text = ngettext(
                 "{n} task of {service} moves to {nodes}", "{n} tasks of {service} move to {nodes}", move.count
             )
-            summary = text.format(n=count(move.count), service=move.service, nodes=", ".join(move.target_nodes))
+            summary = text.format(n=format_count(move.count), service=move.service, nodes=", ".join(move.target_nodes))
             text = _("The data in its volumes stays on {node}: the new tasks start with empty volumes.").format(
                 node=target.name
             )
@@ -414,14 +439,14 @@ def _rescheduling_consequences(state: DockerState, target: SwarmNode) -> Iterato
             volumes = any(kind == "volume" for kind, _name in service.spec.used_objects) or state.anonymous_volumes(
                 service
             )
-            yield warning(summary, text) if volumes else info(summary)
+            yield warning_consequence(summary, text) if volumes else info_consequence(summary)
         else:
             text = ngettext(
                 "{n} task of {service} cannot be rescheduled",
                 "{n} tasks of {service} cannot be rescheduled",
                 move.count,
             )
-            yield warning(text.format(n=count(move.count), service=move.service), move.reason)
+            yield warning_consequence(text.format(n=format_count(move.count), service=move.service), move.reason)
 
 
 def _availability_step(node: str, target: SwarmNode, availability: Availability) -> Step:
@@ -436,57 +461,74 @@ def _availability_step(node: str, target: SwarmNode, availability: Availability)
     )
     if availability == Availability.DRAIN:
         change = docker_step(
-            title, node, command, undo=undo_command, risk=Risk.CAUTION, follow="drained", args={"member": target.id}
+            title,
+            node,
+            command,
+            undo=undo_command,
+            risk=Risk.CAUTION,
+            background_task="drained",
+            driver_args={"member": target.id},
         )
-        change = change.verified_by(observed_by_follow(_("No task is left on {node}").format(node=target.name)))
+        change = change.with_postconditions(
+            verified_by_task_waiter(_("No task is left on {node}").format(node=target.name))
+        )
     else:
         change = docker_step(title, node, command, undo=undo_command)
-    undo_condition = postconditions.member_availability(target, target.availability)
-    return change.verified_by(postconditions.member_availability(target, availability.value), undo=[undo_condition])
+    undo_condition = postconditions.member_has_availability(target, target.availability)
+    return change.with_postconditions(
+        postconditions.member_has_availability(target, availability.value), after_undo=[undo_condition]
+    )
 
 
-def _role_change_step(state: DockerState, target: SwarmNode, manager: bool) -> Step:
+def _role_change_step(state: DockerState, target: SwarmNode, as_manager: bool) -> Step:
     """Return the step that promotes or demotes a node.
 
     Raise InvalidInput if the remaining managers would have no quorum.
     """
     remaining = state.manager_count - 1
-    reachable = state.reachable_managers - target.reachable
-    if not manager and 2 * reachable <= remaining:
+    reachable = state.reachable_manager_count - target.reachable
+    if not as_manager and remaining == 0:
+        text = _("{node} is the only manager, so it cannot be demoted.").format(node=target.name)
+        raise InvalidInput(text, hint=_("Promote another node first."))
+    if not as_manager and 2 * reachable <= remaining:
         text = _(
             "Without {node}, only {reachable} of {n} managers would be reachable, and the swarm would lose quorum."
         )
         hint = _("Promote another node first, or demote the managers that are down.")
-        raise InvalidInput(text.format(node=target.name, reachable=count(reachable), n=count(remaining)), hint=hint)
+        raise InvalidInput(
+            text.format(node=target.name, reachable=format_count(reachable), n=format_count(remaining)), hint=hint
+        )
     promote_command, demote_command = (docker("node", verb, target.id) for verb in ("promote", "demote"))
-    is_manager = postconditions.member_role(target, "manager")
-    is_worker = postconditions.member_role(target, "worker")
-    if manager:
+    is_manager = postconditions.member_has_role(target, "manager")
+    is_worker = postconditions.member_has_role(target, "worker")
+    if as_manager:
         title = _("Promote {node} to manager").format(node=target.name)
         promote = _membership_step(
             role="manager",
             title=title,
-            node=command_node(state),
+            node=require_manager_node(state),
             command=promote_command,
-            target_node=target.node,
+            target_node=target.profile_node,
             undo_command=demote_command,
         )
-        return promote.verified_by(is_manager, undo=[is_worker])
+        return promote.with_postconditions(is_manager, after_undo=[is_worker])
     title = _("Demote {node} to worker").format(node=target.name)
-    followed = target.node if target.ready else ""  # a node that is down learns its new role when it returns
+    followed = target.profile_node if target.ready else ""  # a node that is down learns its new role when it returns
     demote = _membership_step(
         role="worker",
         title=title,
-        node=command_node(state, exclude=target.node),
+        node=require_manager_node(state, exclude=target.profile_node),
         command=demote_command,
         target_node=followed,
         undo_command=promote_command,
     )
-    return demote.verified_by(is_worker, undo=[is_manager])
+    return demote.with_postconditions(is_worker, after_undo=[is_manager])
 
 
 def _force_leave_step(title: str, node: str) -> Step:
-    return docker_step(title, node, _FORCE_LEAVE, risk=Risk.DESTRUCTIVE).verified_by(postconditions.left_swarm(node))
+    return docker_step(title, node, _FORCE_LEAVE, risk=Risk.DESTRUCTIVE).with_postconditions(
+        postconditions.left_swarm(node)
+    )
 
 
 def _membership_step(
@@ -499,11 +541,15 @@ def _membership_step(
     args = {"node": target_node, "is": role}
     if not changes_role_only:
         # A join is undone only by cancelling the running plan, not later from the audit log.
-        args["undo"] = ONLY_WHILE_IT_RUNS
-    change = docker_step(title, node, command, undo=undo_command, follow="member" if target_node else "", args=args)
+        args["undo"] = UNDO_ONLY_WHILE_RUNNING
+    change = docker_step(
+        title, node, command, undo=undo_command, background_task="member" if target_node else "", driver_args=args
+    )
     if changes_role_only:
         return change
     if role == "gone":
-        return change.verified_by(postconditions.left_swarm(target_node))
-    joined = observed_by_follow(postconditions.role_description(target_node, role))
-    return change.verified_by(joined, undo=[postconditions.left_swarm(target_node)] if undo_command else [])
+        return change.with_postconditions(postconditions.left_swarm(target_node))
+    joined = verified_by_task_waiter(postconditions.role_description(target_node, role))
+    return change.with_postconditions(
+        joined, after_undo=[postconditions.left_swarm(target_node)] if undo_command else []
+    )

@@ -6,7 +6,7 @@ import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.drbd.cli.change_arguments import add_changes
+from nasclustergui.subsystems.drbd.cli.change_arguments import add_change_commands
 
 
 def add(parser: argparse.ArgumentParser) -> None:
@@ -17,7 +17,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_command("show", _("show the details and problems of a resource"), "cli.show:show_resource", resource)
     commands.add_command("split-brain", _("compare the sides of a split-brain"), "split_brain.cli:show_sides", resource)
     text = _("resolve a split-brain by discarding the changes of one side")
-    resolve = commands.add_command("resolve", text, "split_brain.cli:resolve", resource, change=True)
+    resolve = commands.add_command("resolve", text, "split_brain.cli:resolve", resource, runs_plan=True)
     resolve.add_argument("--keep", required=True, metavar="NODE", help=_("the node whose data survives"))
     check = commands.add_command(
         "check",
@@ -26,4 +26,4 @@ def add(parser: argparse.ArgumentParser) -> None:
         {"file": _("drbd.conf or a .res file")},
     )
     check.set_defaults(needs_cluster=False)
-    add_changes(commands)
+    add_change_commands(commands)

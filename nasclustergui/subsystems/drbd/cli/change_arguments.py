@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from argparse import ArgumentParser, ArgumentTypeError
 
-from nasclustergui.console.commands import CommandGroup, entry_count
+from nasclustergui.console.commands import CommandGroup, non_negative_int
 from nasclustergui.core.i18n import _
 
 
-def add_changes(commands: CommandGroup) -> None:
+def add_change_commands(commands: CommandGroup) -> None:
     _add_create(commands)
     _add(commands, "delete", _("take a resource down and remove its metadata and configuration"))
     for name, text in {
@@ -24,14 +24,14 @@ def add_changes(commands: CommandGroup) -> None:
     _add(commands, "resize", _("grow a resource and its file system after its disks were enlarged"))
     new_disk = _("the new disk, as NODE:DEVICE")
     replace = _add(commands, "replace-disk", _("replace a backing disk and resynchronise it"), disk=new_disk)
-    replace.add_argument("--volume", type=entry_count, metavar="N", help=_("the volume, if there are several"))
+    replace.add_argument("--volume", type=non_negative_int, metavar="N", help=_("the volume, if there are several"))
     _add_overwrite(replace)
 
 
 def _add(commands: CommandGroup, name: str, text: str, **positionals: str) -> ArgumentParser:
     handler = f"cli.changes:{name.replace('-', '_')}"
     arguments = {"resource": _("the name of the DRBD resource"), **positionals}
-    return commands.add_command(name, text, handler, arguments, change=True)
+    return commands.add_command(name, text, handler, arguments, runs_plan=True)
 
 
 def _add_optional_node(parser: ArgumentParser, text: str) -> None:
@@ -56,15 +56,19 @@ def _add_create(commands: CommandGroup) -> None:
     create.add_argument("--addresses", metavar="IP,IP", type=_address_pair, default=("", ""), help=addresses_help)
     protocol_help = _("the replication protocol (default: C, synchronous)")
     create.add_argument("--protocol", type=str.upper, choices=("A", "B", "C"), default="C", help=protocol_help)
-    create.add_argument("--port", type=entry_count, help=_("the TCP port (default: the first free one from 7788)"))
-    create.add_argument("--minor", type=entry_count, help=_("the device's minor number (default: the first free one)"))
+    create.add_argument("--port", type=non_negative_int, help=_("the TCP port (default: the first free one from 7788)"))
+    create.add_argument(
+        "--minor", type=non_negative_int, help=_("the device's minor number (default: the first free one)")
+    )
     _add_overwrite(create)
 
 
 def _add_roles(commands: CommandGroup) -> None:
     new_primary = _("the node that becomes primary")
     promote = _add(commands, "promote", _("make a node primary"), node=new_primary)
-    promote.add_argument("--mount-point", metavar="PATH", default="", help=_("mount the device there afterwards"))
+    promote.add_argument(
+        "--mount-point", metavar="PATH", default="", help=_("mount the device at this path afterwards")
+    )
     force_help = _("promote even if the node is behind or its peer may be primary; this can lose data")
     promote.add_argument("--force", action="store_true", help=force_help)
     demote = _add(commands, "demote", _("unmount the device and make a node secondary"))

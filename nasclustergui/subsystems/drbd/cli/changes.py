@@ -97,7 +97,7 @@ def replace_disk(session: Session, options: Namespace) -> Exit:
     node, device = _parse_disk(state, options.disk)
     plan = disks.plan_replace_disk(
         state,
-        run_query(session, _("Examining the disks…"), partial(session.machines.survey_disks, node)),
+        run_query(session, _("Examining the disks…"), partial(session.nodes_manager.survey_disks, node)),
         name=options.resource,
         device=device,
         cluster=session.profile.name,

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.table import print_result, print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note
-from nasclustergui.core.codec import to_plain
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import DASH
@@ -37,7 +37,7 @@ def show_resource(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     resource = state.resource(options.resource)
     if options.json:
-        print_json(resource_json(resource) | {"configuration": to_plain(resource.config)})
+        print_json(resource_json(resource) | {"configuration": to_json_data(resource.config)})
         return Exit.OK
     print_table(resources_table([resource]))
     _print_facts(resource.name, resource_facts(resource))
@@ -56,4 +56,4 @@ def _print_facts(title: str, facts: Mapping[str, str]) -> None:
 
 def _print_problems(found: Iterable[Problem]) -> None:
     for problem in found:
-        print_note(join_sentences(problem.title, problem.text, *problem.todo))
+        print_stderr(join_sentences(problem.title, problem.text, *problem.advice))

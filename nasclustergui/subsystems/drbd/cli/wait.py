@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.drbd.driver import POLL_SECONDS
-from nasclustergui.subsystems.drbd.guards import require_idle_mirror
+from nasclustergui.subsystems.drbd.guards import require_synced_replicas
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import Resource
 from nasclustergui.subsystems.drbd.status_text import resource_json, resources_table
@@ -26,10 +26,10 @@ def wait(session: Session, options: Namespace) -> Exit:
     resource = run_query(session, _("Read the DRBD resources"), read)
     print_result(options, resource_json(resource), resources_table([resource]))
     try:
-        require_idle_mirror(resource)
+        require_synced_replicas(resource)
     except InvalidInput:
         return Exit.FAILED
-    return Exit.FAILED if resource.out_of_sync else Exit.OK
+    return Exit.FAILED if resource.out_of_sync_bytes else Exit.OK
 
 
 def _read_when_idle(manager: DrbdManager, name: str, job: Job) -> Resource:
@@ -38,8 +38,8 @@ def _read_when_idle(manager: DrbdManager, name: str, job: Job) -> Resource:
     while True:
         resource = manager.read_fresh(job).resource(name)
         states = [volume.replication for volume in resource.peer_volumes]
-        is_syncing = any(state.is_sync for state in states) and not pausing_nodes(resource)
-        is_idle = not is_syncing and not any(state.is_verify for state in states)
+        is_syncing = any(state.is_resyncing for state in states) and not pausing_nodes(resource)
+        is_idle = not is_syncing and not any(state.is_verifying for state in states)
         if is_idle and was_idle:
             return resource
         was_idle = is_idle

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
-from nasclustergui.core.codec import to_plain
+from nasclustergui.console.terminal import print_stderr
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH
@@ -23,13 +23,13 @@ def check_file(options: Namespace) -> Exit:
     data = {
         "valid": not configuration.errors,
         "files": list(configuration.files),
-        "resources": [to_plain(resource) | {"protocol": resource.protocol} for resource in configuration.resources],
-        "errors": to_plain(configuration.errors),
+        "resources": [to_json_data(resource) | {"protocol": resource.protocol} for resource in configuration.resources],
+        "errors": to_json_data(configuration.errors),
     }
     print_result(options, data, _volumes_table(configuration), empty_text=_("No DRBD resources"))
     if not options.json:
         for error in configuration.errors:
-            print_note(str(error))
+            print_stderr(str(error))
     return Exit.INVALID if configuration.errors else Exit.OK
 
 

@@ -8,7 +8,7 @@ from ipaddress import ip_address
 from nasclustergui.subsystems.drbd.config.model import HostConfig, ResourceConfig
 
 
-def unique_settings(resource: ResourceConfig) -> Iterator[tuple[str, str]]:
+def settings_that_must_be_unique(resource: ResourceConfig) -> Iterator[tuple[str, str]]:
     """Yield (scope, setting) pairs. The scope is the host or resource within which the setting must be unique."""
     scope = f"resource {resource.name}"
     for host in resource.hosts:

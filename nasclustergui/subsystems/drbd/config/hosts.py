@@ -32,7 +32,7 @@ def _parse_host(section: Statement, resource: Statement, known: Mapping[str, Res
     lower = None
     if section.keyword == "stacked-on-top-of":
         if name not in known:
-            raise InvalidStatement(section, _("The lower resource is not defined."))
+            raise InvalidStatement(section, _("The resource named in “stacked-on-top-of” is not defined."))
         lower = known[name]
         names = tuple(hostname for host in lower.hosts for hostname in host.names)
     node_id = section.setting("node-id")

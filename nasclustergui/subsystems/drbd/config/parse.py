@@ -9,8 +9,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.masking import HIDDEN, mask_text
-from nasclustergui.subsystems.drbd.config.conflicts import unique_settings
+from nasclustergui.core.masking import SECRET_MASK, mask_secret_patterns
+from nasclustergui.subsystems.drbd.config.conflicts import settings_that_must_be_unique
 from nasclustergui.subsystems.drbd.config.hosts import parse_hosts
 from nasclustergui.subsystems.drbd.config.model import LINSTOR_PLACEHOLDER, SECRET_OPTION, ConfigError, ResourceConfig
 from nasclustergui.subsystems.drbd.config.options import collect_options
@@ -134,7 +134,7 @@ class _ConfigurationParser:
         self._check_conflicts(section, config)
 
     def _check_conflicts(self, section: Statement, config: ResourceConfig) -> None:
-        for scope, setting in unique_settings(config):
+        for scope, setting in settings_that_must_be_unique(config):
             if owner := self._setting_owners.get((scope, setting)):
                 message = _("“{setting}” is already used in resource {resource}.")
                 raise InvalidStatement(section, message.format(setting=setting, resource=owner))
@@ -143,4 +143,8 @@ class _ConfigurationParser:
 
 def _masked(option: str, value: str) -> str:
     """Hide the shared secret, also if its name is misspelled, and passwords in the commands of handlers."""
-    return HIDDEN if re.search("shared|secret", option.rpartition(".")[2], re.IGNORECASE) else mask_text(value)
+    return (
+        SECRET_MASK
+        if re.search("shared|secret", option.rpartition(".")[2], re.IGNORECASE)
+        else mask_secret_patterns(value)
+    )

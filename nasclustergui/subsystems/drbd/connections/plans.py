@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
-from nasclustergui.subsystems.drbd.postconditions import ReplicaConditions
+from nasclustergui.subsystems.drbd.postconditions import ReplicaPostconditions
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, external_metadata_warnings, resource_plan
 
 
@@ -24,9 +24,9 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     nodes = [replica.node for replica in guards.select_replicas(resource, node) if not replica.is_up]
     if not nodes:
         raise AlreadyInEffect(_("{resource} is already up.").format(resource=name))
-    guards.refuse_managed(resource)
+    guards.refuse_externally_managed(resource)
     for node_name in nodes:
-        guards.require_file(resource, resource.replica(node_name))
+        guards.require_config_file(resource, resource.replica(node_name))
     steps = [ReplicaSteps(resource, node_name).up() for node_name in nodes]
     plan = resource_plan(
         resource,
@@ -34,7 +34,7 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         title=_("Bring up {resource} on {node}").format(resource=name, node=", ".join(nodes)),
         steps=steps,
         consequences=[_resync_notice(), *external_metadata_warnings(steps)],
-        undo=_("Take the resource down."),
+        undo_text=_("Take the resource down."),
         icon="play",
     )
     return _with_connection_postcondition(plan, resource)
@@ -46,7 +46,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     replicas = [replica for replica in guards.select_replicas(resource, node) if replica.is_up]
     if not replicas:
         raise AlreadyInEffect(_("{resource} is already down.").format(resource=name))
-    guards.refuse_managed(resource)
+    guards.refuse_externally_managed(resource)
     for replica in replicas:
         guards.refuse_in_use(resource, replica)
     # The primary goes first, so that no node falls behind.
@@ -60,7 +60,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         title=_("Take down {resource} on {node}").format(resource=name, node=", ".join(nodes)),
         steps=[ReplicaSteps(resource, node_name).down() for node_name in nodes],
         consequences=[_replication_warning(nodes)],
-        undo=_("Bring the resource up."),
+        undo_text=_("Bring the resource up."),
         icon="circle-stop",
     )
 
@@ -77,7 +77,7 @@ def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         is_version_9 = state.node(replica.node).is_version_9
         steps += [
             ReplicaSteps(resource, replica.node).connect(peer=peer.connection_name if is_version_9 else "")
-            for peer in (replica.peer(other.node) for other in resource.others(replica.node))
+            for peer in (replica.peer(other.node) for other in resource.replicas_except(replica.node))
             if peer.connection is ConnectionState.STANDALONE and (peer.connection_name or not is_version_9)
         ]
     if not steps:
@@ -89,7 +89,7 @@ def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         title=_("Connect {resource} on {node}").format(resource=name, node=", ".join(nodes)),
         steps=steps,
         consequences=[_resync_notice()],
-        undo=_("Disconnect the resource."),
+        undo_text=_("Disconnect the resource."),
         icon="plug",
     )
     return _with_connection_postcondition(plan, resource)
@@ -120,7 +120,7 @@ def plan_disconnect(state: DrbdState, name: str, node: str, cluster: str) -> Pla
         title=_("Disconnect {resource} on {node}").format(resource=name, node=", ".join(nodes)),
         steps=[ReplicaSteps(resource, node_name).disconnect() for node_name in nodes],
         consequences=consequences,
-        undo=_("Connect the resource."),
+        undo_text=_("Connect the resource."),
         icon="unplug",
     )
 
@@ -133,9 +133,9 @@ def _up_replicas(resource: Resource, node: str) -> tuple[Replica, ...]:
 
 def _require_data_access(resource: Resource, primary: Replica, lost_nodes: Collection[str]) -> None:
     """Refuse to cut a primary off from the last up-to-date copy, if it reads that over the network."""
-    if not primary.was_read or primary.disks_report_up_to_date:
+    if not primary.is_state_known or primary.disks_report_up_to_date:
         return
-    sources = {other.node for other in resource.current_replicas if primary.peer(other.node).is_connected}
+    sources = {other.node for other in resource.replicas_with_newest_data if primary.peer(other.node).is_connected}
     if sources.issubset(lost_nodes):
         text = _("The primary {node} would lose access to the last up-to-date copy.").format(node=primary.node)
         raise InvalidInput(text, hint=_("Switch over to a node that is up to date first."))
@@ -146,9 +146,11 @@ def _with_connection_postcondition(plan: Plan, resource: Resource) -> Plan:
     node = plan.nodes[-1]
     peer_count = sum(
         other.node in plan.nodes or other.peer(node).connection is not ConnectionState.STANDALONE
-        for other in resource.others(node)
+        for other in resource.replicas_except(node)
     )
-    return plan.verified_by(ReplicaConditions(resource, node).is_connected(peer_count)) if peer_count else plan
+    return (
+        plan.with_postconditions(ReplicaPostconditions(resource, node).is_connected(peer_count)) if peer_count else plan
+    )
 
 
 def _resync_notice() -> Consequence:

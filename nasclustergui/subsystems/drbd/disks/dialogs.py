@@ -7,15 +7,15 @@ from PySide6.QtWidgets import QCheckBox, QComboBox
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.machines.block_devices.text import describe_device, state_label
-from nasclustergui.subsystems.drbd.dialogs import DiskReading, DrbdDialogContext, ResourceDialog
+from nasclustergui.subsystems.drbd.dialogs import BackgroundDiskReader, DrbdDialogContext, ResourceDialog
 from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 from nasclustergui.subsystems.drbd.disks.new_disk import candidate_disks
 from nasclustergui.subsystems.drbd.disks.plans import plan_replace_disk, plan_resize
-from nasclustergui.subsystems.drbd.guards import require_read
+from nasclustergui.subsystems.drbd.guards import require_known_state
 from nasclustergui.ui.widgets.parts import Label, side_by_side
 
 
@@ -25,7 +25,7 @@ class InspectingDialog(ResourceDialog):
     def __init__(self, context: DrbdDialogContext, name: str, *, title: str, description: str) -> None:
         super().__init__(context, name, title=title, description=description)
         self.disks_label = Label("", wrap=True)
-        self._inspection = DiskReading(self, context, self._show_disks)
+        self._inspection = BackgroundDiskReader(self, context, self._show_disks)
         self._inspection.start(lambda manager, job: manager.inspect(name, job))
 
     def _show_disks(self, inspected: InspectedResource) -> None:
@@ -33,7 +33,7 @@ class InspectingDialog(ResourceDialog):
             _("{node}, volume {volume}: disk of {size}, {contents}").format(
                 node=disk.node,
                 volume=disk.volume,
-                size=size(disk.size),
+                size=format_size(disk.size),
                 contents=", ".join(disk.signatures) or _("no known file system"),
             )
             for disk in inspected.disks
@@ -59,7 +59,7 @@ class ReplaceDiskDialog(ResourceDialog):
         self.volume_box = QComboBox()
         self.disk_box = QComboBox()
         self.overwrite_box = QCheckBox(_("Overwrite existing data"))
-        self._survey = DiskReading(self, context, self._show_disks)
+        self._survey = BackgroundDiskReader(self, context, self._show_disks)
         self.node_box.currentIndexChanged.connect(self._load_node)
         self.revalidate_on_change(self.overwrite_box)
         self.build_layout(
@@ -76,10 +76,12 @@ class ReplaceDiskDialog(ResourceDialog):
         self.disk_box.clear()
         self.volume_box.clear()
         failed = {volume.number for volume in replica.volumes if volume.has_lost_disk}
-        for volume in sorted(replica.host.volumes if replica.host else (), key=lambda each: each.number not in failed):
+        for volume in sorted(
+            replica.host_config.volumes if replica.host_config else (), key=lambda each: each.number not in failed
+        ):
             self.volume_box.addItem(f"{volume.number} ({volume.device})", volume.number)
-        if replica.was_read:
-            self._survey.start(lambda manager, job: read_survey(manager.nodes[replica.node], job))
+        if replica.is_state_known:
+            self._survey.start(lambda manager, job: read_disk_survey(manager.nodes[replica.node], job))
         self.refresh()
 
     def _show_disks(self, survey: DiskSurvey) -> None:
@@ -89,7 +91,7 @@ class ReplaceDiskDialog(ResourceDialog):
                 self.disk_box.addItem(text, disk.device.path)
 
     def make_plan(self) -> Plan:
-        require_read([self._resource.replica(self.node_box.currentData())])
+        require_known_state([self._resource.replica(self.node_box.currentData())])
         survey = self._survey.result()
         if not self.disk_box.count():
             raise InvalidInput(_("{node} has no unused disk.").format(node=survey.node))

@@ -48,7 +48,7 @@ def size_without_metadata(disk_size: int, peer_count: int = 1) -> int:
 
 def usable_size(resource: Resource, replica: Replica, volume: int, disk_size: int) -> int:
     """Return how large the volume can be on a disk of this size."""
-    configured = replica.host.volume(volume) if replica.host else None
+    configured = replica.host_config.volume(volume) if replica.host_config else None
     if configured and configured.meta_disk != "internal":
         return disk_size
     return size_without_metadata(disk_size, peer_count=len(resource.replicas) - 1)

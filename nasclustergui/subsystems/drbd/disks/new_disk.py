@@ -10,8 +10,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resources import compact_script
-from nasclustergui.core.units import size
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.commands import guarded_disk_command
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.plans import check_wipeable, plan_wipe_disk
@@ -46,26 +46,26 @@ class NewDisk:
     @property
     def stable_path(self) -> str:
         """The path for the configuration: if possible, one that names the same disk after a reboot."""
-        return min(filter(_PLAIN_PATH.fullmatch, self.device.links), default=self.device.path)
+        return min(filter(_PLAIN_PATH.fullmatch, self.device.udev_symlinks), default=self.device.path)
 
     def has_path(self, path: str) -> bool:
-        return path in (self.device.path, *self.device.links)
+        return path in (self.device.path, *self.device.udev_symlinks)
 
-    def check_available(self, state: DrbdState, replaces: str = "") -> None:
-        """Raise InvalidInput if it is in use or too small. It may have the path of the disk that it `replaces`."""
+    def check_available(self, state: DrbdState, replaced_disk_path: str = "") -> None:
+        """Raise InvalidInput if it is in use or too small. Its path may equal `replaced_disk_path`."""
         names = {"disk": self.device.path, "node": self.node}
         for resource in state.resources_on(self.node):
-            host = resource.replica(self.node).host
+            host = resource.replica(self.node).host_config
             for volume in host.volumes if host else ():
                 paths = {volume.device, f"/dev/drbd{volume.minor}", volume.disk, volume.metadata_device}
-                if any(self.has_path(path) for path in paths - {replaces}):
+                if any(self.has_path(path) for path in paths - {replaced_disk_path}):
                     text = _("{disk} on {node} belongs to resource {resource}.")
                     raise InvalidInput(text.format(resource=resource.name, **names), field="device")
         if not self.is_blank:
             check_wipeable(self.survey, self.device)
         if self.device.size < MIN_DISK_BYTES:
             text = _("{disk} on {node} is smaller than {size}.")
-            raise InvalidInput(text.format(size=size(MIN_DISK_BYTES), **names), field="device")
+            raise InvalidInput(text.format(size=format_size(MIN_DISK_BYTES), **names), field="device")
 
     def wipe_plans(self, cluster: str, *, overwrite: bool) -> list[Plan]:
         """Return the plan that makes the disk blank, if it needs one. Raises InvalidInput without `overwrite`."""
@@ -82,21 +82,25 @@ class NewDisk:
         loss, *notices = plan.consequences
         return [replace(plan, consequences=(replace(loss, title=f"{self.node}: {loss.title}"), *notices))]
 
-    def metadata_step(self, resource: Resource, volume: int) -> Step:
+    def create_metadata_step(self, resource: Resource, volume: int) -> Step:
         names = {"disk": self.device.path, "node": self.node}
         read_metadata = drbdadm(resource, "get-gi", volume=volume)
-        step = ReplicaSteps(resource, self.node).build(
+        step = ReplicaSteps(resource, self.node).build_step(
             _("Create DRBD's metadata for {disk}").format(**names),
             self._guarded_command("create_metadata.sh", f"{resource.drbd_name}/{volume}"),
             command_succeeds(_("DRBD finds its metadata for {disk} on {node}").format(**names), read_metadata),
             risk=Risk.CAUTION,
         )
         return replace(
-            step, undo=self._guarded_command("remove_new_metadata.sh"), undo_text=_("Checks the disk again first")
+            step,
+            undo_command=self._guarded_command("remove_new_metadata.sh"),
+            undo_text=_("Checks the disk again first"),
         )
 
     def _guarded_command(self, script: str, *arguments: str) -> Command:
-        return guarded_disk_command(compact_script("drbd", script), self.device, arguments, same_attachment=True)
+        return guarded_disk_command(
+            load_compact_script("drbd", script), self.device, arguments, fail_if_reattached=True
+        )
 
 
 def candidate_disks(survey: DiskSurvey) -> list[NewDisk]:

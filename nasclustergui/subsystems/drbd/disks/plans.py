@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.drbd import commands, guards
@@ -30,7 +30,7 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
     """Plan to grow each volume to the size of its smallest backing disk, with a mounted ext4 or XFS on it."""
     resource = inspected.resource
     guards.refuse_linstor(resource)
-    replicas = guards.require_idle_mirror(resource)
+    replicas = guards.require_synced_replicas(resource)
     if resource.config and any(key.endswith("disk.size") for key in resource.config.options):
         text = _("The configuration of {resource} sets a fixed size.").format(resource=resource.name)
         raise InvalidInput(text, hint=_("Edit the file, then run drbdadm adjust."))
@@ -44,11 +44,15 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
             grow_steps = list(_grow_file_system(resource, volume, disks[source.node]))
             steps += [_resize_step(resource, source, volume), *grow_steps]
             title = _("{device} grows from {old} to {new}")
-            title = title.format(device=volume.device, old=size(volume.size), new=size(new_size))
-            text = "" if grow_steps else _("What it holds keeps its size until you grow that too.")
+            title = title.format(device=volume.device, old=format_size(volume.size), new=format_size(new_size))
+            text = (
+                ""
+                if grow_steps
+                else _("A file system or other content on the device keeps its size until you grow it too.")
+            )
             consequences.append(Consequence(Severity.INFO, title, text))
     if not steps:
-        sizes = ", ".join(f"{disk.node}: {size(disk.size)}" for disk in inspected.disks)
+        sizes = ", ".join(f"{disk.node}: {format_size(disk.size)}" for disk in inspected.disks)
         text = _("{resource} already fills its smallest disk ({sizes}).").format(resource=resource.name, sizes=sizes)
         raise AlreadyInEffect(text, hint=_("Enlarge the backing disks on all nodes first, for example with lvextend."))
     if not resource.primaries:
@@ -61,15 +65,15 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
         title=_("Resize {resource}").format(resource=resource.name),
         steps=steps,
         consequences=[warning, *consequences],
-        undo=_("The application cannot shrink a resource."),
+        undo_text=_("The application cannot shrink a resource."),
         icon="maximize",
     )
 
 
 def _resize_step(resource: Resource, source: Replica, volume: Volume) -> Step:
     # The command succeeds even if nothing grows.
-    expectations = (ReplicaSteps(resource, replica.node).expect for replica in resource.up_replicas)
-    return ReplicaSteps(resource, source.node).build(
+    expectations = (ReplicaSteps(resource, replica.node).postconditions for replica in resource.up_replicas)
+    return ReplicaSteps(resource, source.node).build_step(
         _("Grow {device}").format(device=volume.device),
         commands.drbdadm(resource, "resize", volume=volume.number),
         *(expect.is_larger(volume.number, volume.size) for expect in expectations),
@@ -83,7 +87,7 @@ def _grow_file_system(resource: Resource, volume: Volume, disk: BackingDisk) -> 
         return
     argv = ("xfs_growfs", mount.path) if mount.file_system == "xfs" else ("resize2fs", volume.device)
     is_larger = shell(_FILE_SYSTEM_IS_LARGER, volume.device, str(disk.file_system_size))
-    yield ReplicaSteps(resource, disk.node).build(
+    yield ReplicaSteps(resource, disk.node).build_step(
         _("Grow the file system at {path}").format(path=mount.path),
         Command(argv, timeout=commands.FILE_SYSTEM_TIMEOUT),
         command_succeeds(_("The file system at {path} has grown").format(path=mount.path), is_larger),
@@ -99,7 +103,7 @@ def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         guards.require_up(resource, replica.node)
         on_node = ReplicaSteps(resource, replica.node)
         if attach := [on_node.attach(volume.number) for volume in replica.volumes if volume.has_lost_disk]:
-            steps += [*attach[:-1], attach[-1].verified_by(on_node.expect.is_up())]
+            steps += [*attach[:-1], attach[-1].with_postconditions(on_node.postconditions.is_up())]
     if not steps:
         raise AlreadyInEffect(_("The disks of {resource} are already attached.").format(resource=name))
     guards.refuse_linstor(resource)
@@ -112,7 +116,7 @@ def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
             Consequence(Severity.WARN, _("A disk that was detached after I/O errors may fail again")),
             *external_metadata_warnings(steps),
         ],
-        undo=_("Detach the disk with drbdadm detach."),
+        undo_text=_("Detach the disk with drbdadm detach."),
         icon="hard-drive",
     )
 
@@ -133,46 +137,48 @@ def plan_replace_disk(
     guards.refuse_linstor(resource)
     replica = resource.replica(survey.node)
     old = _configured_volume(resource, replica, volume)
-    disk = NewDisk(survey, survey.find(device))
+    disk = NewDisk(survey, survey.require_device(device))
     names = {"resource": name, "node": disk.node, "disk": disk.device.path}
     is_attached = any(each.number == old.number and not each.has_lost_disk for each in replica.volumes)
     if is_attached and disk.has_path(old.disk):
         raise AlreadyInEffect(_("{resource} already uses {disk} on {node}.").format(**names))
-    disk.check_available(state, replaces=old.disk)
+    disk.check_available(state, replaced_disk_path=old.disk)
     source = _sync_source(resource, replica)
     needed = sum(each.size for each in source.volumes if each.number == old.number)
     if usable_size(resource, replica, old.number, disk.device.size) < needed:
         text = _("{disk} on {node} is too small for {size} of data and the metadata.")
-        raise InvalidInput(text.format(size=size(needed), **names), field="device")
+        raise InvalidInput(text.format(size=format_size(needed), **names), field="device")
     wipes = disk.wipe_plans(cluster, overwrite=overwrite)
     on_node = ReplicaSteps(resource, disk.node)
     steps = [step for wipe in wipes for step in wipe.steps]
     if is_attached:
         title = _("Detach {disk}").format(disk=old.disk)
         command = commands.drbdadm(resource, "detach", volume=old.number)
-        steps.append(on_node.build(title, command, on_node.expect.is_detached(old.number), risk=Risk.DESTRUCTIVE))
+        steps.append(
+            on_node.build_step(title, command, on_node.postconditions.is_detached(old.number), risk=Risk.DESTRUCTIVE)
+        )
     steps += _disk_path_steps(resource, old, disk)
-    steps.append(disk.metadata_step(resource, old.number))
+    steps.append(disk.create_metadata_step(resource, old.number))
     start = on_node.attach(old.number) if replica.is_up else on_node.up()
     warning = Consequence(
         Severity.WARN,
         _("{node} has no usable copy until the resync has finished").format(**names),
-        _("{size} are copied from {node} in the background.").format(size=size(needed), node=source.node),
+        _("{size} are copied from {node} in the background.").format(size=format_size(needed), node=source.node),
     )
     return resource_plan(
         resource,
         cluster,
         title=_("Replace the disk of {resource} on {node} with {disk}").format(**names),
-        steps=[*steps, start.verified_by(on_node.expect.receives_data(old.number))],
+        steps=[*steps, start.with_postconditions(on_node.postconditions.receives_data(old.number))],
         consequences=[warning, *(consequence for wipe in wipes for consequence in wipe.consequences)],
-        undo=wipes[0].undo if wipes else _("Replace the disk again."),
+        undo_text=wipes[0].undo_text if wipes else _("Replace the disk again."),
         icon="replace",
     )
 
 
 def _configured_volume(resource: Resource, replica: Replica, number: int | None) -> VolumeConfig:
-    guards.require_file(resource, replica)
-    volumes = [volume for volume in replica.host.volumes if volume.disk] if replica.host else []
+    guards.require_config_file(resource, replica)
+    volumes = [volume for volume in replica.host_config.volumes if volume.disk] if replica.host_config else []
     if not volumes:
         raise InvalidInput(_("{node} is a diskless client.").format(node=replica.node), field="node")
     matches = [volume for volume in volumes if number in (None, volume.number)]
@@ -185,8 +191,8 @@ def _configured_volume(resource: Resource, replica: Replica, number: int | None)
 def _sync_source(resource: Resource, replica: Replica) -> Replica:
     """Return a node from which the new disk will get the newest data."""
     if not replica.is_up:
-        guards.refuse_role_manager(resource)
-    for other in resource.current_replicas:
+        guards.refuse_externally_promoted(resource)
+    for other in resource.replicas_with_newest_data:
         connection = other.peer(replica.node).connection
         # Whether a node that is down has newer data is unknown, so only a primary counts as its source.
         awaits_node = not replica.is_up and other.is_primary and connection is ConnectionState.CONNECTING
@@ -202,15 +208,15 @@ def _disk_path_steps(resource: Resource, old: VolumeConfig, disk: NewDisk) -> It
     if disk.has_path(old.disk):
         return
     replica = resource.replica(disk.node)
-    if replica.host is None or len(replica.host.names) != 1:
+    if replica.host_config is None or len(replica.host_config.names) != 1:
         text = _("The configuration has no “on” section for {node} alone.").format(node=disk.node)
-        raise InvalidInput(text, hint=_("Enter the new disk in the files first."))
-    (hostname,) = replica.host.names
-    for each in (*resource.others(disk.node), replica):
-        file = guards.require_file(resource, each)
+        raise InvalidInput(text, hint=_("Set the new disk in the configuration files first."))
+    (hostname,) = replica.host_config.names
+    for each in (*resource.replicas_except(disk.node), replica):
+        file = guards.require_config_file(resource, each)
         on_node = ReplicaSteps(resource, each.node)
-        yield on_node.build(
-            _("Enter the new disk in {file}").format(file=file),
+        yield on_node.build_step(
+            _("Set the new disk in {file}").format(file=file),
             commands.edit_configuration(file, resource, "set-disk", hostname, str(old.number), disk.stable_path),
-            on_node.expect.has_disk_path(hostname, old.number, disk.stable_path),
+            on_node.postconditions.has_disk_path(hostname, old.number, disk.stable_path),
         )

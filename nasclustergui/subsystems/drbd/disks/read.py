@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.command import check_result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.drbd.disks.model import BackingDisk, InspectedResource
 from nasclustergui.subsystems.drbd.model import DrbdState, Volume
@@ -24,13 +24,13 @@ def inspect_resource(nodes: SshNodes, state: DrbdState, name: str, job: Job) -> 
         f"{replica.node}/{volume.number}": partial(_inspect_volume, nodes[replica.node], volume)
         for replica in state.resource(name).up_replicas
         for volume in replica.volumes
-        if not volume.is_client and not volume.has_lost_disk
+        if not volume.is_diskless_client and not volume.has_lost_disk
     }
     return InspectedResource(state, name, disks=tuple(gather_or_raise(readers, job).values()))
 
 
 def _inspect_volume(node: Node, volume: Volume, job: Job) -> BackingDisk:
-    command = shell(compact_script("drbd", "inspect_volume.sh"), volume.device, volume.backing_disk, timeout=75.0)
+    command = shell(load_compact_script("drbd", "inspect_volume.sh"), volume.device, volume.backing_disk, timeout=75.0)
     result = check_result(node.name, command, node.run(command, job))
     tags = require_tagged_lines(node.name, result)
     try:

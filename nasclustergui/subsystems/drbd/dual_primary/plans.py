@@ -28,8 +28,8 @@ def dual_primary_warning() -> Consequence:
         Severity.CRITICAL,
         _("Both nodes can write, and DRBD does not coordinate them"),
         _(
-            "Use it only with a cluster file system such as GFS2 or OCFS2, or to migrate a virtual machine. "
-            "An ordinary file system is destroyed if both nodes mount it."
+            "Use dual-primary mode only with a cluster file system such as GFS2 or OCFS2, or to migrate a virtual "
+            "machine. An ordinary file system is destroyed if both nodes mount it."
         ),
     )
 
@@ -37,14 +37,14 @@ def dual_primary_warning() -> Consequence:
 @replannable
 def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan:
     resource = inspected.resource
-    replicas = guards.require_idle_mirror(resource)
+    replicas = guards.require_synced_replicas(resource)
     _refuse_ordinary_file_system(inspected)
     if all(replica.is_primary and _ALLOW_TWO_PRIMARIES.value_on(replica) == "yes" for replica in replicas):
         raise AlreadyInEffect(_("Both nodes of {resource} are already primary.").format(resource=resource.name))
-    guards.refuse_managed(resource)
+    guards.refuse_externally_managed(resource)
     if len(resource.replicas) != 2 or any(replica.config and replica.config.protocol != "C" for replica in replicas):
         raise InvalidInput(_("Dual-primary mode needs exactly two nodes and protocol C."))
-    if resource.out_of_sync:
+    if resource.out_of_sync_bytes:
         text = _("The copies of {resource} differ.").format(resource=resource.name)
         raise InvalidInput(text, hint=_("Repair the resource first."))
     steps = list(set_option_steps(inspected.state, resource, _ALLOW_TWO_PRIMARIES, "yes"))
@@ -55,7 +55,7 @@ def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan
         title=_("Enable dual-primary mode for {resource}").format(resource=resource.name),
         steps=[*steps, *(replace(step, risk=Risk.CAUTION) for step in promotions)],
         consequences=_warnings(inspected),
-        undo=_("Disable dual-primary mode."),
+        undo_text=_("Disable dual-primary mode."),
         icon="users",
     )
 
@@ -78,7 +78,7 @@ def _warnings(inspected: InspectedResource) -> Iterator[Consequence]:
     if config is None or "resource-and-stonith" not in config.options.values():
         yield Consequence(Severity.WARN, _("Without fencing, every loss of the connection causes a split-brain"))
     if containers := sorted(_signatures(inspected) & _CONTAINER_SIGNATURES):
-        title = _("What is inside {type} cannot be checked completely").format(type=", ".join(containers))
+        title = _("File systems inside {type} cannot be checked completely").format(type=", ".join(containers))
         yield Consequence(Severity.WARN, title)
 
 
@@ -92,16 +92,16 @@ def is_dual_primary_enabled(resource: Resource) -> bool:
 def plan_disable_dual_primary(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to allow only one primary. If there are two, `node` stays primary."""
     resource = state.resource(name)
-    guards.require_read(resource.replicas)
+    guards.require_known_state(resource.replicas)
     if not is_dual_primary_enabled(resource):
         raise AlreadyInEffect(_("{resource} already allows only one primary.").format(resource=name))
-    guards.refuse_managed(resource)
+    guards.refuse_externally_managed(resource)
     steps: list[Step] = []
     consequences = []
     if len(resource.primaries) > 1:
         if not node or not resource.replica(node).is_primary:
             raise InvalidInput(_("Choose the node that stays primary."), field="node")
-        for other in resource.others(node):
+        for other in resource.replicas_except(node):
             if other.is_primary:
                 guards.require_connected(resource.replica(node), other)
                 guards.refuse_in_use(resource, other, except_mounts=True)
@@ -113,6 +113,6 @@ def plan_disable_dual_primary(state: DrbdState, name: str, node: str, cluster: s
         title=_("Disable dual-primary mode for {resource}").format(resource=name),
         steps=[*steps, *set_option_steps(state, resource, _ALLOW_TWO_PRIMARIES, "no")],
         consequences=consequences,
-        undo=_("Enable dual-primary mode."),
+        undo_text=_("Enable dual-primary mode."),
         icon="user",
     )

@@ -41,12 +41,12 @@ def _node_problems(node: DrbdNode) -> Iterator[Problem]:
         yield Problem(
             key=f"drbd/nodes/{node.name}/unreadable",
             severity=Severity.WARN,
-            title=_("DRBD cannot be read on {node}").format(node=node.name),
+            title=_("The state of DRBD on {node} cannot be read").format(node=node.name),
             text=node.error,
             action=Action("drbd.read", subject="", label=_("Retry")),
             subject=node.name,
-            hidden_if_unreachable=node.name,
-            nodes=(node.name,),
+            hidden_by_outage_of=node.name,
+            responsible_nodes=(node.name,),
         )
     elif node.config_errors:
         effect = _("Running resources continue, but drbdadm fails for all of them, and none starts after a reboot.")
@@ -55,7 +55,7 @@ def _node_problems(node: DrbdNode) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("The DRBD configuration on {node} is invalid").format(node=node.name),
             text=join_sentences(str(node.config_errors[0]), effect),
-            todo=(_("Correct the file, and check it with “drbdadm dump”."),),
+            advice=(_("Correct the file, and check it with “drbdadm dump”."),),
             action=Action("drbd.read", subject="", label=_("Check again")),
             subject=node.name,
         )

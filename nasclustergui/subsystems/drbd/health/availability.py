@@ -22,7 +22,7 @@ def availability_findings(resource: Resource) -> Iterator[ResourceFinding]:
     if down := tuple(replica.node for replica in resource.replicas if replica.presence is Presence.DOWN):
         yield _down_finding(resource, down)
     for replica in resource.replicas:
-        if not replica.was_read:
+        if not replica.is_state_known:
             yield _unread_node_finding(resource, replica)
         elif replica.is_up:
             yield from _blocked_io_findings(resource, replica)
@@ -36,13 +36,17 @@ def _down_finding(resource: Resource, nodes: tuple[str, ...]) -> ResourceFinding
         ResourceStatus.DEGRADED if resource.up_replicas else ResourceStatus.DOWN,
         Severity.WARN,
         _("DRBD resource {resource} is down on {nodes}").format(resource=resource.name, nodes=summarize_names(nodes)),
-        text=_("Changes are not mirrored there.") if resource.up_replicas else _("Its data is not available."),
+        text=_("Changes are not mirrored there.")
+        if resource.up_replicas
+        else _("The resource's data is not accessible."),
         nodes=nodes,
         is_caused_by_node_outage=True,
     )
-    if resource.managers:
-        return finding._replace(todo=_("Start it with {manager}.").format(manager=resource.managers[0]))
-    return finding._replace(todo=_("Bring the resource up."), action=resource_action("up", _("Bring up…"), resource))
+    if resource.external_managers:
+        return finding._replace(
+            advice=_("Start the resource with {manager}.").format(manager=resource.external_managers[0])
+        )
+    return finding._replace(advice=_("Bring the resource up."), action=resource_action("up", _("Bring up…"), resource))
 
 
 def _unread_node_finding(resource: Resource, missing: Replica) -> ResourceFinding:
@@ -51,20 +55,20 @@ def _unread_node_finding(resource: Resource, missing: Replica) -> ResourceFindin
         ResourceStatus.UNKNOWN,
         Severity.CRITICAL,
         _("The state of DRBD resource {resource} on {node} is unknown").format(**names),
-        todo=_("Bring {node} back online.").format(**names),
+        advice=_("Bring {node} back online.").format(**names),
         nodes=(missing.node,),
         is_caused_by_node_outage=True,
     )
-    if missing.presence is Presence.UNLISTED:
-        finding = finding._replace(todo=_("Add {node} to the DRBD nodes in the cluster settings.").format(**names))
+    if missing.presence is Presence.NOT_IN_PROFILE:
+        finding = finding._replace(advice=_("Add {node} to the DRBD nodes in the cluster settings.").format(**names))
     if any(replica.peer(missing.node).is_connected for replica in resource.replicas):
-        text = _("Its peer is connected to it, but its own view cannot be checked.")
+        text = _("The node is connected to its DRBD peer, but the application cannot read its state.")
         return finding._replace(severity=Severity.WARN, text=text)
-    if any(replica.history.split_brain for replica in resource.replicas):
+    if any(replica.kernel_log_history.split_brain for replica in resource.replicas):
         return finding._replace(
             status=ResourceStatus.SPLIT_BRAIN,
             title=_("DRBD resource {resource} is in split-brain").format(**names),
-            text=_("The kernel log reports it. To resolve it, both nodes must be readable."),
+            text=_("The kernel log reports a split-brain. To resolve it, the application needs access to both nodes."),
             is_caused_by_node_outage=False,
         )
     if resource.primaries:
@@ -74,19 +78,19 @@ def _unread_node_finding(resource: Resource, missing: Replica) -> ResourceFindin
             title=_("DRBD resource {resource} has lost its connection to {node}").format(**names),
             text=_("Changes are not mirrored there."),
         )
-    if not resource.current_replicas:
+    if not resource.replicas_with_newest_data:
         return finding
     finding = finding._replace(
         status=ResourceStatus.NO_PRIMARY,
         title=_("DRBD resource {resource} has no reachable primary").format(**names),
-        text=_("{node} may be off, or it may be cut off and still writing.").format(**names),
+        text=_("{node} may be powered off, or it may be cut off from the network and still writing.").format(**names),
     )
-    if manager := resource.role_manager:
-        return finding._replace(todo=_("Check why {manager} has not promoted another node.").format(manager=manager))
-    survivor = resource.current_replicas[0].node
-    todo = _("Make sure that {node} is off before you promote {survivor}, or you risk a split-brain.")
+    if manager := resource.external_role_manager:
+        return finding._replace(advice=_("Check why {manager} has not promoted another node.").format(manager=manager))
+    survivor = resource.replicas_with_newest_data[0].node
+    advice = _("Make sure that {node} is off before you promote {survivor}, or you risk a split-brain.")
     action = resource_action("promote", _("Promote…"), resource, survivor)
-    return finding._replace(todo=todo.format(survivor=survivor, **names), action=action)
+    return finding._replace(advice=advice.format(survivor=survivor, **names), action=action)
 
 
 def _blocked_io_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFinding]:
@@ -97,17 +101,19 @@ def _blocked_io_findings(resource: Resource, replica: Replica) -> Iterator[Resou
             ResourceStatus.NO_QUORUM,
             Severity.WARN if works_elsewhere else Severity.CRITICAL,
             _("DRBD resource {resource} has no quorum on {node}").format(**names),
-            text=_("This node cannot write to it."),
-            todo=_("Restore the connections to the other nodes."),
+            text=_("This node cannot write to the resource."),
+            advice=_("Restore the connections to the other nodes."),
             nodes=(replica.node,),
         )
-    elif replica.suspended:
+    elif replica.io_suspended_reason:
         yield ResourceFinding(
             ResourceStatus.SUSPENDED,
             Severity.CRITICAL,
             _("I/O of DRBD resource {resource} is suspended on {node}").format(**names),
-            text=_("Programs that use it hang. DRBD gives this reason: {reason}.").format(reason=replica.suspended),
-            todo=_("Remove the cause. Run “drbdadm resume-io” only if no other node is writing."),
+            text=_("Programs that use the resource hang. DRBD gives this reason: {reason}.").format(
+                reason=replica.io_suspended_reason
+            ),
+            advice=_("Remove the cause. Run “drbdadm resume-io” only if no other node is writing."),
             nodes=(replica.node,),
         )
     elif replica.has_mixed_roles:
@@ -116,31 +122,36 @@ def _blocked_io_findings(resource: Resource, replica: Replica) -> Iterator[Resou
             Severity.WARN,
             _("Only some volumes of DRBD resource {resource} are primary on {node}").format(**names),
             text=_("The other volumes cannot be used there."),
-            todo=_("Run “drbdadm primary {resource}” there, or demote the node.").format(resource=resource.drbd_name),
+            advice=_("Run “drbdadm primary {resource}” there, or demote the node.").format(resource=resource.drbd_name),
             nodes=(replica.node,),
         )
 
 
 def _no_valid_data_finding(resource: Resource) -> ResourceFinding:
-    disks = {volume.disk for replica in resource.replicas for volume in replica.volumes if not volume.is_client}
+    disks = {
+        volume.disk_state
+        for replica in resource.replicas
+        for volume in replica.volumes
+        if not volume.is_diskless_client
+    }
     if disks == {DiskState.INCONSISTENT} and resource.up_replicas == resource.replicas and not resource.primaries:
         return ResourceFinding(
             ResourceStatus.NEVER_SYNCED,
             Severity.WARN,
             _("DRBD resource {resource} is waiting for its first sync").format(resource=resource.name),
             text=_("All disks are Inconsistent, so it cannot be used yet."),
-            todo=_("Force the promotion of the node whose data you want to keep."),
+            advice=_("Force the promotion of the node whose data you want to keep."),
         )
-    todo = _("Bring back the node or disk with the latest data. A new resource needs metadata and a first sync.")
+    advice = _("Bring back the node or disk with the latest data. A new resource needs metadata and a first sync.")
     if disks == {DiskState.OUTDATED} and resource.up_replicas == resource.replicas:
-        todo = _("Force the promotion of the node whose data you want to keep.")
+        advice = _("Force the promotion of the node whose data you want to keep.")
     is_partial = DiskState.UP_TO_DATE in disks
     return ResourceFinding(
         ResourceStatus.NO_VALID_DATA,
         Severity.CRITICAL,
         _("DRBD resource {resource} has no up-to-date copy").format(resource=resource.name),
-        text=_("This affects only some of its volumes.") if is_partial else _("Its data is not available."),
-        todo=todo,
+        text=_("This affects only some of its volumes.") if is_partial else _("The resource's data is not accessible."),
+        advice=advice,
     )
 
 
@@ -157,6 +168,6 @@ def _unsafe_mount_findings(resource: Resource) -> Iterator[ResourceFinding]:
             ResourceStatus.UNSAFE_MOUNT,
             Severity.CRITICAL,
             _("DRBD resource {resource} is mounted on two nodes").format(resource=resource.name),
-            text=_("It does not hold a cluster file system, so this corrupts it."),
-            todo=_("Unmount it on both nodes now, then check the file system."),
+            text=_("The file system is not a cluster file system, so mounting it on two nodes corrupts it."),
+            advice=_("Unmount it on both nodes now, then check the file system."),
         )

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.drbd.status import ResourceStatus
 def connection_findings(resource: Resource) -> Iterator[ResourceFinding]:
     for first, second in combinations(resource.up_replicas, 2):
         is_connected = first.peer(second.node).is_connected and second.peer(first.node).is_connected
-        if not is_connected and not (first.is_client and second.is_client):
+        if not is_connected and not (first.is_diskless_client and second.is_diskless_client):
             finding = _conflicting_data(resource, first, second) or _disconnection(resource, first, second)
             yield finding._replace(nodes=(first.node, second.node))
 
@@ -28,7 +28,7 @@ def _conflicting_data(resource: Resource, first: Replica, second: Replica) -> Re
             Severity.CRITICAL,
             _("DRBD resource {resource} is in split-brain").format(**names),
             text=_("{first} and {second} were both primary while disconnected. Nothing is mirrored.").format(**names),
-            todo=_("Choose the node whose data survives. The other node's changes are discarded."),
+            advice=_("Choose the node whose data survives. The other node's changes are discarded."),
             action=resource_action("resolve", _("Resolve split-brain…"), resource),
         )
     return unrelated_data_finding(resource, first, second) if first.is_unrelated_to(second) else None
@@ -41,7 +41,7 @@ def unrelated_data_finding(resource: Resource, first: Replica, second: Replica) 
         Severity.CRITICAL,
         title.format(resource=resource.name, first=first.node, second=second.node),
         text=_("The two disks have no common history, so DRBD refuses to connect them."),
-        todo=_("Check that both nodes use the right disk. If so, create new metadata on the one to overwrite."),
+        advice=_("Check that both nodes use the right disk. If so, create new metadata on the one to overwrite."),
     )
 
 
@@ -52,34 +52,40 @@ def _disconnection(resource: Resource, first: Replica, second: Replica) -> Resou
     lagging = [
         _("{node} has older data; do not promote it.").format(node=side.node)
         for side, other in directions
-        if side.is_behind(other) and not side.is_client
+        if side.is_behind(other) and not side.is_diskless_client
     ]
     connect = resource_action("connect", _("Connect…"), resource)
-    if resource.secrets_differ or first.history.authentication_failed or second.history.authentication_failed:
+    if (
+        resource.secrets_differ
+        or first.kernel_log_history.authentication_failed
+        or second.kernel_log_history.authentication_failed
+    ):
         cause = _("The shared secrets differ.") if resource.secrets_differ else _("The last authentication failed.")
         return ResourceFinding(
             ResourceStatus.WRONG_SECRET,
             Severity.WARN,
             title,
             text=join_sentences(cause, *lagging),
-            todo=_("Set the same shared-secret and cram-hmac-alg on both nodes, then connect them."),
+            advice=_("Set the same shared-secret and cram-hmac-alg on both nodes, then connect them."),
             action=None if resource.secrets_differ else connect,
         )
-    if refusing := next((side for side in (first, second) if side.history.refusal), None):
+    if refusing := next((side for side in (first, second) if side.kernel_log_history.handshake_error), None):
         cause = _("{node} refused the last connection: “{message}”.")
         return ResourceFinding(
             ResourceStatus.DISCONNECTED,
             Severity.WARN,
             title,
-            text=join_sentences(cause.format(node=refusing.node, message=refusing.history.refusal), *lagging),
-            todo=_("Make the disk sizes and settings of both nodes match, then connect them."),
+            text=join_sentences(
+                cause.format(node=refusing.node, message=refusing.kernel_log_history.handshake_error), *lagging
+            ),
+            advice=_("Make the disk sizes and settings of both nodes match, then connect them."),
             action=connect,
         )
     standalone = [
         side.node for side, other in directions if side.peer(other.node).connection is ConnectionState.STANDALONE
     ]
     if standalone:
-        cause = _("It is StandAlone on {nodes}, as after “drbdadm disconnect”.").format(
+        cause = _("The connection state is StandAlone on {nodes}, as after “drbdadm disconnect”.").format(
             nodes=summarize_names(standalone)
         )
         reassurance = _("This is not a split-brain.") if first.relations_to(second) else ""
@@ -88,14 +94,14 @@ def _disconnection(resource: Resource, first: Replica, second: Replica) -> Resou
             Severity.WARN,
             title,
             text=join_sentences(cause, reassurance, *lagging),
-            todo=_("Connect the nodes. If they disconnect again, the kernel log has the reason."),
+            advice=_("Connect the nodes. If they disconnect again, the kernel log has the reason."),
             action=connect,
         )
-    addresses = ", ".join(side.host.endpoint if side.host else side.node for side in (first, second))
+    addresses = ", ".join(side.host_config.endpoint if side.host_config else side.node for side in (first, second))
     return ResourceFinding(
         ResourceStatus.CONNECTING,
         Severity.WARN,
         title,
         text=join_sentences(_("Both nodes are running, but cannot reach each other."), *lagging),
-        todo=_("Check the network and the firewall for {addresses}.").format(addresses=addresses),
+        advice=_("Check the network and the firewall for {addresses}.").format(addresses=addresses),
     )

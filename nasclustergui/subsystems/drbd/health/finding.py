@@ -22,7 +22,7 @@ class ResourceFinding(NamedTuple):
     severity: Severity
     title: str
     text: str = ""
-    todo: str = ""
+    advice: str = ""
     action: Action | None = None
     nodes: tuple[str, ...] = ()
     is_caused_by_node_outage: bool = False
@@ -35,11 +35,11 @@ class ResourceFinding(NamedTuple):
             severity=self.severity,
             title=self.title,
             text=self.text,
-            todo=(self.todo,) if self.todo else (),
+            advice=(self.advice,) if self.advice else (),
             action=self.action or resource_action("open", _("Show resource"), resource),
             subject=resource.name,
             urgency=Urgency.SERVICE_OUTAGE if is_critical else Urgency.NORMAL,
-            nodes=causes,
+            responsible_nodes=causes,
             caused_by_nodes=() if is_critical else causes,
         )
 

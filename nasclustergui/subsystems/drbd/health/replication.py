@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, resource_action
 from nasclustergui.subsystems.drbd.model import PeerVolume, Replica, Resource
 from nasclustergui.subsystems.drbd.status import ResourceStatus
@@ -15,18 +15,21 @@ from nasclustergui.subsystems.drbd.status import ResourceStatus
 def replication_findings(resource: Resource) -> Iterator[ResourceFinding]:
     for replica in resource.replicas:
         yield from _disk_findings(resource, replica)
-    if any(volume.replication.is_verify for volume in resource.peer_volumes):
+    if any(volume.replication.is_verifying for volume in resource.peer_volumes):
         title = _("DRBD resource {resource} is being verified").format(resource=resource.name)
         text = _("The copies are compared block by block. The resource stays available.")
         yield ResourceFinding(ResourceStatus.VERIFYING, Severity.INFO, title, text)
     if differing := max(replica.differing_bytes for replica in resource.replicas):
-        text = _("The copies differ in {size}, although DRBD reports them as UpToDate. It does not repair this itself.")
+        text = _(
+            "{size} of data differ between the copies, although they are reported as UpToDate. "
+            "DRBD does not repair this automatically."
+        )
         yield ResourceFinding(
             ResourceStatus.OUT_OF_SYNC,
             Severity.WARN,
             _("The copies of DRBD resource {resource} differ").format(resource=resource.name),
-            text=text.format(size=size(differing)),
-            todo=_("Repair it from the node with the right data, and check the disks."),
+            text=text.format(size=format_size(differing)),
+            advice=_("Repair the resource from the node with the correct data, and check the disks."),
             action=resource_action("repair", _("Repair…"), resource),
         )
 
@@ -39,7 +42,7 @@ def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFin
             Severity.WARN,
             _("DRBD resource {resource} has no disk on {node}").format(**names),
             text=_("The disk failed, was detached or has no metadata. This node depends on a peer for all data."),
-            todo=_("Look for I/O errors in the kernel log. Then replace the disk, or attach it again."),
+            advice=_("Look for I/O errors in the kernel log. Then replace the disk, or attach it again."),
             action=resource_action("replace-disk", _("Replace disk…"), resource, replica.node),
             nodes=(replica.node,),
         )
@@ -49,7 +52,9 @@ def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFin
             Severity.WARN,
             _("A volume of DRBD resource {resource} is missing on {node}").format(**names),
             text=_("Changes are not mirrored there."),
-            todo=_("Add the volume to the files of that node, create its metadata and run “drbdadm adjust”."),
+            advice=_(
+                "Add the volume to the configuration files of that node, create its metadata and run “drbdadm adjust”."
+            ),
             nodes=(replica.node,),
         )
     elif resyncs := resource.resyncs_to(replica):
@@ -58,14 +63,14 @@ def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFin
         replica.has_connection
         and resource.has_valid_data
         and not replica.disks_report_up_to_date
-        and not replica.is_client
+        and not replica.is_diskless_client
     ):
         yield ResourceFinding(
             ResourceStatus.OUT_OF_SYNC,
             Severity.WARN,
             _("DRBD resource {resource} is not up to date on {node}").format(**names),
-            text=_("It is connected, but no resync is running."),
-            todo=_("Disconnect this node and connect it again."),
+            text=_("The node is connected, but no resync is running."),
+            advice=_("Disconnect this node and connect it again."),
             nodes=(replica.node,),
         )
 
@@ -84,7 +89,7 @@ def _resync(resource: Resource, target: Replica, resyncs: tuple[PeerVolume, ...]
             status=ResourceStatus.SYNC_PAUSED,
             severity=Severity.WARN,
             title=_("The resync of DRBD resource {resource} to {node} is paused").format(**names),
-            todo=_("Resume the resync."),
+            advice=_("Resume the resync."),
             action=resource_action("resume-sync", _("Resume resync…"), resource),
         )
     if any(volume.progress and volume.progress.is_stalled for volume in resyncs):
@@ -92,7 +97,7 @@ def _resync(resource: Resource, target: Replica, resyncs: tuple[PeerVolume, ...]
             status=ResourceStatus.SYNC_STALLED,
             severity=Severity.WARN,
             title=_("The resync of DRBD resource {resource} to {node} has stalled").format(**names),
-            todo=_("Disconnect this node and connect it again."),
+            advice=_("Disconnect this node and connect it again."),
         )
     if all(volume.replication.is_paused for volume in resyncs):  # It waits for another resync.
         finding = finding._replace(status=ResourceStatus.SYNC_PAUSED)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.page import ServicePage
 
 
-def make(session: Session, jobs: Jobs) -> ServicePage:
+def make(session: Session, jobs: JobRunner) -> ServicePage:
     """Create the page for a cluster's window."""
     from nasclustergui.subsystems.drbd.page.page import DrbdPage
 

@@ -26,10 +26,10 @@ from nasclustergui.ui.tables.action_table import RowAction
 
 def resource_actions() -> list[RowAction]:
     """Return the actions. Their plans and dialogs get the resource's name and the selected node, or ""."""
-    role = partial(RowAction, group="roles")
-    connection = partial(RowAction, group="connections")
-    sync = partial(RowAction, group="sync")
-    disk = partial(RowAction, group="disks")
+    role = partial(RowAction, menu_group="roles")
+    connection = partial(RowAction, menu_group="connections")
+    sync = partial(RowAction, menu_group="sync")
+    disk = partial(RowAction, menu_group="disks")
     return [
         role(
             "switch-over",
@@ -37,9 +37,9 @@ def resource_actions() -> list[RowAction]:
             "arrow-left-right",
             SwitchOverDialog,
             applies_to=_has_one_primary,
-            button=True,
+            has_button=True,
         ),
-        role("promote", _("Promote…"), "circle-arrow-up", PromoteDialog, button=True),
+        role("promote", _("Promote…"), "circle-arrow-up", PromoteDialog, has_button=True),
         role("demote", _("Demote…"), "circle-arrow-down", plan_demote),
         role(
             "enable-dual-primary",
@@ -60,17 +60,22 @@ def resource_actions() -> list[RowAction]:
         connection("connect", _("Connect…"), "plug", plan_connect),
         connection("disconnect", _("Disconnect…"), "unplug", plan_disconnect),
         connection("resolve", _("Resolve split-brain…"), "merge", ResolveSplitBrainDialog, applies_to=_has_split_brain),
-        sync("verify", _("Verify…"), "scan-search", plan_verify, button=True),
-        sync("repair", _("Repair…"), "wrench", RepairDialog, applies_to=lambda row: row.resource.out_of_sync),
+        sync("verify", _("Verify…"), "scan-search", plan_verify, has_button=True),
+        sync("repair", _("Repair…"), "wrench", RepairDialog, applies_to=lambda row: row.resource.out_of_sync_bytes),
         sync("pause-sync", _("Pause resync…"), "pause", plan_pause_sync, applies_to=_is_syncing),
         sync("resume-sync", _("Resume resync…"), "play", _ignoring_node(plan_resume_sync), applies_to=_is_paused),
         sync("limit-sync", _("Limit resync…"), "gauge", LimitSyncDialog),
         disk("resize", _("Resize…"), "maximize", ResizeDialog),
         disk("attach", _("Attach disk…"), "hard-drive", plan_attach, applies_to=_has_lost_disk),
         disk("replace-disk", _("Replace disk…"), "replace", ReplaceDiskDialog),
-        RowAction("create", _("Create resource…"), "plus", CreateResourceDialog, table_wide=True),
+        RowAction("create", _("Create resource…"), "plus", CreateResourceDialog, needs_no_selection=True),
         RowAction(
-            "remove", _("Delete…"), "trash-2", _ignoring_node(plan_delete), applies_to=_is_resource_row, kind="danger"
+            "remove",
+            _("Delete…"),
+            "trash-2",
+            _ignoring_node(plan_delete),
+            applies_to=_is_resource_row,
+            button_kind="danger",
         ),
     ]
 
@@ -100,7 +105,7 @@ def _has_split_brain(row: ResourceRow) -> bool:
 
 
 def _is_syncing(row: ResourceRow) -> bool:
-    return not _is_paused(row) and any(volume.replication.is_sync for volume in row.resource.peer_volumes)
+    return not _is_paused(row) and any(volume.replication.is_resyncing for volume in row.resource.peer_volumes)
 
 
 def _is_paused(row: ResourceRow) -> bool:

@@ -40,17 +40,17 @@ class DrbdPage(ServicePage):
         self.details = FactCard(title="")
         self.table.details_pane = self.details
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         self.create_button = button(_("Create resource…"), "primary", "plus", on_click=self.create_new)
         self.set_page_layout(PageLayout("DRBD", [Tab("resources", _("Resources"), self.table)], banners=[self.banner]))
         self.details.hide()
-        self.table.tree.row_changed.connect(lambda _key: self._show_selection())
+        self.table.tree.current_row_changed.connect(lambda _key: self._show_selection())
 
     def header_actions(self) -> list[QWidget]:
         return [self.create_button]
 
     def create_new(self) -> None:
-        self.table.press("create")
+        self.table.trigger_action("create")
 
     def set_state(self, state: DrbdState | None, error: NasError | None = None) -> None:
         if state is self._state and error is self._error:
@@ -66,14 +66,14 @@ class DrbdPage(ServicePage):
     def run_action(self, action: str) -> bool:
         """Run an action such as "drbd.create", "drbd.open:r0" or "drbd.promote:r0/node2"."""
         action_id, _colon, key = action.removeprefix("drbd.").partition(":")
-        known = {"open", *(row_action.id for row_action in self.table.row_actions.values())}
+        known = {"open", *(row_action.id for row_action in self.table.actions_by_button.values())}
         if not action.startswith("drbd.") or action_id not in known or self._state is None:
             return False
-        self.page_layout.tabs.filter.clear()
+        self.page_layout.tabs.filter_field.clear()
         if key and not self.table.tree.select_key(key):
             return False
-        if action_id != "open" and not self.table.press(action_id):
-            self.notice.emit(DisplayState.INFO, _("Not available for the selected row."))
+        if action_id != "open" and not self.table.trigger_action(action_id):
+            self.toast_requested.emit(DisplayState.INFO, _("Not available for the selected row."))
         return True
 
     def _show_selection(self) -> None:

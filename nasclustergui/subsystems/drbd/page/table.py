@@ -19,7 +19,7 @@ from nasclustergui.ui.widgets.parts import Button, Row, button
 
 
 class ResourcesTable(ActionTable):
-    filter_hint = N_("Filter resources")
+    filter_placeholder = N_("Filter resources")
     checks_menu_actions_lazily = True
     details_stay_below = True
 
@@ -29,10 +29,12 @@ class ResourcesTable(ActionTable):
             profile=profile,
             loading_text=_("Loading resources…"),
             tree=build_table(_("DRBD resources"), resource_columns()),
-            rows=_build_rows,
+            rows_factory=_build_rows,
             actions=resource_actions(),
         )
-        self._create_button = button(_("Create resource…"), "primary", "plus", on_click=partial(self.press, "create"))
+        self._create_button = button(
+            _("Create resource…"), "primary", "plus", on_click=partial(self.trigger_action, "create")
+        )
 
     def selected(self) -> ResourceRow | None:
         row = self.tree.current_row()

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.drbd.resources.model import ReplicaSpec, Replicati
 from nasclustergui.subsystems.drbd.resources.plans import plan_create
 from nasclustergui.subsystems.drbd.resources.read import CandidateNode, read_candidate
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, combo, row, side_by_side, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, as_widget, col, combo, row, side_by_side, stretched
 
 
 class CreateResourceDialog(FormDialog):
@@ -59,7 +59,9 @@ class CreateResourceDialog(FormDialog):
             FLEXIBLE_SPACE,
             gap=12,
         )
-        self.build_layout(stretched(box(row(stretched(self.disks, factor=3), stretched(box(form), factor=2), gap=24))))
+        self.build_layout(
+            stretched(as_widget(row(stretched(self.disks, factor=3), stretched(as_widget(form), factor=2), gap=24)))
+        )
         self._show_pair()
         for node in context.state.nodes:
             self._read_node(node.name)
@@ -68,8 +70,8 @@ class CreateResourceDialog(FormDialog):
         reading = self._context.reader.read(
             self,
             lambda manager, job: read_candidate(manager.nodes[node], job),
-            done=self.add_candidate,
-            failed=lambda error: self.disks.show_note(node, str(error)),
+            on_done=self.add_candidate,
+            on_failed=lambda error: self.disks.show_note(node, str(error)),
         )
         self.finished.connect(lambda _result: reading.cancel())
 

@@ -8,7 +8,7 @@ from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.text import describe_contents, describe_device, state_label
 from nasclustergui.subsystems.drbd.disks.new_disk import NewDisk, candidate_disks
@@ -29,20 +29,20 @@ class DiskPairTree(DropTree):
 
     def __init__(self, state: DrbdState) -> None:
         headers = [(_("Disk"), STRETCH), (_("Size"), 92)]
-        super().__init__(headers, right_aligned=(1,), name=_("Disks by node"), severity_first=False)
+        super().__init__(headers, right_aligned=(1,), accessible_name=_("Disks by node"), sort_by_severity=False)
         self.pair: list[NewDisk] = []
         self._state = state
         self._disks: dict[str, NewDisk] = {}
         self._notes = {node.name: _("Examining the disks…") for node in state.nodes}
         self._pressed_at: QPointF | None = None
-        self.accept_drops_of(DISK_MIME_TYPE, self._check_drop)
+        self.accept_drops_of(DISK_MIME_TYPE, self._drop_feedback)
         self.dropped.connect(lambda target, dragged: self._set_pair([self._disks[dragged], self._disks[target]]))
         self.row_activated.connect(self._toggle)
         self._show_rows()
 
     def show_survey(self, survey: DiskSurvey) -> None:
         self._disks |= {disk.label: disk for disk in candidate_disks(survey)}
-        self.show_note(survey.node, "")
+        self.show_note(survey.node, text="")
         self.expand_key(survey.node)
 
     def show_note(self, node: str, text: str) -> None:
@@ -60,7 +60,7 @@ class DiskPairTree(DropTree):
         disk = self._disks.get(key)
         return None if disk is None or self._refusal(disk) else disk
 
-    def _check_drop(self, target_key: str, dragged_key: str) -> tuple[str, str]:
+    def _drop_feedback(self, target_key: str, dragged_key: str) -> tuple[str, str]:
         target = self._disks.get(target_key)
         dragged = self._available_disk(dragged_key)
         if target is None or dragged is None or target is dragged:
@@ -86,8 +86,8 @@ class DiskPairTree(DropTree):
         rows = []
         for node, note in self._notes.items():
             disks = tuple(self._disk_row(disk) for disk in self._disks.values() if disk.node == node)
-            name = Cell(node, CellKind.NAME, "server", secondary_text=note, strong=True)
-            rows.append(Row(node, (name, Cell()), children=disks, open=True))
+            name = Cell(node, CellKind.NAME, "server", secondary_text=note, bold=True)
+            rows.append(Row(node, (name, Cell()), children=disks, initially_expanded=True))
         self.update_rows(rows)
 
     def _disk_row(self, disk: NewDisk) -> Row:
@@ -101,12 +101,12 @@ class DiskPairTree(DropTree):
             CellKind.NAME,
             icon="check" if is_chosen else icon,
             secondary_text=(refusal or state_label(device.state)) if disk.is_blank else describe_contents(device),
-            role=role,
-            strong=is_chosen,
+            color_role=role,
+            bold=is_chosen,
             tip=refusal or describe_device(device),
         )
-        cells = (name, Cell(size(device.size), CellKind.NUMBER, role=role))
-        return Row(disk.label, cells, sort=(device.path, device.size))
+        cells = (name, Cell(format_size(device.size), CellKind.NUMBER, color_role=role))
+        return Row(disk.label, cells, sort_values=(device.path, device.size))
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
         super().mousePressEvent(event)
@@ -118,5 +118,5 @@ class DiskPairTree(DropTree):
             super().mouseMoveEvent(event)
         elif (event.position() - start).manhattanLength() >= QApplication.startDragDistance():
             self._pressed_at = None
-            if disk := self._available_disk(self.rows.key(self.indexAt(start.toPoint()))):
-                start_drag(self, drag_data(DISK_MIME_TYPE, disk.label), disk.label, size(disk.device.size))
+            if disk := self._available_disk(self.tree_model.key(self.indexAt(start.toPoint()))):
+                start_drag(self, drag_data(DISK_MIME_TYPE, disk.label), disk.label, format_size(disk.device.size))

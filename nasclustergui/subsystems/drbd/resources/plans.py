@@ -13,7 +13,7 @@ from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step, i
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import install_step
@@ -59,9 +59,9 @@ def plan_create(
             with_undo(_enable_step(on_node), _disable_step(on_node)),
         ]
         up = replace(on_node.up(), command=commands.up_with_rollback(resource))
-        start += [disk.metadata_step(resource, volume=0), with_undo(up, on_node.down())]
+        start += [disk.create_metadata_step(resource, volume=0), with_undo(up, on_node.down())]
     source, target = (ReplicaSteps(resource, disk.node) for disk in disks)
-    start[-1] = start[-1].verified_by(target.expect.is_connected())
+    start[-1] = start[-1].with_postconditions(target.postconditions.is_connected())
     first_sync = replace(
         source.promote("--force"), title=_("Start the first sync from {node}").format(node=source.node)
     )
@@ -73,14 +73,14 @@ def plan_create(
             *in_parallel(_("Configure the nodes"), preparation),
             *(step for wipe in wipes for step in wipe.steps),  # As late as possible, since it cannot be rolled back
             *start,
-            first_sync.verified_by(target.expect.receives_data(volume=0)),
+            first_sync.with_postconditions(target.postconditions.receives_data(volume=0)),
         ],
         consequences=dict.fromkeys(consequences),
-        undo=wipes[0].undo if wipes else _("Delete the resource."),
+        undo_text=wipes[0].undo_text if wipes else _("Delete the resource."),
         icon="plus",
-        rollback=True,
+        rollback_on_failure=True,
     )
-    return replace(plan, touches=("drbd",))  # Two new resources must not choose the same port.
+    return replace(plan, affected_resources=("drbd",))  # Two new resources must not choose the same port.
 
 
 def _check_spec(state: DrbdState, candidates: Mapping[str, CandidateNode], spec: ResourceSpec) -> list[NewDisk]:
@@ -96,7 +96,7 @@ def _check_spec(state: DrbdState, candidates: Mapping[str, CandidateNode], spec:
             text = _("Correct the configuration on {node} first.").format(node=node.name)
             raise InvalidInput(text, hint=str(node.config_errors[0]))
         survey = candidates[node.name].survey
-        disks.append(NewDisk(survey, survey.find(replica.device)))
+        disks.append(NewDisk(survey, survey.require_device(replica.device)))
     _check_name_is_free(state, spec, disks)
     for disk in disks:
         disk.check_available(state)
@@ -107,7 +107,7 @@ def _check_name_is_free(state: DrbdState, spec: ResourceSpec, disks: Sequence[Ne
     same_named = [resource for resource in state.resources if resource.drbd_name == spec.name]
     for resource in same_named:
         if _matches_spec(resource, spec, disks):
-            if len(resource.up_replicas) == len(disks) and resource.current_replicas:
+            if len(resource.up_replicas) == len(disks) and resource.replicas_with_newest_data:
                 raise AlreadyInEffect(_("Resource {resource} already exists.").format(resource=spec.name), field="name")
             text = _("Resource {resource} exists, but is down or has no valid data.").format(resource=spec.name)
             raise PartiallyCreated(text, hint=_("Bring it up and promote a node, or delete it."), field="name")
@@ -118,7 +118,7 @@ def _check_name_is_free(state: DrbdState, spec: ResourceSpec, disks: Sequence[Ne
 def _matches_spec(resource: Resource, spec: ResourceSpec, disks: Sequence[NewDisk]) -> bool:
     if set(resource.nodes) != {disk.node for disk in disks} or resource.config is None:
         return False
-    hosts = [resource.replica(disk.node).host for disk in disks]
+    hosts = [resource.replica(disk.node).host_config for disk in disks]
     return resource.config.protocol == spec.protocol and all(
         host is not None
         and len(host.volumes) == 1
@@ -132,17 +132,21 @@ def _matches_spec(resource: Resource, spec: ResourceSpec, disks: Sequence[NewDis
 
 def _creation_notices(spec: ResourceSpec, disks: Sequence[NewDisk], host: HostConfig) -> Iterator[Consequence]:
     smaller, larger = sorted(disks, key=lambda disk: disk.device.size)
-    title = _("{device} has {size} and replicates over port {port}")
+    title = _("{device} has a size of {size} and replicates over port {port}")
     yield Consequence(
         Severity.INFO,
         title.format(
-            device=host.volumes[0].device, size=size(size_without_metadata(smaller.device.size)), port=host.port
+            device=host.volumes[0].device, size=format_size(size_without_metadata(smaller.device.size)), port=host.port
         ),
-        _("It can be formatted on {node} at once, and is redundant after the first sync.").format(node=disks[0].node),
+        _("The device can be formatted on {node} immediately, and is redundant after the first sync.").format(
+            node=disks[0].node
+        ),
     )
     yield Consequence(Severity.INFO, _("After a reboot, a node is secondary until it is promoted"))
     if unused := larger.device.size - smaller.device.size:
-        yield Consequence(Severity.WARN, _("{size} of {disk} stay unused").format(size=size(unused), disk=larger.label))
+        yield Consequence(
+            Severity.WARN, _("{size} of {disk} stay unused").format(size=format_size(unused), disk=larger.label)
+        )
     if spec.protocol is not ReplicationProtocol.SYNCHRONOUS:
         title = _("With protocol {protocol}, the latest writes can be lost in a failure")
         yield Consequence(Severity.WARN, title.format(protocol=spec.protocol))
@@ -151,7 +155,7 @@ def _creation_notices(spec: ResourceSpec, disks: Sequence[NewDisk], host: HostCo
 def _installation_steps(on_node: ReplicaSteps, node: DrbdNode) -> Iterator[Step]:
     if not node.module_version:
         is_loaded = command_succeeds(_("DRBD's kernel module is loaded"), Command(("test", "-e", "/proc/drbd")))
-        yield on_node.build(_("Load DRBD's kernel module"), Command(("modprobe", "drbd")), is_loaded)
+        yield on_node.build_step(_("Load DRBD's kernel module"), Command(("modprobe", "drbd")), is_loaded)
     if not node.has_utils:
         yield install_step(node.name, ["drbd-utils"])
 
@@ -159,15 +163,17 @@ def _installation_steps(on_node: ReplicaSteps, node: DrbdNode) -> Iterator[Step]
 def _write_configuration_step(on_node: ReplicaSteps, spec: ResourceSpec, hosts: Sequence[HostConfig]) -> Step:
     file = f"/etc/drbd.d/{spec.name}.res"
     command = commands.edit_configuration(file, on_node.resource, "create")
-    command = replace(command, stdin=configuration_text(spec, hosts).encode(), secret=spec.shared_secret)
-    step = on_node.build(_("Write {file}").format(file=file), command, on_node.expect.is_defined())
-    return with_undo(replace(step, args={**step.args, **SHOW_STDIN}), _remove_configuration_step(on_node, file))
+    command = replace(command, stdin=configuration_text(spec, hosts).encode(), stdin_secret=spec.shared_secret)
+    step = on_node.build_step(_("Write {file}").format(file=file), command, on_node.postconditions.is_defined())
+    return with_undo(
+        replace(step, driver_args={**step.driver_args, **SHOW_STDIN}), _remove_configuration_step(on_node, file)
+    )
 
 
 def _remove_configuration_step(on_node: ReplicaSteps, file: str) -> Step:
     title = _("Remove {resource} from {file}").format(resource=on_node.resource.name, file=file)
     command = commands.edit_configuration(file, on_node.resource, "remove")
-    return on_node.build(title, command, on_node.expect.is_undefined(), risk=Risk.DESTRUCTIVE)
+    return on_node.build_step(title, command, on_node.postconditions.is_undefined(), risk=Risk.DESTRUCTIVE)
 
 
 def _boot_unit(resource: Resource) -> str:
@@ -177,15 +183,15 @@ def _boot_unit(resource: Resource) -> str:
 
 def _enable_step(on_node: ReplicaSteps) -> Step:
     unit = _boot_unit(on_node.resource)
-    command = Command(("systemctl", "enable", "--", unit), timeout=commands.TIMEOUT)
-    return on_node.build(_("Enable {unit}").format(unit=unit), command, unit_is_enabled(unit))
+    command = Command(("systemctl", "enable", "--", unit), timeout=commands.STATE_CHANGE_TIMEOUT)
+    return on_node.build_step(_("Enable {unit}").format(unit=unit), command, unit_is_enabled(unit))
 
 
 def _disable_step(on_node: ReplicaSteps) -> Step:
     unit = _boot_unit(on_node.resource)
-    return on_node.build(
+    return on_node.build_step(
         _("Disable {unit}").format(unit=unit),
-        shell(_DISABLE_UNIT, unit, timeout=commands.TIMEOUT),
+        shell(_DISABLE_UNIT, unit, timeout=commands.STATE_CHANGE_TIMEOUT),
         command_succeeds(_("{unit} does not start at boot").format(unit=unit), shell(_IS_DISABLED, unit)),
     )
 
@@ -197,12 +203,12 @@ def plan_delete(state: DrbdState, name: str, cluster: str) -> Plan:
     if unread and state.find_resource(name) is None:  # It may still exist there.
         raise InvalidInput(_("The state of DRBD on {node} is unknown.").format(node=unread[0].name))
     resource = state.resource(name)
-    guards.refuse_managed(resource)
-    guards.require_read(resource.replicas)
+    guards.refuse_externally_managed(resource)
+    guards.require_known_state(resource.replicas)
     steps = []
     for replica in sorted(resource.up_replicas, key=lambda replica: not replica.is_primary):
         guards.refuse_in_use(resource, replica)
-        guards.require_file(resource, replica)
+        guards.require_config_file(resource, replica)
         steps.append(ReplicaSteps(resource, replica.node).down())
     removal = [step for replica in resource.replicas for step in _removal_steps(resource, replica)]
     warning = Consequence(
@@ -217,25 +223,25 @@ def plan_delete(state: DrbdState, name: str, cluster: str) -> Plan:
         title=_("Delete resource {resource}").format(resource=name),
         steps=[*steps, *in_parallel(_("Remove the resource from the nodes"), removal)],
         consequences=[warning, notice],
-        undo=_("The metadata cannot be restored. Copies of the configuration are kept in /var/backups/drbd."),
+        undo_text=_("The metadata cannot be restored. Copies of the configuration are kept in /var/backups/drbd."),
         icon="trash-2",
     )
 
 
 def _removal_steps(resource: Resource, replica: Replica) -> Iterator[Step]:
-    if replica.config is None or replica.host is None:
+    if replica.config is None or replica.host_config is None:
         return
     on_node = ReplicaSteps(resource, replica.node)
     if replica.starts_at_boot:
         yield _disable_step(on_node)
     failed = {volume.number for volume in replica.volumes if volume.has_lost_disk}
-    for volume in replica.host.volumes:
+    for volume in replica.host_config.volumes:
         if volume.meta_disk == "internal" and volume.number not in failed:
             description = _("{disk} has no DRBD metadata").format(disk=volume.disk)
-            yield on_node.build(
+            yield on_node.build_step(
                 _("Erase DRBD's metadata on {disk}").format(disk=volume.disk),
                 shell(_WIPE_METADATA, volume.disk),
-                command_succeeds(description, shell(_FIND_METADATA, volume.disk), output=""),
+                command_succeeds(description, shell(_FIND_METADATA, volume.disk), expected_output=""),
                 risk=Risk.DESTRUCTIVE,
             )
     yield _remove_configuration_step(on_node, replica.config.file)

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.job import Job
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.remote.node import Node
@@ -23,4 +23,4 @@ class CandidateNode(NamedTuple):
 
 
 def read_candidate(node: Node, job: Job) -> CandidateNode:
-    return CandidateNode(read_survey(node, job), read_firewall(node, job))
+    return CandidateNode(read_disk_survey(node, job), read_firewall(node, job))

@@ -15,7 +15,7 @@ class PromoteDialog(ResourceDialog):
         description = _("Only a primary can read and write the device.")
         super().__init__(context, name, title=_("Promote {resource}"), description=description)
         self.node_box = self._build_node_box(
-            node, lambda replica: replica.node == node or self._resource.is_current(replica)
+            node, lambda replica: replica.node == node or self._resource.has_newest_data(replica)
         )
         self.mount_point = QLineEdit()
         self.force_box = QCheckBox(_("Force the promotion, even if data is lost"))

@@ -11,11 +11,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.steps import check_mount_point
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Mount, Replica, Resource
-from nasclustergui.subsystems.drbd.postconditions import CHECK_NO_OTHER_PRIMARY
+from nasclustergui.subsystems.drbd.postconditions import PRECONDITION_NO_OTHER_PRIMARY
 from nasclustergui.subsystems.drbd.steps import (
     ReplicaSteps,
     is_bind_mount,
@@ -36,7 +36,7 @@ def plan_promote(
     mount_steps = _mount_steps(resource, replica, mount_point) if mount_point else []
     if replica.is_primary and not mount_steps:
         raise AlreadyInEffect(_("{node} is already primary.").format(node=node))
-    guards.refuse_role_manager(resource)
+    guards.refuse_externally_promoted(resource)
     _check_promotable(resource, replica)
     dangers = [] if replica.is_primary else list(_promotion_dangers(resource, replica))
     if dangers and not force:
@@ -49,7 +49,7 @@ def plan_promote(
         title=promote.title,
         steps=mount_steps if replica.is_primary else [promote, *mount_steps],
         consequences=[*dangers, *_difference_warnings(replica)],
-        undo=_("Demoting the node does not bring back lost changes.") if dangers else _("Demote the node."),
+        undo_text=_("Demoting the node does not bring back lost changes.") if dangers else _("Demote the node."),
         icon="circle-arrow-up",
     )
 
@@ -60,30 +60,33 @@ def _check_promotable(resource: Resource, replica: Replica) -> None:
         if replica.peer(primary.node).is_connected:
             hint = _("Switch over instead, or enable dual-primary mode.")
             raise InvalidInput(_("{node} is still primary.").format(node=primary.node), hint=hint, field="node")
-    has_no_disk = replica.is_client or any(volume.has_lost_disk for volume in replica.volumes)
+    has_no_disk = replica.is_diskless_client or any(volume.has_lost_disk for volume in replica.volumes)
     if has_no_disk or any(volume.replication.is_sync_target for volume in replica.peer_volumes):
-        guards.require_current(resource, replica)
+        guards.require_newest_data(resource, replica)
 
 
 def _promotion_dangers(resource: Resource, replica: Replica) -> Iterator[Consequence]:
-    for other in resource.others(replica.node):
+    for other in resource.replicas_except(replica.node):
         if not replica.peer(other.node).is_connected and (danger := _disconnected_peer_danger(replica, other)):
             yield danger
-    if not replica.disks_report_up_to_date and not replica.is_client:
-        text = _("Its data is declared valid. Whatever only its peers have is lost when they are resynchronised.")
-        if any(volume.disk is DiskState.INCONSISTENT for volume in replica.volumes):
+    if not replica.disks_report_up_to_date and not replica.is_diskless_client:
+        text = _(
+            "The node's data is declared up to date. "
+            "Data that only its peers have is lost when they are resynchronised."
+        )
+        if any(volume.disk_state is DiskState.INCONSISTENT for volume in replica.volumes):
             text = join_sentences(_("The copy is incomplete, so a file system on it is probably damaged."), text)
         yield Consequence(Severity.CRITICAL, _("The data on {node} is not up to date").format(node=replica.node), text)
 
 
 def _disconnected_peer_danger(replica: Replica, other: Replica) -> Consequence | None:
     text = _("The result is a split-brain, in which the changes of one node are lost.")
-    if not other.was_read:
+    if not other.is_state_known:
         title = _("It is not known whether {peer} is still primary")
         text = _("Make sure that {peer} is powered off. Changes that it has not replicated to {node} are lost.")
     elif other.is_primary:
         title = _("{peer} is still primary")
-    elif other.is_client:
+    elif other.is_diskless_client:
         return None
     elif replica.is_unrelated_to(other):
         title = _("The data on {node} is not a copy of that on {peer}")
@@ -92,30 +95,32 @@ def _disconnected_peer_danger(replica: Replica, other: Replica) -> Consequence |
         title = _("{peer} has changes that {node} lacks")
     elif not replica.relations_to(other):
         title = _("It is not known whether {peer} has newer data")
-        text = _("Changes that it has not replicated to {node} are lost.")
+        text = _("Changes that the peer has not replicated to {node} are lost.")
     else:
         return None
-    if missing := other.peer(replica.node).out_of_sync:
+    if missing := other.peer(replica.node).out_of_sync_bytes:
         text = join_sentences(_("{node} lacks {size} written on {peer}."), text)
-    names = {"node": replica.node, "peer": other.node, "size": size(missing)}
+    names = {"node": replica.node, "peer": other.node, "size": format_size(missing)}
     return Consequence(Severity.CRITICAL, title.format(**names), text.format(**names))
 
 
 def _difference_warnings(replica: Replica) -> Iterator[Consequence]:
     volumes = (volume for peer in replica.peers if peer.is_connected for volume in peer.volumes)
-    if any(volume.out_of_sync and volume.disk is DiskState.UP_TO_DATE for volume in volumes):
-        text = _("Applications will read the version on {node}.").format(node=replica.node)
+    if any(volume.out_of_sync_bytes and volume.disk_state is DiskState.UP_TO_DATE for volume in volumes):
+        text = _("Applications will read the data as stored on {node}.").format(node=replica.node)
         yield Consequence(Severity.WARN, _("A verification found blocks that differ between the nodes"), text)
 
 
 def _checked_promotion(resource: Resource, node: str) -> Step:
-    return replace(ReplicaSteps(resource, node).promote(), check=CHECK_NO_OTHER_PRIMARY)
+    return replace(ReplicaSteps(resource, node).promote(), precondition=PRECONDITION_NO_OTHER_PRIMARY)
 
 
 def _forced_promotion(resource: Resource, replica: Replica) -> Step:
     steps = ReplicaSteps(resource, replica.node)
     # --force also overrides DRBD's fencing and quorum, so it is passed only for a disk that needs it.
-    promote = steps.promote() if replica.disks_report_up_to_date or replica.is_client else steps.promote("--force")
+    promote = (
+        steps.promote() if replica.disks_report_up_to_date or replica.is_diskless_client else steps.promote("--force")
+    )
     return replace(promote, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone"))
 
 
@@ -128,7 +133,9 @@ def _mount_steps(resource: Resource, replica: Replica, path: str) -> list[Step]:
     except InvalidInput as error:
         raise InvalidInput(str(error), hint=_("Use a path such as /srv/data."), field=error.field) from None
     if len(replica.volumes) != 1:
-        raise InvalidInput(_("Only a resource with one volume can be mounted here."), field="mount_point")
+        raise InvalidInput(
+            _("A mount point can be specified only for a resource with one volume."), field="mount_point"
+        )
     return [ReplicaSteps(resource, replica.node).mount(replica.volumes[0].number, Mount(path, file_system="auto"))]
 
 
@@ -139,12 +146,12 @@ def plan_demote(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     if not node:
         guards.refuse_dual_primary(resource)
         if not resource.primaries:
-            guards.require_read(resource.replicas)
+            guards.require_known_state(resource.replicas)
             raise AlreadyInEffect(_("{resource} has no primary.").format(resource=name))
     (replica,) = guards.select_replicas(resource, node or resource.primaries[0].node)
     if not replica.is_primary:
         raise AlreadyInEffect(_("{node} is not primary.").format(node=replica.node))
-    guards.refuse_role_manager(resource)
+    guards.refuse_externally_promoted(resource)
     guards.refuse_in_use(resource, replica, except_mounts=True)
     steps = ReplicaSteps(resource, replica.node).unmount_and_demote()
     return resource_plan(
@@ -153,15 +160,17 @@ def plan_demote(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         title=steps[-1].title,
         steps=with_configuration_check(steps),
         consequences=[demotion_warning(replica)],
-        undo=_("Promote the node and mount its file systems again."),
+        undo_text=_("Promote the node and mount its file systems again."),
         icon="circle-arrow-down",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
 def demotion_warning(replica: Replica) -> Consequence:
     title = _("The data is no longer accessible on {node}").format(node=replica.node)
-    return Consequence(Severity.WARN, title, _("Stop the services that use it first. They are not stopped or moved."))
+    return Consequence(
+        Severity.WARN, title, _("First stop the services that use the resource. The plan does not stop or move them.")
+    )
 
 
 @replannable
@@ -172,12 +181,12 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
     guards.refuse_dual_primary(resource)
     if target.is_primary:
         raise AlreadyInEffect(_("{node} is already primary.").format(node=node))
-    guards.refuse_role_manager(resource)
+    guards.refuse_externally_promoted(resource)
     if not resource.primaries:
         raise InvalidInput(_("{resource} has no primary.").format(resource=name), hint=_("Promote a node first."))
     source = guards.require_up(resource, resource.primaries[0].node)
     guards.require_connected(target, source)
-    guards.require_current(resource, target)
+    guards.require_newest_data(resource, target)
     guards.refuse_in_use(resource, source, except_mounts=True)
     on_target = ReplicaSteps(resource, node)
     steps = ReplicaSteps(resource, source.node).unmount_and_demote()
@@ -194,7 +203,7 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
         title=_("Switch {resource} over to {node}").format(resource=name, node=node),
         steps=with_configuration_check(steps),
         consequences=[demotion_warning(source), *_difference_warnings(target), rollback],
-        undo=_("Switch back to {node}.").format(node=source.node),
+        undo_text=_("Switch back to {node}.").format(node=source.node),
         icon="arrow-left-right",
-        rollback=True,
+        rollback_on_failure=True,
     )

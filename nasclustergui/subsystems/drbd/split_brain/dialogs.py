@@ -44,10 +44,10 @@ class ResolveSplitBrainDialog(FormDialog):
         self.choices[side.node] = choice
         grid = FactGrid()
         self.facts[side.node] = grid
-        losses = ", ".join(f"{node} ({self._sides[node].changes_text})" for node in side.opponents)
+        losses = ", ".join(f"{node} ({self._sides[node].changed_size_text})" for node in side.diverged_nodes)
         outcome = Label(_("Discards the changes on {nodes}.").format(nodes=losses), "body", "text_secondary", wrap=True)
         card = Panel(col(choice, grid, outcome, gap=10, margins=(16, 12, 16, 12)))
-        grid.show_facts([Fact(name, value) for name, value in side.facts().items()])
+        grid.show_facts([Fact(name, value) for name, value in side.details_by_label().items()])
         return card
 
     def make_plan(self) -> Plan:

@@ -18,26 +18,26 @@ from nasclustergui.subsystems.drbd.split_brain.model import SplitBrainSide, spli
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_configuration_check, with_resync_wait
 
 
-def require_comparable(resource: Resource) -> None:
+def require_comparable_replicas(resource: Resource) -> None:
     """Raise InvalidInput if a node with disks is down, was not read or has unrelated data."""
     guards.refuse_unrelated_data(resource)
     for replica in resource.replicas:
-        if not replica.is_client:
+        if not replica.is_diskless_client:
             guards.require_up(resource, replica.node)
 
 
 @replannable
-def plan_resolve_split_brain(state: DrbdState, name: str, keep: str, cluster: str) -> Plan:
-    """Plan to overwrite the nodes that have diverged from the node `keep`. Raises InvalidInput."""
+def plan_resolve_split_brain(state: DrbdState, name: str, surviving_node: str, cluster: str) -> Plan:
+    """Plan to overwrite the nodes that have diverged from the node `surviving_node`. Raises InvalidInput."""
     resource = state.resource(name)
-    survivor = resource.replica(keep)
-    require_comparable(resource)
+    survivor = resource.replica(surviving_node)
+    require_comparable_replicas(resource)
     sides = split_brain_sides(resource)
     if not sides:
         raise AlreadyInEffect(_("{resource} is not in split-brain.").format(resource=name))
-    if keep not in sides:
+    if surviving_node not in sides:
         raise InvalidInput(_("Choose one of {nodes}.").format(nodes=", ".join(sides)), field="keep")
-    victims = [resource.replica(node) for node in sides[keep].opponents]
+    victims = [resource.replica(node) for node in sides[surviving_node].diverged_nodes]
     _check_connectable(state, resource)
     _check_survivor(survivor, victims)
     _check_victims(resource, survivor, victims)
@@ -47,10 +47,10 @@ def plan_resolve_split_brain(state: DrbdState, name: str, keep: str, cluster: st
     plan = resource_plan(
         resource,
         cluster,
-        title=_("Resolve the split-brain of {resource}, keeping {node}").format(resource=name, node=keep),
+        title=_("Resolve the split-brain of {resource}, keeping {node}").format(resource=name, node=surviving_node),
         steps=with_configuration_check(steps),
         consequences=_consequences(survivor, victims, sides),
-        undo=_("The discarded changes cannot be recovered. Copy what you still need first."),
+        undo_text=_("The discarded changes cannot be recovered. Copy what you still need first."),
         icon="merge",
     )
     return replace(plan, confirmation_name=victims[0].node)
@@ -59,7 +59,7 @@ def plan_resolve_split_brain(state: DrbdState, name: str, keep: str, cluster: st
 def _check_connectable(state: DrbdState, resource: Resource) -> None:
     """Refuse what would fail only after the victim has been unmounted."""
     for replica in resource.up_replicas:
-        guards.require_file(resource, replica)
+        guards.require_config_file(resource, replica)
         if errors := state.node(replica.node).config_errors:
             title = _("The DRBD configuration on {node} is invalid").format(node=replica.node)
             raise InvalidInput(f"{title}.", hint=str(errors[0]))
@@ -75,19 +75,19 @@ def _check_survivor(survivor: Replica, victims: list[Replica]) -> None:
         raise InvalidInput(_("The data on {node} is not up to date.").format(node=survivor.node), field="keep")
     option = "after-sb-1pri" if survivor.is_primary else "after-sb-0pri"
     harmless = {"disconnect", "discard-secondary", "consensus"}
-    if all(volume.out_of_sync for victim in victims for volume in survivor.peer(victim.node).volumes):
+    if all(volume.out_of_sync_bytes for victim in victims for volume in survivor.peer(victim.node).volumes):
         harmless.add("discard-zero-changes")
     options = survivor.config.options if survivor.config else {}
     if (policy := options.get(f"net.{option}", "disconnect")) not in harmless:
         text = _("With “{option} {policy}”, DRBD might discard the data of {node} instead.")
-        hint = _("Set that option to “disconnect” in the files of both nodes first.")
+        hint = _("Set that option to “disconnect” in the configuration files of both nodes first.")
         raise InvalidInput(text.format(option=option, policy=policy, node=survivor.node), hint=hint, field="keep")
 
 
 def _check_victims(resource: Resource, survivor: Replica, victims: list[Replica]) -> None:
     for primary in resource.primaries:
         if primary in victims:
-            guards.refuse_role_manager(resource)
+            guards.refuse_externally_promoted(resource)
             guards.refuse_in_use(resource, primary, except_mounts=True)
         elif primary is not survivor and not survivor.peer(primary.node).is_connected:
             raise InvalidInput(_("{node} is still primary.").format(node=primary.node), hint=_("Demote the node."))
@@ -134,7 +134,9 @@ def _consequences(survivor: Replica, victims: list[Replica], sides: dict[str, Sp
         yield Consequence(
             Severity.CRITICAL,
             _("Everything written on {node} since the split is lost").format(node=victim.node),
-            _("Changed: {size}. Last primary: {time}.").format(size=side.changes_text, time=side.last_primary_text),
+            _("Changed data: {size}. Last time as primary: {time}.").format(
+                size=side.changed_size_text, time=side.last_primary_text
+            ),
         )
         if victim.is_primary:
             yield demotion_warning(victim)

@@ -26,7 +26,7 @@ class RepairDialog(ResourceDialog):
 class LimitSyncDialog(ResourceDialog):
     def __init__(self, context: DrbdDialogContext, name: str, _node: str) -> None:
         description = _("A slower resync leaves more bandwidth for applications, but restores redundancy later.")
-        super().__init__(context, name, title=_("Limit the resync of {resource}"), description=description)
+        super().__init__(context, name, title=_("Limit the resync rate of {resource}"), description=description)
         self.rate = QLineEdit(rate_option(self._resource).value_on(self._resource.replicas[0]))
         self.rate.setPlaceholderText("100M")
         self.build_layout(self.add_field("rate", _("Maximum rate per second"), self.rate))

@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import parse_size, size
+from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.subsystems.drbd import commands, guards
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.option_steps import DrbdOption, set_option_steps
@@ -27,9 +27,9 @@ _MAX_RATE_KIB = 4 << 20
 def plan_verify(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to start an online verification from `node`, or from the first node if it is empty."""
     resource = state.resource(name)
-    if any(volume.replication.is_verify for volume in resource.peer_volumes):
+    if any(volume.replication.is_verifying for volume in resource.peer_volumes):
         raise AlreadyInEffect(_("{resource} is being verified.").format(resource=name))
-    replicas = guards.require_idle_mirror(resource)
+    replicas = guards.require_synced_replicas(resource)
     source = _require_copy(resource, node or replicas[0].node)
     algorithms = [_VERIFY_ALGORITHM.value_on(replica) for replica in replicas]
     steps: list[Step] = []
@@ -40,28 +40,30 @@ def plan_verify(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     on_source = ReplicaSteps(resource, source.node)
     for volume in source.volumes:
         # Without --start, DRBD 8.4 resumes where an interrupted verification stopped.
-        command = Command(("drbdsetup", "verify", str(volume.minor), "--start=0"), timeout=commands.TIMEOUT)
+        command = Command(
+            ("drbdsetup", "verify", str(volume.minor), "--start=0"), timeout=commands.STATE_CHANGE_TIMEOUT
+        )
         if state.node(source.node).is_version_9:
             command = commands.drbdadm(resource, "verify", volume=volume.number)
         step_title = f"{title} ({volume.device})" if len(source.volumes) > 1 else title
-        step = on_source.build(step_title, command, on_source.expect.is_connected())
+        step = on_source.build_step(step_title, command, on_source.postconditions.is_connected())
         steps.append(
-            replace(step, unverified=_("The verification runs in the background, and its result comes later."))
+            replace(step, unverified_reason=_("The verification runs in the background, and its result comes later."))
         )
     notice = Consequence(
         Severity.INFO,
-        _("Each node reads {size}, which slows down other I/O").format(size=size(resource.size)),
+        _("Each node reads {size}, which slows down other I/O").format(size=format_size(resource.size)),
         _("Blocks that differ are reported as out of sync, and are not changed."),
     )
     undo = _("To stop the verification, disconnect and connect the resource.")
     return resource_plan(
-        resource, cluster, title=title, steps=steps, consequences=[notice], undo=undo, icon="scan-search"
+        resource, cluster, title=title, steps=steps, consequences=[notice], undo_text=undo, icon="scan-search"
     )
 
 
 def _require_copy(resource: Resource, node: str) -> Replica:
     replica = resource.replica(node)
-    if replica.is_client:
+    if replica.is_diskless_client:
         raise InvalidInput(_("{node} is a diskless client.").format(node=node), field="node")
     return replica
 
@@ -70,8 +72,8 @@ def _require_copy(resource: Resource, node: str) -> Replica:
 def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to overwrite the blocks that differ with those of `node`, or of the primary if it is empty."""
     resource = state.resource(name)
-    replicas = guards.require_idle_mirror(resource)
-    if not resource.out_of_sync:
+    replicas = guards.require_synced_replicas(resource)
+    if not resource.out_of_sync_bytes:
         raise AlreadyInEffect(_("No blocks of {resource} are known to differ.").format(resource=name))
     guards.refuse_dual_primary(resource)
     primary = next((replica.node for replica in replicas if replica.is_primary), "")
@@ -80,9 +82,11 @@ def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     source = _require_copy(resource, node or primary)
     if primary and not source.is_primary:
         text = _("The data of the primary {node} cannot be overwritten.").format(node=primary)
-        raise InvalidInput(text, hint=_("Switch over or demote it first."), field="node")
+        raise InvalidInput(text, hint=_("Switch over or demote the primary first."), field="node")
     targets = [
-        other for other in replicas if source.peer(other.node).out_of_sync or other.peer(source.node).out_of_sync
+        other
+        for other in replicas
+        if source.peer(other.node).out_of_sync_bytes or other.peer(source.node).out_of_sync_bytes
     ]
     if not targets:
         raise InvalidInput(_("Verify the resource from {node} first.").format(node=source.node), field="node")
@@ -90,7 +94,7 @@ def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         steps = [_invalidate_step(resource, source, target) for target in targets]
     else:
         steps = _reconnect_steps(resource, source)
-    names = {"size": size(resource.out_of_sync), "targets": ", ".join(target.node for target in targets)}
+    names = {"size": format_size(resource.out_of_sync_bytes), "targets": ", ".join(target.node for target in targets)}
     warning = Consequence(
         Severity.CRITICAL,
         _("{size} on {targets} are overwritten with the data of {node}").format(node=source.node, **names),
@@ -102,7 +106,7 @@ def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         title=_("Repair {resource} from {node}").format(resource=name, node=source.node),
         steps=steps,
         consequences=[warning],
-        undo=_("The overwritten blocks cannot be restored."),
+        undo_text=_("The overwritten blocks cannot be restored."),
         icon="wrench",
     )
 
@@ -115,7 +119,7 @@ def _reconnect_steps(resource: Resource, source: Replica) -> list[Step]:
         title = _("Mark the data on {node} as newer").format(node=source.node)
         for volume in source.volumes:
             command = commands.drbdadm(resource, "new-current-uuid", volume=volume.number)
-            steps.append(on_source.build(title, command, risk=Risk.DESTRUCTIVE))
+            steps.append(on_source.build_step(title, command, risk=Risk.DESTRUCTIVE))
     return [*steps, replace(with_resync_wait(on_source.connect()), risk=Risk.DESTRUCTIVE)]
 
 
@@ -123,7 +127,7 @@ def _invalidate_step(resource: Resource, source: Replica, target: Replica) -> St
     title = _("Copy the differing blocks from {node}").format(node=source.node)
     peer = target.peer(source.node).connection_name
     command = commands.drbdadm(resource, "invalidate", "--reset-bitmap=no", peer=peer)
-    return with_resync_wait(ReplicaSteps(resource, target.node).build(title, command, risk=Risk.DESTRUCTIVE))
+    return with_resync_wait(ReplicaSteps(resource, target.node).build_step(title, command, risk=Risk.DESTRUCTIVE))
 
 
 def pausing_nodes(resource: Resource) -> list[str]:
@@ -141,7 +145,9 @@ def plan_pause_sync(state: DrbdState, name: str, node: str, cluster: str) -> Pla
     if pausing_nodes(resource):
         raise AlreadyInEffect(_("The resync of {resource} is already paused.").format(resource=name))
     replicas = [guards.require_up(resource, node)] if node else resource.up_replicas
-    syncing = [replica for replica in replicas if any(volume.replication.is_sync for volume in replica.peer_volumes)]
+    syncing = [
+        replica for replica in replicas if any(volume.replication.is_resyncing for volume in replica.peer_volumes)
+    ]
     if not syncing:
         raise InvalidInput(_("The resync of {resource} is not running.").format(resource=name))
     step = ReplicaSteps(resource, syncing[0].node).pause_sync()
@@ -151,7 +157,7 @@ def plan_pause_sync(state: DrbdState, name: str, node: str, cluster: str) -> Pla
         title=step.title,
         steps=[step],
         consequences=[Consequence(Severity.WARN, _("The sync target stays inconsistent and cannot take over"))],
-        undo=_("Resume the resync."),
+        undo_text=_("Resume the resync."),
         icon="pause",
     )
 
@@ -162,10 +168,10 @@ def plan_resume_sync(state: DrbdState, name: str, cluster: str) -> Plan:
     resource = state.resource(name)
     steps = [step for node in pausing_nodes(resource) for step in ReplicaSteps(resource, node).resume_sync()]
     if not steps:
-        guards.require_read(resource.replicas)
+        guards.require_known_state(resource.replicas)
         raise AlreadyInEffect(_("No node has paused the resync of {resource}.").format(resource=name))
     title = _("Resume the resync of {resource}").format(resource=name)
-    return resource_plan(resource, cluster, title=title, steps=steps, undo=_("Pause the resync."), icon="play")
+    return resource_plan(resource, cluster, title=title, steps=steps, undo_text=_("Pause the resync."), icon="play")
 
 
 def rate_option(resource: Resource) -> DrbdOption:
@@ -188,9 +194,9 @@ def plan_limit_sync(state: DrbdState, name: str, rate: str, cluster: str) -> Pla
     kib = _parse_rate_kib(rate)
     if not _MIN_RATE_KIB <= kib <= _MAX_RATE_KIB:
         raise InvalidInput(_("Enter a rate between 250K and 4G per second, such as 50M."), field="rate")
-    guards.require_read(resource.replicas)
+    guards.require_known_state(resource.replicas)
     option = rate_option(resource)
-    names = {"resource": name, "size": size(kib * 1024)}
+    names = {"resource": name, "size": format_size(kib * 1024)}
     if all(_parse_rate_kib(option.value_on(replica)) == kib for replica in resource.replicas):
         raise AlreadyInEffect(_("The resync of {resource} is already limited to {size}/s.").format(**names))
     return resource_plan(
@@ -199,6 +205,6 @@ def plan_limit_sync(state: DrbdState, name: str, rate: str, cluster: str) -> Pla
         title=_("Limit the resync of {resource} to {size}/s").format(**names),
         steps=set_option_steps(state, resource, option, f"{kib}k"),
         consequences=[Consequence(Severity.INFO, _("The limit also applies to verification, but not to new writes"))],
-        undo=_("Set the previous limit."),
+        undo_text=_("Set the previous limit."),
         icon="gauge",
     )

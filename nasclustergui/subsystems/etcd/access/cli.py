@@ -12,7 +12,7 @@ from nasclustergui.console.terminal import print_json, print_line, read_password
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.remote.etcd.certs import EndpointTls, ProfileCertificate
 from nasclustergui.remote.etcd.users import Permission
@@ -73,7 +73,7 @@ def role_list(session: Session, options: Namespace) -> Exit:
     for role in access.roles:
         texts = [_("do everything, including etcd administration")] if role.name == ROOT else []
         texts += [model.permission_text(granted) for granted in role.permissions]
-        users = ", ".join(access.users_of(role.name)) or DASH
+        users = ", ".join(access.users_with_role(role.name)) or DASH
         rows += [(role.name, text, users) for text in texts or [_("nothing")]]
     return print_result(
         options, [_role_data(role, access) for role in access.roles], [(_("Role"), _("Permissions"), _("Users")), *rows]
@@ -85,12 +85,12 @@ def _role_data(role: EtcdRole, access: AccessState) -> dict[str, Any]:
         {
             "permission": permission.kind,
             "key": printable(permission.key),
-            "range_end": printable(permission.end),
+            "range_end": printable(permission.range_end),
             "text": model.permission_text(permission),
         }
         for permission in role.permissions
     ]
-    return {"role": role.name, "users": list(access.users_of(role.name)), "permissions": permissions}
+    return {"role": role.name, "users": list(access.users_with_role(role.name)), "permissions": permissions}
 
 
 role_add = plan_handler(_read_users_and_roles, plans.plan_add_role, "role")
@@ -122,13 +122,13 @@ def auth_status(session: Session, options: Namespace) -> Exit:
             {
                 "enabled": access.auth_enabled,
                 "user": access.profile_user or None,
-                "by_certificate": access.by_certificate,
+                "by_certificate": access.uses_certificate_login,
             }
         )
         return Exit.OK
     disabled_text = _("Authentication is disabled: anyone who can reach etcd has full access.")
     print_line(_("Authentication is enabled.") if access.auth_enabled else disabled_text)
-    method = _("by certificate") if access.by_certificate else _("by password")
+    method = _("by certificate") if access.uses_certificate_login else _("by password")
     if access.profile_user:
         print_line(_("The application logs in as {user} ({method}).").format(user=access.profile_user, method=method))
     return Exit.OK
@@ -158,15 +158,19 @@ def certs(session: Session, options: Namespace) -> Exit:
         days_left = round(days_until_expiry(certificate, now), 1)
         # "ends" is the JSON name of the expiry time
         return pick_fields(certificate, "subject issuer ends") | {
-            "names": list(certificate.names),
+            "names": list(certificate.alt_names),
             "days_left": days_left,
         }
 
     def subject_and_days(certificate: Certificate | None) -> tuple[str, str]:
-        return (certificate.subject, count(int(days_until_expiry(certificate, now)))) if certificate else (DASH, DASH)
+        return (
+            (certificate.subject, format_count(int(days_until_expiry(certificate, now))))
+            if certificate
+            else (DASH, DASH)
+        )
 
     def source_data(source: EndpointTls | ProfileCertificate) -> dict[str, Any]:
-        return {"fault": source.fault or None, "certificate": certificate_data(source.certificate)}
+        return {"fault": source.read_error or None, "certificate": certificate_data(source.certificate)}
 
     endpoints = [
         pick_fields(endpoint, "url encrypted")
@@ -183,14 +187,16 @@ def certs(session: Session, options: Namespace) -> Exit:
             yes_no[endpoint.encrypted],
             *subject_and_days(endpoint.certificate),
             yes_no[endpoint.requires_client_cert],
-            endpoint.fault or DASH,
+            endpoint.read_error or DASH,
         )
         for endpoint in tls.endpoints
     ]
-    rows += [(file.path, DASH, *subject_and_days(file.certificate), DASH, file.fault or DASH) for file in tls.files]
+    rows += [
+        (file.path, DASH, *subject_and_days(file.certificate), DASH, file.read_error or DASH) for file in tls.files
+    ]
     print_result(options, {"endpoints": endpoints, "files": files}, rows)
-    certificates = [(endpoint.certificate, endpoint.fault) for endpoint in tls.endpoints] + [
-        (file.certificate, file.fault) for file in tls.files
+    certificates = [(endpoint.certificate, endpoint.read_error) for endpoint in tls.endpoints] + [
+        (file.certificate, file.read_error) for file in tls.files
     ]
     needs_attention = any(
         fault or (certificate is not None and days_until_expiry(certificate, now) <= EXPIRY_CRITICAL_DAYS)

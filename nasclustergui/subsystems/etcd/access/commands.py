@@ -48,7 +48,7 @@ def user_add(user: str, password: Secret) -> Command:
     return etcdctl("user", "add", "--interactive=false", user, secret=password)
 
 
-def user_password(user: str, password: Secret) -> Command:
+def user_change_password(user: str, password: Secret) -> Command:
     return etcdctl("user", "passwd", "--interactive=false", user, secret=password)
 
 
@@ -79,7 +79,7 @@ def parse_permission(argv: tuple[str, ...]) -> tuple[str, Permission]:
 def _range_arguments(permission: Permission) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the etcdctl flags and key arguments for the permission's range."""
     key = permission.key.decode("utf-8", "surrogateescape")
-    end = permission.end
+    end = permission.range_end
     if (permission.key, end) == _ALL_KEYS:
         return (_PREFIX_FLAG,), ("",)
     if end == prefix_end(permission.key) and end != UNBOUNDED:

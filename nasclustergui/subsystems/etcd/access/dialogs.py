@@ -16,7 +16,7 @@ from nasclustergui.subsystems.etcd.access import plans
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, build_permission, kind_text
 from nasclustergui.subsystems.etcd.access.plans import AuthPasswords, plan_enable_auth
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import box, row, stretched
+from nasclustergui.ui.widgets.parts import as_widget, row, stretched
 from nasclustergui.ui.widgets.password_fields import NewPasswordFields, password_edit
 
 PERMISSION_KINDS = ("readwrite", "read", "write")
@@ -39,7 +39,9 @@ class AddUserDialog(PlanForm):
         self.revalidate_on_change(self.by_certificate)
         name = self.add_field("name", _("Name"), self.name)
         role = self.add_field("role", _("Role"), self.role)
-        self.build_form(box(row(stretched(name), stretched(role), gap=12)), self.password.widget, self.by_certificate)
+        self.build_form(
+            as_widget(row(stretched(name), stretched(role), gap=12)), self.password.widget, self.by_certificate
+        )
         self.name.setFocus()
 
     def make_plan(self) -> Plan:
@@ -47,7 +49,7 @@ class AddUserDialog(PlanForm):
         role = self.role.currentData()
         if not name:
             raise InvalidInput(_("Enter a user name."))
-        password = None if self.by_certificate.isChecked() else self.password.secret()
+        password = None if self.by_certificate.isChecked() else self.password.validated_secret()
         return plans.plan_add_user(self._access, self._cluster_name, name, password, (role,) if role else ())
 
 
@@ -64,7 +66,9 @@ class ChangePasswordDialog(PlanForm):
         self.password.first_edit.setFocus()
 
     def make_plan(self) -> Plan:
-        return plans.plan_change_password(self._access, self._cluster_name, self._user, self.password.secret())
+        return plans.plan_change_password(
+            self._access, self._cluster_name, self._user, self.password.validated_secret()
+        )
 
 
 class UserRoleDialog(PlanForm):
@@ -117,7 +121,7 @@ class RolePermissionDialog(PlanForm):
         kind_row = row(stretched(kind), stretched(scope), gap=12)
         keys = row(stretched(key), stretched(end), gap=12)
         self._on_scope()
-        self.build_form(name, box(kind_row), box(keys))
+        self.build_form(name, as_widget(kind_row), as_widget(keys))
         (self.key if role else self.name).setFocus()
 
     def _on_scope(self) -> None:
@@ -147,7 +151,7 @@ class EnableAuthDialog(PlanForm):
         title = _("Enable etcd authentication")
         super().__init__(title=title, description=subtitle, profile=profile, size=QSize(720, 600), parent=parent)
         self._access = access
-        hint = _("root is etcd's administrator. Its password is set to this one.")
+        hint = _("root is etcd's administrator and gets the password entered here.")
         self.root_password = NewPasswordFields(_("Password for {user}").format(user=ROOT), self.refresh, hint)
         self.fields["root"] = self.root_password.field
         self.profile_password = password_edit()
@@ -158,7 +162,7 @@ class EnableAuthDialog(PlanForm):
         must_create_user = (
             access.profile_user not in ("", ROOT)
             and access.user(access.profile_user) is None
-            and not access.by_certificate
+            and not access.uses_certificate_login
         )
         profile_password_field.setVisible(must_create_user)
         self.build_form(self.root_password.widget, profile_password_field)
@@ -167,7 +171,7 @@ class EnableAuthDialog(PlanForm):
     def make_plan(self) -> Plan:
         profile_password = Secret(self.profile_password.text()) if self.profile_password.text() else None
         # Without a profile user the plan is refused anyway; a placeholder lets that reason be shown first.
-        password = self.root_password.secret("root") if self._access.profile_user else Secret("-")
+        password = self.root_password.validated_secret("root") if self._access.profile_user else Secret("-")
         return plan_enable_auth(self._access, self._cluster_name, AuthPasswords(password, profile_password))
 
 

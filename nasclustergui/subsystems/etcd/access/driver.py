@@ -15,7 +15,7 @@ from nasclustergui.remote.etcd.users import SecondaryLogin, call_auth_method, ro
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
 from nasclustergui.subsystems.etcd.access.model import ROOT
 from nasclustergui.subsystems.etcd.access.read import read_access
-from nasclustergui.subsystems.etcd.store import CommandHandler, Store
+from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdStore
 
 TEST_PREFIX = "/cluster/"  # the profile's user must be able to read this once authentication is enabled
 # right after enabling, a member may still reject older tokens
@@ -26,8 +26,8 @@ _RETRY_INTERVAL = 0.5
 def _as_admin(action: Callable[[EtcdClient, Command, Job], object], output: str = "") -> CommandHandler:
     """Return a handler that runs `action` with the admin client and reports `output`."""
 
-    def run(store: Store, command: Command, job: Job) -> Result:
-        action(store.admin(), command, job)
+    def run(store: EtcdStore, command: Command, job: Job) -> Result:
+        action(store.admin_client(), command, job)
         return Result(0, output)
 
     return run
@@ -44,15 +44,15 @@ def _auth_call(method: str, *fields: str) -> CommandHandler:
 
 
 def _user_add(admin: EtcdClient, command: Command, job: Job) -> None:
-    password = None if "--no-password" in command.argv else command.secret or Secret()
+    password = None if "--no-password" in command.argv else command.stdin_secret or Secret()
     user_add(admin, command.argv[-1], password, job)
 
 
-def _user_password(store: Store, command: Command, job: Job) -> Result:
+def _user_password(store: EtcdStore, command: Command, job: Job) -> Result:
     """Change the password. The application's own logins as that user switch to the new one."""
     user = command.argv[-1]
-    password = command.secret or Secret()
-    call_auth_method(store.admin(), "UserChangePassword", job, name=user, password=password.reveal())
+    password = command.stdin_secret or Secret()
+    call_auth_method(store.admin_client(), "UserChangePassword", job, name=user, password=password.reveal())
     if store.client.profile.user == user:
         store.client.use_password(password)
     store.admin_login.use_password(user, password)
@@ -62,10 +62,10 @@ def _user_password(store: Store, command: Command, job: Job) -> Result:
 # ---- Authentication
 
 
-def _auth_enable(store: Store, command: Command, job: Job) -> Result:
+def _auth_enable(store: EtcdStore, command: Command, job: Job) -> Result:
     """Enable authentication and verify that root and the profile's user can log in. Disable it again if not."""
-    password = command.secret or Secret()
-    call_auth_method(store.admin(), "Enable", job)
+    password = command.stdin_secret or Secret()
+    call_auth_method(store.admin_client(), "Enable", job)
     root = SecondaryLogin()
     try:
         _log_in(root, store, password, job)
@@ -83,7 +83,7 @@ def _auth_enable(store: Store, command: Command, job: Job) -> Result:
     return Result(0, "Authentication Enabled\n")
 
 
-def _log_in(root: SecondaryLogin, store: Store, password: Secret, job: Job) -> None:
+def _log_in(root: SecondaryLogin, store: EtcdStore, password: Secret, job: Job) -> None:
     for attempts_left in range(_LOGIN_ATTEMPTS - 1, -1, -1):
         try:
             return root.log_in(store.client.profile, ROOT, password, job)
@@ -94,26 +94,26 @@ def _log_in(root: SecondaryLogin, store: Store, password: Secret, job: Job) -> N
     return None
 
 
-def _verify_profile_login(store: Store, job: Job) -> None:
+def _verify_profile_login(store: EtcdStore, job: Job) -> None:
     """Verify the profile's login. Its earlier tokens are invalid, so it logs in again."""
     deadline = time.monotonic() + _LOGIN_ATTEMPTS * _RETRY_INTERVAL
-    store.client.forget_logins()
+    store.client.discard_auth_tokens()
     while True:
         try:
-            store.client.count(TEST_PREFIX, job=job)
+            store.client.count_and_revision(TEST_PREFIX, job=job)
             return
         except StoreError:
             if time.monotonic() > deadline:
                 raise
-        store.client.forget_logins()
+        store.client.discard_auth_tokens()
         job.sleep(_RETRY_INTERVAL)
 
 
-def _check_no_lockout(store: Store, step: Step, job: Job) -> str:
+def _check_no_lockout(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that root and the profile's user could still log in after the step."""
     access = read_access(store, job)
-    user = step.args.get("user", "")
-    role = step.args.get("role", "")
+    user = step.driver_args.get("user", "")
+    role = step.driver_args.get("role", "")
     if access.error is not None:
         raise access.error
     if not access.auth_enabled:
@@ -125,14 +125,14 @@ def _check_no_lockout(store: Store, step: Step, job: Job) -> str:
     return ""
 
 
-def _check_ready_for_auth(store: Store, step: Step, job: Job) -> str:
+def _check_ready_for_auth(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that root exists, as etcd requires, and that the profile's user exists and has a role."""
     access = read_access(store, job)
     if access.error is not None:
         raise access.error
     if access.auth_enabled:
         return _("Authentication is already enabled.")
-    if not access.has_root():
+    if not access.has_root_user():
         return _("The user root with the role root is missing.")
     if (profile_user := access.user(access.profile_user)) is None or not profile_user.roles:
         if not access.profile_user:
@@ -143,7 +143,7 @@ def _check_ready_for_auth(store: Store, step: Step, job: Job) -> str:
 
 
 # The functions that run a step's command, selected by its first arguments.
-RUNS = {
+COMMAND_RUNNERS = {
     ("role", "add"): _auth_call("RoleAdd", "name"),
     ("role", "delete"): _auth_call("RoleDelete", "role"),
     ("role", "grant-permission"): _as_admin(
@@ -162,5 +162,5 @@ RUNS = {
         lambda admin, _command, job: call_auth_method(admin, "Disable", job), "Authentication Disabled\n"
     ),
 }
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {"access.safe": _check_no_lockout, "access.ready": _check_ready_for_auth}
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {"access.safe": _check_no_lockout, "access.ready": _check_ready_for_auth}

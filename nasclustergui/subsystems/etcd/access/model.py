@@ -44,7 +44,7 @@ class AccessState:
     roles: tuple[EtcdRole, ...] = ()  # empty if `error` is set
     profile_user: str = ""  # the profile's user, or the common name of its certificate; "" if there is neither
     admin_user: str = ""  # the user logged in for administration, or ""
-    by_certificate: bool = False  # the profile has no user, so the certificate's common name applies
+    uses_certificate_login: bool = False  # the profile has no user, so the certificate's common name applies
     error: StoreError | None = None
     read_at: float = 0.0  # Unix time
 
@@ -54,14 +54,14 @@ class AccessState:
     def role(self, name: str) -> EtcdRole | None:
         return next((role for role in self.roles if role.name == name), None)
 
-    def users_of(self, role: str) -> tuple[str, ...]:
+    def users_with_role(self, role: str) -> tuple[str, ...]:
         return tuple(user.name for user in self.users if role in user.roles)
 
     @property
     def acting_user(self) -> str:
         return self.admin_user or self.profile_user
 
-    def has_root(self) -> bool:
+    def has_root_user(self) -> bool:
         """Return whether user root exists and has the root role, which etcd requires to enable authentication."""
         user = self.user(ROOT)
         return user is not None and ROOT in user.roles
@@ -84,10 +84,10 @@ def build_permission(kind: str, scope: str, key: str, end: str = "") -> Permissi
     return Permission(kind, start)
 
 
-def range_text(permission: Permission) -> str:
+def key_range_text(permission: Permission) -> str:
     """Describe the key range, for example "everything under /cluster/"."""
     key = permission.key
-    end = permission.end
+    end = permission.range_end
     if (key, end) == (UNBOUNDED, UNBOUNDED):
         return _("all keys")
     if not end:
@@ -106,7 +106,7 @@ def kind_text(kind: str) -> str:
 
 def permission_text(permission: Permission) -> str:
     """Describe the permission, for example "read and write everything under /cluster/"."""
-    return _("{kind} {range}").format(kind=kind_text(permission.kind), range=range_text(permission))
+    return _("{kind} {range}").format(kind=kind_text(permission.kind), range=key_range_text(permission))
 
 
 def effective_permissions(roles: Iterable[EtcdRole | None]) -> tuple[Permission, ...]:
@@ -132,12 +132,12 @@ def _includes(outer: Permission, inner: Permission) -> bool:
     if outer.kind not in ("readwrite", inner.kind):
         return False
     return outer.key <= inner.key and (
-        outer.end == UNBOUNDED or (_range_end(inner) <= _range_end(outer) and inner.end != UNBOUNDED)
+        outer.range_end == UNBOUNDED or (_range_end(inner) <= _range_end(outer) and inner.range_end != UNBOUNDED)
     )
 
 
 def _range_end(permission: Permission) -> bytes:
-    return permission.end or permission.key + b"\0"
+    return permission.range_end or permission.key + b"\0"
 
 
 def password_strength(password: str) -> PasswordStrength:

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-# A plan's `touches` are the resource paths that it locks against other plans; "etcd" covers all below it.
+# A plan's `affected_resources` are locked against other plans; "etcd" covers all below it.
 ACCESS_RESOURCE = "etcd/access"
 
 
@@ -51,7 +51,9 @@ def plan_add_user(
             ),
         )
     )
-    return _access_plan(cluster, steps, consequences, undo_text=_("Delete the user."), icon="user-plus", rollback=True)
+    return _access_plan(
+        cluster, steps, consequences, undo_text=_("Delete the user."), icon="user-plus", rollback_on_failure=True
+    )
 
 
 @replannable
@@ -71,7 +73,7 @@ def plan_change_password(access: AccessState, cluster: str, user: str, password:
         consequences.append(Consequence(Severity.INFO, _("This is the user in the cluster's profile"), text))
     main_step = etcd_step(
         title,
-        commands.user_password(user, _validate_password(password)),
+        commands.user_change_password(user, _validate_password(password)),
         _("The new password is kept"),
         risk=Risk.CAUTION,
     )
@@ -99,8 +101,8 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
         command=commands.user_delete(user),
         undo_text=undo_text,
         risk=Risk.CAUTION,
-        check="access.safe",
-        args=args,
+        precondition="access.safe",
+        driver_args=args,
     )
     loss_text = _("Current permissions: {permissions}. Clients that log in as this user stop working.").format(
         permissions=model.effective_permissions_text(account, access)
@@ -146,16 +148,16 @@ def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) ->
     if access.auth_enabled and user == access.profile_user and not remaining:
         raise _lockout_error(user)
     title = _("Revoke role {role} from {user}").format(role=role, user=user)
-    undo = commands.user_grant_role(user, role)
+    undo_command = commands.user_grant_role(user, role)
     args = {"user": user, "role": role}
     main_step = etcd_step(
         title,
         command=commands.user_revoke_role(user, role),
         undo_text=_("Undo: grant it again"),
-        undo=undo,
+        undo_command=undo_command,
         risk=Risk.CAUTION,
-        check="access.safe",
-        args=args,
+        precondition="access.safe",
+        driver_args=args,
     )
     after = _("Remaining permissions: {permissions}").format(
         permissions=model.effective_permissions_text(EtcdUser(user, remaining), access)
@@ -183,20 +185,27 @@ def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tup
     ]
     if role == ROOT:
         consequences = [Consequence(Severity.WARN, _("Users with the root role have full access"))]
-    return _access_plan(cluster, steps, consequences, undo_text=_("Delete the role."), icon="plus", rollback=True)
+    return _access_plan(
+        cluster, steps, consequences, undo_text=_("Delete the role."), icon="plus", rollback_on_failure=True
+    )
 
 
 @replannable
 def plan_grant_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     permissions = _require_role(access, role)
     before = next(
-        (granted for granted in permissions if (granted.key, granted.end) == (permission.key, permission.end)), None
+        (
+            granted
+            for granted in permissions
+            if (granted.key, granted.range_end) == (permission.key, permission.range_end)
+        ),
+        None,
     )
     if before == permission:
         raise AlreadyInEffect(_("{role} already has this permission.").format(role=role), field="key")
     undo = commands.role_grant_permission(role, before) if before else commands.role_revoke_permission(role, permission)
     main_step = _grant_permission_step(role, permission, undo)
-    users = ", ".join(access.users_of(role)) or _("none yet")
+    users = ", ".join(access.users_with_role(role)) or _("none yet")
     consequences = [Consequence(Severity.INFO, main_step.title, _("Affected users: {users}.").format(users=users))]
     if before is not None:
         text = _("Previously: {permissions}.").format(permissions=model.permission_text(before))
@@ -213,17 +222,22 @@ def plan_revoke_permission(access: AccessState, cluster: str, role: str, permiss
     """Plan revoking the role's permission for exactly this key range."""
     permissions = _require_role(access, role)
     existing = next(
-        (granted for granted in permissions if (granted.key, granted.end) == (permission.key, permission.end)), None
+        (
+            granted
+            for granted in permissions
+            if (granted.key, granted.range_end) == (permission.key, permission.range_end)
+        ),
+        None,
     )
     if existing is None:
         raise AlreadyInEffect(_("{role} has no permission for exactly these keys.").format(role=role), field="key")
     title = _("Revoke from {role}: {permission}").format(role=role, permission=model.permission_text(existing))
-    undo = commands.role_grant_permission(role, existing)
+    undo_command = commands.role_grant_permission(role, existing)
     main_step = etcd_step(
         title,
         command=commands.role_revoke_permission(role, existing),
         undo_text=_("Undo: grant it again"),
-        undo=undo,
+        undo_command=undo_command,
         risk=Risk.CAUTION,
     )
     return _access_plan(
@@ -268,23 +282,25 @@ def _access_plan(
     consequences: Sequence[Consequence],
     undo_text: str,
     icon: str,
-    rollback: bool = False,
+    rollback_on_failure: bool = False,
 ) -> Plan:
-    """Build an access plan. With `rollback`, it is applied completely or not at all."""
-    cancel_text = _("Completed steps are rolled back.") if rollback else _("The change may already have been applied.")
-    seconds = 1.0 if isinstance(steps, Step) else 1.0 * len(steps)
+    """Build an access plan. With `rollback_on_failure`, it is applied completely or not at all."""
+    cancel_effect = (
+        _("Completed steps are rolled back.") if rollback_on_failure else _("The change may already have been applied.")
+    )
+    estimated_seconds = 1.0 if isinstance(steps, Step) else 1.0 * len(steps)
     consequences = sort_by_severity(consequences)
-    touches = (ACCESS_RESOURCE,)
+    affected_resources = (ACCESS_RESOURCE,)
     return etcd_plan(
         cluster,
         steps,
         consequences,
         undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         icon=icon,
-        touches=touches,
-        seconds=seconds,
-        rollback=rollback,
+        affected_resources=affected_resources,
+        estimated_seconds=estimated_seconds,
+        rollback_on_failure=rollback_on_failure,
     )
 
 
@@ -302,12 +318,12 @@ def _grant_permission_step(role: str, permission: Permission, undo: Command | No
 
 
 def _lost_permission_consequences(access: AccessState, role: str) -> list[Consequence]:
-    users = access.users_of(role)
+    users = access.users_with_role(role)
     if not users:
         return [Consequence(Severity.OK, _("No user has this role"))]
     consequences = [Consequence(Severity.WARN, _("Users who lose permissions: {users}").format(users=", ".join(users)))]
     if access.profile_user in users:
-        text = _("It will no longer be able to read or change these keys.")
+        text = _("The application will no longer be able to read or change these keys.")
         consequences.append(
             Consequence(
                 Severity.CRITICAL, _("The application itself logs in as {user}").format(user=access.profile_user), text
@@ -322,7 +338,7 @@ def password_consequence(password: Secret) -> Consequence:
         text = _("It is easy to guess. Use at least 12 characters of several kinds.")
         return Consequence(Severity.WARN, _("The password is weak"), text)
     title = _("The password is strong") if strength is model.PasswordStrength.STRONG else _("The password is fair")
-    return Consequence(Severity.OK, title, _("It is sent encrypted if etcd uses TLS, and is never logged."))
+    return Consequence(Severity.OK, title, _("The password is sent encrypted if etcd uses TLS, and is never logged."))
 
 
 def _certificate_consequence(user: str) -> Consequence:
@@ -403,27 +419,32 @@ def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords
     if not passwords.root_password:
         raise InvalidInput(_("Choose a password for root."), field="root")
     title = _("Enable authentication and verify that root and the application can log in")
-    undo = commands.auth_disable()
+    undo_command = commands.auth_disable()
     enable = commands.auth_enable(passwords.root_password)
     undo_text = _("Disabled again automatically on failure")
     enable_step = etcd_step(
-        title, command=enable, undo_text=undo_text, undo=undo, risk=Risk.CAUTION, check="access.ready"
+        title,
+        command=enable,
+        undo_text=undo_text,
+        undo_command=undo_command,
+        risk=Risk.CAUTION,
+        precondition="access.ready",
     )
     steps = (*_root_steps(access, passwords), *_profile_user_steps(access, passwords), enable_step)
     title = _("Enable etcd authentication")
     plan_undo_text = _("Disable authentication. Users and roles are kept.")
-    cancel_text = _("Users and roles that were created are kept. Authentication may already be enabled.")
+    cancel_effect = _("Users and roles that were created are kept. Authentication may already be enabled.")
     consequences = sort_by_severity(_enable_consequences(access, passwords))
     return etcd_plan(
         cluster,
         steps,
         consequences,
         plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="shield",
-        touches=("etcd",),
-        seconds=6.0,
+        affected_resources=("etcd",),
+        estimated_seconds=6.0,
     )
 
 
@@ -435,11 +456,11 @@ def _root_steps(access: AccessState, passwords: AuthPasswords) -> Iterator[Step]
         )
     else:
         title = _("Change the password of {user}")
-        command = commands.user_password(ROOT, password)
+        command = commands.user_change_password(ROOT, password)
         yield etcd_step(title.format(user=ROOT), command, _("The new password is kept"), risk=Risk.CAUTION)
     if access.role(ROOT) is None:
         yield etcd_step(_("Add role {role}").format(role=ROOT), commands.role_add(ROOT), _("The role is kept"))
-    if not access.has_root():
+    if not access.has_root_user():
         yield _permanent_grant_step(ROOT, ROOT)
 
 
@@ -454,12 +475,14 @@ def _profile_user_steps(access: AccessState, passwords: AuthPasswords) -> Iterat
     if profile_user == ROOT:
         return
     if (account := access.user(profile_user)) is None:
-        if not access.by_certificate and not passwords.profile_password:
+        if not access.uses_certificate_login and not passwords.profile_password:
             raise InvalidInput(_("Enter the password of {user}.").format(user=profile_user), field="own")
         add_without_password = commands.user_add_without_password(profile_user)
         password = passwords.profile_password
         command = (
-            add_without_password if access.by_certificate or not password else commands.user_add(profile_user, password)
+            add_without_password
+            if access.uses_certificate_login or not password
+            else commands.user_add(profile_user, password)
         )
         yield etcd_step(_("Add user {user}").format(user=profile_user), command, _("The user is kept"))
     elif account.roles:
@@ -481,7 +504,7 @@ def _enable_consequences(access: AccessState, passwords: AuthPasswords) -> Itera
     text = _("Existing users: {users}. Heartbeat services that were installed without a user can no longer register.")
     title = _("Clients without a login will be rejected")
     yield Consequence(Severity.WARN, title, text.format(users=user_names))
-    method = _("by certificate") if access.by_certificate else _("by password")
+    method = _("by certificate") if access.uses_certificate_login else _("by password")
     text = _("The login is tested right after the change. If it fails, authentication is disabled again immediately.")
     yield Consequence(
         Severity.INFO,
@@ -510,17 +533,17 @@ def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert
     consequences = (Consequence(Severity.CRITICAL, warning, all_keys), Consequence(Severity.INFO, kept_text))
     title = _("Disable etcd authentication")
     undo_text = _("Enable authentication again.")
-    cancel_text = _("Authentication may already be disabled.")
-    touches = ("etcd",)
+    cancel_effect = _("Authentication may already be disabled.")
+    affected_resources = ("etcd",)
     return etcd_plan(
         cluster,
         main_step,
         consequences,
         undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="lock-open",
-        touches=touches,
-        seconds=2.0,
+        affected_resources=affected_resources,
+        estimated_seconds=2.0,
         confirmation_name=cluster,
     )

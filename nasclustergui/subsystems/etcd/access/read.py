@@ -8,25 +8,25 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from nasclustergui.core.clock import collect_response_times, response_time, wall_time
+from nasclustergui.core.clock import collect_response_timestamps, oldest_response_timestamp, wall_time
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.certs import (
     EndpointTls,
     ProfileCertificate,
     endpoint_states,
+    fetch_served_certificate,
     own_files,
-    served_certificate,
 )
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory, CertificateUse
 from nasclustergui.subsystems.etcd.certificates.read import read_node_files
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class TlsState:
     read_at: float
 
 
-def read_access(store: Store, job: Job) -> AccessState:
+def read_access(store: EtcdStore, job: Job) -> AccessState:
     """Read the users and roles that the admin login may see. Raises StoreError if etcd is unreachable."""
     profile_user = etcd_users.own_name(store.client)
     by_certificate = etcd_users.by_certificate(store.client)
@@ -52,7 +52,7 @@ def read_access(store: Store, job: Job) -> AccessState:
             auth,
             profile_user=profile_user,
             admin_user=admin,
-            by_certificate=by_certificate,
+            uses_certificate_login=by_certificate,
             error=error,
             read_at=wall_time(),
         )
@@ -62,29 +62,29 @@ def read_access(store: Store, job: Job) -> AccessState:
         roles=roles,
         profile_user=profile_user,
         admin_user=admin,
-        by_certificate=by_certificate,
+        uses_certificate_login=by_certificate,
         error=None,
         read_at=wall_time(),
     )
 
 
-def _read_users(store: Store, job: Job) -> tuple[EtcdUser, ...]:
-    admin = store.admin()
+def _read_users(store: EtcdStore, job: Job) -> tuple[EtcdUser, ...]:
+    admin = store.admin_client()
     names = sorted(etcd_users.user_names(admin, job))
     return tuple(EtcdUser(name, tuple(sorted(etcd_users.user_roles(admin, name, job)))) for name in names)
 
 
-def _read_roles(store: Store, job: Job) -> tuple[EtcdRole, ...]:
-    admin = store.admin()
+def _read_roles(store: EtcdStore, job: Job) -> tuple[EtcdRole, ...]:
+    admin = store.admin_client()
     names = sorted(etcd_users.role_names(admin, job))
     return tuple(EtcdRole(name, etcd_users.role_permissions(admin, name, job)) for name in names)
 
 
-def read_tls_state(store: Store, job: Job) -> TlsState:
+def read_tls_state(store: EtcdStore, job: Job) -> TlsState:
     """Read the certificate of each endpoint and the profile's own certificates."""
-    job.check()
-    with collect_response_times():
-        return TlsState(endpoint_states(store.client), own_files(store.client), response_time())
+    job.raise_if_cancelled()
+    with collect_response_timestamps():
+        return TlsState(endpoint_states(store.client), own_files(store.client), oldest_response_timestamp())
 
 
 EXPIRY_CHECK_INTERVAL = 3600.0
@@ -121,10 +121,10 @@ def _endpoint_certificates(
     offline_hosts = {nodes[name].host for name in nodes if name not in nodes.online_names()}
 
     def read(url: str, _job: Job) -> Certificate | None:
-        return by_url.get(url) or served_certificate(url)
+        return by_url.get(url) or fetch_served_certificate(url)
 
     urls = [endpoint.url for endpoint in client.endpoints if endpoint.tls and endpoint.host not in offline_hosts]
-    results = gather({url: partial(read, url) for url in urls}, job)
+    results = gather_outcomes({url: partial(read, url) for url in urls}, job)
     return {url: result for url, result in results.items() if isinstance(result, Certificate)}
 
 

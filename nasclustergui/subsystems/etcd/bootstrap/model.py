@@ -17,7 +17,9 @@ if TYPE_CHECKING:
     from nasclustergui.local.certificates import Certificate
 
 TOKEN_PREFIX = "nasclustergui-"  # Marks the settings of a cluster that the application created.
-MEMBER_FILES = HeartbeatLogin(ca="/etc/etcd/pki/ca.crt", cert="/etc/etcd/pki/node.crt", key="/etc/etcd/pki/node.key")
+MEMBER_TLS_FILES = HeartbeatLogin(
+    ca="/etc/etcd/pki/ca.crt", cert="/etc/etcd/pki/node.crt", key="/etc/etcd/pki/node.key"
+)
 WORKER_FILES = HeartbeatLogin(ca=files.CA_PATH, cert=files.CERTIFICATE_PATH, key=files.KEY_PATH)
 DROP_IN_PATH = "/etc/systemd/system/etcd.service.d/nascluster.conf"
 
@@ -71,19 +73,19 @@ class EtcdNodeFacts:
     registered_role: str = ""
 
     @property
-    def is_configured(self) -> bool:
+    def is_configured_by_app(self) -> bool:
         """Whether it has the settings of a cluster that the application created."""
         return has_setup_token(self.installation.file_settings)
 
     @property
-    def has_started(self) -> bool:
+    def has_ever_started(self) -> bool:
         """Whether etcd has ever run with those settings."""
-        return self.is_configured and (self.installation.running or bool(self.installation.data_entries))
+        return self.is_configured_by_app and (self.installation.running or bool(self.installation.data_dir_entries))
 
     @property
     def certificate_files(self) -> HeartbeatLogin:
         if self.spec.is_manager:
-            return MEMBER_FILES
+            return MEMBER_TLS_FILES
         return self.heartbeat.login if self.heartbeat.login.cert else WORKER_FILES
 
 
@@ -100,15 +102,15 @@ class BootstrapFacts:
     """What was found on all nodes and on this workstation.
 
     Attributes:
-        members: By peer URL. Empty if etcd has no quorum or does not exist.
-        authority: The stored CA's certificate, if there is one.
+        members_by_peer_url: By peer URL. Empty if etcd has no quorum or does not exist.
+        ca_certificate: The stored CA's certificate, if there is one.
         has_custom_client_certificate: Whether the profile names a client certificate that the setup did not place.
     """
 
     profile: Profile
     nodes: tuple[EtcdNodeFacts, ...]
-    members: Mapping[str, ListedMember] = field(default_factory=dict)
-    authority: Certificate | None = None
+    members_by_peer_url: Mapping[str, ListedMember] = field(default_factory=dict)
+    ca_certificate: Certificate | None = None
     workstation_certificate: Certificate | None = None
     has_custom_client_certificate: bool = False
 
@@ -122,10 +124,10 @@ class BootstrapFacts:
 
     @property
     def cluster_exists(self) -> bool:
-        return any(node.has_started for node in self.nodes)
+        return any(node.has_ever_started for node in self.nodes)
 
-    def stage(self, node: EtcdNodeFacts) -> PromotionStage:
-        member = self.members.get(node.spec.peer_url)
+    def promotion_stage(self, node: EtcdNodeFacts) -> PromotionStage:
+        member = self.members_by_peer_url.get(node.spec.peer_url)
         return member.stage if member else PromotionStage.NOT_MEMBER
 
 
@@ -134,10 +136,10 @@ class BootstrapSteps:
     """The remaining work.
 
     Attributes:
-        authority_steps: Need no node but may prompt for a passphrase, so they belong at the start of a plan.
+        ca_steps: Need no node but may prompt for a passphrase, so they belong at the start of a plan.
         steps: Need the packages, correct clocks and open ports.
     """
 
-    authority_steps: tuple[Step, ...]
+    ca_steps: tuple[Step, ...]
     steps: tuple[Step, ...]
     consequences: tuple[Consequence, ...]

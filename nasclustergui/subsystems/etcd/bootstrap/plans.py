@@ -20,9 +20,9 @@ from nasclustergui.local.paths import cluster_folder_name
 from nasclustergui.machines.heartbeat.commands import settings_values
 from nasclustergui.machines.heartbeat.model import HeartbeatSettings
 from nasclustergui.subsystems.etcd.bootstrap import steps
-from nasclustergui.subsystems.etcd.bootstrap.checks import check_can_issue, check_facts
+from nasclustergui.subsystems.etcd.bootstrap.checks import require_ready_to_bootstrap, require_trusted_ca
 from nasclustergui.subsystems.etcd.bootstrap.model import (
-    MEMBER_FILES,
+    MEMBER_TLS_FILES,
     TOKEN_PREFIX,
     BootstrapFacts,
     BootstrapSteps,
@@ -38,17 +38,17 @@ from nasclustergui.subsystems.etcd.node_roles.steps import BACKUP_SUFFIX
 
 def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
     """Return the remaining steps, which are none if everything is in place. Raises InvalidInput."""
-    check_facts(facts)
+    require_ready_to_bootstrap(facts)
     authority_steps = []
     consequences = list(_old_data_warnings(facts))
-    if facts.authority is None and not facts.cluster_exists:
+    if facts.ca_certificate is None and not facts.cluster_exists:
         authority_steps.append(certificate_steps.create_authority())
         consequences.append(certificate_steps.backup_reminder(facts.profile))
     if not facts.has_custom_client_certificate and not _is_usable(facts, facts.workstation_certificate):
         authority_steps.append(certificate_steps.issue_workstation_certificate(facts.profile))
     node_steps = list(_certificate_steps(facts))
     if authority_steps or node_steps:
-        check_can_issue(facts)
+        require_trusted_ca(facts)
 
     joining = [node for node in facts.managers if _must_join(facts, node)]
     node_steps += _member_steps(facts, [node for node in facts.managers if node not in joining])
@@ -58,24 +58,24 @@ def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
     )
     etcd = facts.profile.etcd
     if not etcd.cert or not set(facts.endpoints) <= set(etcd.endpoints):
-        node_steps.append(certificate_steps.connect_profile(facts.endpoints))
+        node_steps.append(certificate_steps.add_etcd_to_profile(facts.endpoints))
     return BootstrapSteps(tuple(authority_steps), tuple(node_steps), tuple(consequences))
 
 
 def _old_data_warnings(facts: BootstrapFacts) -> Iterator[Consequence]:
     for node in facts.managers:
-        if not node.is_configured and node.installation.data_entries and node.default_etcd_has_keys is None:
+        if not node.is_configured_by_app and node.installation.data_dir_entries and node.default_etcd_has_keys is None:
             title = _("{node} has etcd data that may hold keys").format(node=node.spec.name)
-            text = _("The new cluster does not use it. It is kept as {path}.")
+            text = _("The new cluster does not use the old data, which is kept as {path}.")
             yield Consequence(Severity.WARN, title, text.format(path=f"{DEFAULT_DATA_DIR}{BACKUP_SUFFIX}-…"))
 
 
 def _is_usable(facts: BootstrapFacts, certificate: Certificate | None) -> bool:
     if certificate is None or certificate.not_after <= wall_time():
         return False
-    if facts.authority is None:  # The CA of an existing cluster may be kept elsewhere.
+    if facts.ca_certificate is None:  # The CA of an existing cluster may be kept elsewhere.
         return facts.cluster_exists
-    return is_signed_by(certificate.pem, facts.authority.pem)
+    return is_signed_by(certificate.pem, facts.ca_certificate.pem)
 
 
 def _certificate_steps(facts: BootstrapFacts) -> Iterator[Step]:
@@ -87,17 +87,19 @@ def _certificate_steps(facts: BootstrapFacts) -> Iterator[Step]:
                 yield certificate_steps.issue_node_certificate(spec.name, node.certificate_files, owner="root")
         elif not (is_usable and node.certificate and covers_host(node.certificate, spec.address)):
             hosts = (spec.address, "127.0.0.1", spec.name, "localhost")
-            yield certificate_steps.issue_node_certificate(spec.name, MEMBER_FILES, owner=ETCD_USER, hosts=hosts)
+            yield certificate_steps.issue_node_certificate(spec.name, MEMBER_TLS_FILES, owner=ETCD_USER, hosts=hosts)
 
 
 def _must_join(facts: BootstrapFacts, node: EtcdNodeFacts) -> bool:
     """Return whether the manager has to be added to a cluster that already exists."""
     if not facts.cluster_exists:
         return False
-    is_initial = node.is_configured and node.installation.file_settings.get("ETCD_INITIAL_CLUSTER_STATE") == "new"
-    if not facts.members:
-        return not is_initial and not node.has_started
-    stage = facts.stage(node)
+    is_initial = (
+        node.is_configured_by_app and node.installation.file_settings.get("ETCD_INITIAL_CLUSTER_STATE") == "new"
+    )
+    if not facts.members_by_peer_url:
+        return not is_initial and not node.has_ever_started
+    stage = facts.promotion_stage(node)
     return stage is not PromotionStage.VOTER and not (is_initial and stage is PromotionStage.UNSTARTED)
 
 
@@ -110,7 +112,7 @@ def _member_steps(facts: BootstrapFacts, members: Sequence[EtcdNodeFacts]) -> It
     yield from in_parallel(_("Configure etcd"), preparation)
     stopped = [node for node in members if not _is_up(node)]
     yield from in_parallel(_("Enable and start etcd"), [steps.start_member(node.spec.name) for node in stopped])
-    unconfirmed = stopped if facts.members else members
+    unconfirmed = stopped if facts.members_by_peer_url else members
     yield from in_parallel(
         _("Wait until etcd has quorum"), [steps.wait_until_healthy(node.spec) for node in unconfirmed]
     )
@@ -120,19 +122,19 @@ def _joining_steps(facts: BootstrapFacts, joining: Sequence[EtcdNodeFacts]) -> I
     """Add the managers one at a time. etcd allows only one learner, so an unfinished one comes first."""
     if not joining:
         return
-    voters = [node for node in facts.managers if facts.stage(node) is PromotionStage.VOTER]
+    voters = [node for node in facts.managers if facts.promotion_stage(node) is PromotionStage.VOTER]
     if not voters:
         text = _("{node} cannot be added while etcd has no quorum.").format(node=joining[0].spec.name)
         raise InvalidInput(text, hint=_("Start etcd on the existing managers first."))
     endpoints = [node.spec.client_url for node in voters]
-    names = {url: member.name for url, member in facts.members.items()}
-    for node in sorted(joining, key=lambda node: facts.stage(node) is PromotionStage.NOT_MEMBER):
+    names = {url: member.name for url, member in facts.members_by_peer_url.items()}
+    for node in sorted(joining, key=lambda node: facts.promotion_stage(node) is PromotionStage.NOT_MEMBER):
         spec = node.spec
         names[spec.peer_url] = spec.name
         initial_cluster = sorted(f"{name}={url}" for url, name in names.items())
         settings = derive_settings(voters[0].installation.file_settings, spec.name, spec.address, initial_cluster)
         yield from _preparation_steps(node, settings | _network_settings(spec))
-        if facts.stage(node) is PromotionStage.NOT_MEMBER:
+        if facts.promotion_stage(node) is PromotionStage.NOT_MEMBER:
             yield steps.add_learner(spec, endpoints)
         if not _is_up(node):
             yield steps.start_member(spec.name)
@@ -143,16 +145,19 @@ def _joining_steps(facts: BootstrapFacts, joining: Sequence[EtcdNodeFacts]) -> I
 def _is_up(node: EtcdNodeFacts) -> bool:
     unit = node.installation
     return (
-        node.is_configured and node.has_drop_in and unit.active_state == "active" and unit.unit_file_state == "enabled"
+        node.is_configured_by_app
+        and node.has_drop_in
+        and unit.active_state == "active"
+        and unit.unit_file_state == "enabled"
     )
 
 
 def _preparation_steps(node: EtcdNodeFacts, settings: EtcdSettings) -> Iterator[Step]:
-    if not node.is_configured:
+    if not node.is_configured_by_app:
         yield steps.disable_default_etcd(node.spec.name)
     if not node.has_drop_in:
         yield steps.write_drop_in(node.spec.name)
-    if not node.has_started and node.installation.file_settings != settings:
+    if not node.has_ever_started and node.installation.file_settings != settings:
         yield steps.write_settings(node.spec.name, settings)
 
 
@@ -185,9 +190,9 @@ def _network_settings(spec: EtcdNodeSpec) -> dict[str, str]:
     }
     for prefix in ("ETCD_", "ETCD_PEER_"):
         settings[f"{prefix}CLIENT_CERT_AUTH"] = "true"
-        settings[f"{prefix}TRUSTED_CA_FILE"] = MEMBER_FILES.ca
-        settings[f"{prefix}CERT_FILE"] = MEMBER_FILES.cert
-        settings[f"{prefix}KEY_FILE"] = MEMBER_FILES.key
+        settings[f"{prefix}TRUSTED_CA_FILE"] = MEMBER_TLS_FILES.ca
+        settings[f"{prefix}CERT_FILE"] = MEMBER_TLS_FILES.cert
+        settings[f"{prefix}KEY_FILE"] = MEMBER_TLS_FILES.key
     return settings
 
 
@@ -199,7 +204,9 @@ def _heartbeat_steps(facts: BootstrapFacts, node: EtcdNodeFacts) -> tuple[Step, 
         login = replace(login, user=status.login.user, keep_password=status.has_password)
     endpoints = status.endpoints if set(facts.endpoints) <= set(status.endpoints) else facts.endpoints
     settings = HeartbeatSettings(name=spec.name, ip=spec.address, role=str(spec.role), endpoints=endpoints, login=login)
-    is_installed = (status.files_up_to_date or status.is_newer) and status.settings == settings_values(settings)
+    is_installed = (status.files_up_to_date or status.is_newer_than_bundled) and status.settings == settings_values(
+        settings
+    )
     if is_installed and status.running and node.registered_role == spec.role:
         return ()
     return steps.install_heartbeat(settings, status)

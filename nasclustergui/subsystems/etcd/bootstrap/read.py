@@ -12,8 +12,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.profile import EtcdProfile, Profile
-from nasclustergui.local.authority import StoredAuthority, with_client_files, workstation_folder
-from nasclustergui.local.certificates import Certificate, public_key, read_certificate
+from nasclustergui.local.authority import StoredAuthority, local_certificate_dir, with_client_files
+from nasclustergui.local.certificates import Certificate, parse_certificate, public_key
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.heartbeat.commands import read_heartbeat
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
@@ -21,7 +21,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.etcd.bootstrap.model import (
     DROP_IN_PATH,
-    MEMBER_FILES,
+    MEMBER_TLS_FILES,
     BootstrapFacts,
     EtcdNodeFacts,
     EtcdNodeSpec,
@@ -40,12 +40,12 @@ def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNod
     results = gather_or_raise({spec.name: partial(_read_node, nodes[spec.name], spec) for spec in specs}, job)
     node_facts = tuple(results.values())
     authority = StoredAuthority.for_profile(profile)
-    workstation_files = with_client_files(profile.etcd, workstation_folder(profile))
+    workstation_files = with_client_files(profile.etcd, local_certificate_dir(profile))
     return BootstrapFacts(
         profile=profile,
         nodes=node_facts,
-        members=_read_members(nodes, node_facts, job),
-        authority=authority.certificate() if authority.exists() else None,
+        members_by_peer_url=_read_members(nodes, node_facts, job),
+        ca_certificate=authority.load_certificate() if authority.exists() else None,
         workstation_certificate=_read_workstation_certificate(workstation_files),
         has_custom_client_certificate=profile.etcd.cert not in ("", workstation_files.cert),
     )
@@ -55,8 +55,8 @@ def _read_node(node: Node, spec: EtcdNodeSpec, job: Job) -> EtcdNodeFacts:
     installation = probe.parse_installation(spec.name, node.run(probe.inspect_command(), job), wall_time())
     facts = EtcdNodeFacts(spec, installation, read_heartbeat(node, job))
     paths = facts.certificate_files
-    command = probe.files_command(filter(None, (paths.ca, paths.cert, DROP_IN_PATH)), [paths.key])
-    files = probe.parse_files(run_checked(node, replace(command, recorded=False), job))
+    command = probe.read_certificates_command(filter(None, (paths.ca, paths.cert, DROP_IN_PATH)), [paths.key])
+    files = probe.parse_certificate_files(run_checked(node, replace(command, include_in_recording=False), job))
     facts = replace(facts, certificate=_complete_certificate(files, paths), has_drop_in=DROP_IN_PATH in files.contents)
     if spec.is_manager and installation.running and not installation.file_settings:
         result = node.run(shell(READ_FIRST_LOCAL_KEY), job)
@@ -70,7 +70,7 @@ def _complete_certificate(files: CertificateFiles, paths: HeartbeatLogin) -> Cer
     if paths.ca not in files.contents or paths.key not in files.public_keys:
         return None
     with suppress(InvalidInput):
-        certificate = read_certificate(files.contents.get(paths.cert, b""))
+        certificate = parse_certificate(files.contents.get(paths.cert, b""))
         key = files.public_keys[paths.key]  # Empty if the node has no openssl.
         if not key or public_key(key) == certificate.public_key:
             return certificate
@@ -79,7 +79,7 @@ def _complete_certificate(files: CertificateFiles, paths: HeartbeatLogin) -> Cer
 
 def _read_workstation_certificate(paths: EtcdProfile) -> Certificate | None:
     with suppress(InvalidInput):
-        certificate = read_certificate(read_file(paths.cert))
+        certificate = parse_certificate(read_file(paths.cert))
         if read_file(paths.ca) and public_key(read_file(paths.key)) == certificate.public_key:
             return certificate
     return None
@@ -87,8 +87,10 @@ def _read_workstation_certificate(paths: EtcdProfile) -> Certificate | None:
 
 def _read_members(nodes: Nodes, node_facts: Sequence[EtcdNodeFacts], job: Job) -> dict[str, ListedMember]:
     for facts in node_facts:
-        if facts.is_configured and facts.installation.active_state == "active":
-            command = etcdctl_script(_LIST_MEMBERS_SCRIPT, endpoints=[facts.spec.client_url], files=MEMBER_FILES)
+        if facts.is_configured_by_app and facts.installation.active_state == "active":
+            command = etcdctl_script(
+                _LIST_MEMBERS_SCRIPT, endpoints=[facts.spec.client_url], tls_files=MEMBER_TLS_FILES
+            )
             if members := parse_members(nodes[facts.spec.name].run(command, job).stdout):
                 return members
     return {}

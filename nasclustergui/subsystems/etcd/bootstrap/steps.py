@@ -8,11 +8,11 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import BY_FOLLOW, command_succeeds, unit_is_active, unit_is_enabled
+from nasclustergui.core.postcondition import TASK_WAITER_VERIFIER, command_succeeds, unit_is_active, unit_is_enabled
 from nasclustergui.machines.heartbeat import commands as heartbeat
 from nasclustergui.machines.heartbeat.model import HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.etcd.bootstrap.model import DROP_IN_PATH, MEMBER_FILES, TOKEN_PREFIX, EtcdNodeSpec
+from nasclustergui.subsystems.etcd.bootstrap.model import DROP_IN_PATH, MEMBER_TLS_FILES, TOKEN_PREFIX, EtcdNodeSpec
 from nasclustergui.subsystems.etcd.commands.node_etcdctl import READ_REGISTERED_ROLE, etcdctl_script
 from nasclustergui.subsystems.etcd.node_roles.probe import ETCD_USER
 from nasclustergui.subsystems.etcd.node_roles.settings import (
@@ -71,7 +71,7 @@ def disable_default_etcd(node: str) -> Step:
         _("{path} contains no member data").format(path=DEFAULT_DATA_DIR),
         Command(("test", "!", "-e", f"{DEFAULT_DATA_DIR}/member")),
     )
-    return _step(_("Stop the package's default etcd and rename its data"), node, command).verified_by(is_empty)
+    return _step(_("Stop the package's default etcd and rename its data"), node, command).with_postconditions(is_empty)
 
 
 def write_drop_in(node: str) -> Step:
@@ -85,20 +85,22 @@ def write_settings(node: str, settings: EtcdSettings) -> Step:
 
 def start_member(node: str) -> Step:
     command = shell(_START_SCRIPT, timeout=90.0)
-    return _step(_("Enable and start etcd"), node, command).verified_by(unit_is_enabled(ETCD_UNIT))
+    return _step(_("Enable and start etcd"), node, command).with_postconditions(unit_is_enabled(ETCD_UNIT))
 
 
 def wait_until_healthy(spec: EtcdNodeSpec) -> Step:
     command = _etcdctl([spec.client_url], f"retry {_HEALTH_SCRIPT} || {_SHOW_JOURNAL}", _not_joined_text())
     healthy = command_succeeds(_("etcd has quorum"), _etcdctl([spec.client_url], _HEALTH_SCRIPT))
-    return _step(_("Wait until etcd has quorum"), spec.name, command).verified_by(healthy, unit_is_active(ETCD_UNIT))
+    return _step(_("Wait until etcd has quorum"), spec.name, command).with_postconditions(
+        healthy, unit_is_active(ETCD_UNIT)
+    )
 
 
 def add_learner(spec: EtcdNodeSpec, endpoints: Sequence[str]) -> Step:
     command = _etcdctl(endpoints, _ADD_LEARNER_SCRIPT, spec.peer_url, spec.name)
     description = _("{node} is in etcd's member list").format(node=spec.name)
     listed = command_succeeds(description, _etcdctl(endpoints, _FIND_MEMBER, spec.peer_url))
-    return _step(_("Add {node} as a learner").format(node=spec.name), spec.name, command).verified_by(listed)
+    return _step(_("Add {node} as a learner").format(node=spec.name), spec.name, command).with_postconditions(listed)
 
 
 def promote_learner(spec: EtcdNodeSpec, endpoints: Sequence[str]) -> Step:
@@ -106,7 +108,9 @@ def promote_learner(spec: EtcdNodeSpec, endpoints: Sequence[str]) -> Step:
     command = _etcdctl(endpoints, _PROMOTE_SCRIPT, _not_joined_text(), spec.peer_url)
     description = _("{node} is a voting member").format(node=spec.name)
     votes = command_succeeds(description, _etcdctl(endpoints, f"{_FIND_MEMBER} | grep 'false$'", spec.peer_url))
-    return _step(_("Promote {node} to voting member").format(node=spec.name), spec.name, command).verified_by(votes)
+    return _step(_("Promote {node} to voting member").format(node=spec.name), spec.name, command).with_postconditions(
+        votes
+    )
 
 
 def install_heartbeat(settings: HeartbeatSettings, status: HeartbeatStatus) -> tuple[Step, ...]:
@@ -115,13 +119,13 @@ def install_heartbeat(settings: HeartbeatSettings, status: HeartbeatStatus) -> t
     registered = command_succeeds(
         _("{node} is registered in etcd").format(node=settings.name),
         READ_REGISTERED_ROLE,
-        output=settings.role,
+        expected_output=settings.role,
         timeout=_REGISTRATION_TIMEOUT,
     )
     conditions = tuple(
-        registered if condition.verifier == BY_FOLLOW else condition for condition in start.postconditions
+        registered if condition.verifier == TASK_WAITER_VERIFIER else condition for condition in start.postconditions
     )
-    return (*writes, replace(start, driver="nodes", follow="", args={}, postconditions=conditions))
+    return (*writes, replace(start, driver="nodes", background_task="", driver_args={}, postconditions=conditions))
 
 
 def _not_joined_text() -> str:
@@ -129,7 +133,7 @@ def _not_joined_text() -> str:
 
 
 def _etcdctl(endpoints: Sequence[str], script: str, *arguments: str) -> Command:
-    return etcdctl_script(script, *arguments, endpoints=endpoints, files=MEMBER_FILES)
+    return etcdctl_script(script, *arguments, endpoints=endpoints, tls_files=MEMBER_TLS_FILES)
 
 
 def _step(title: str, node: str, command: Command) -> Step:

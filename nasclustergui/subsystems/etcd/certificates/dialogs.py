@@ -22,7 +22,7 @@ _SIZE = QSize(680, 0)
 
 class RenewCertificatesDialog(FormDialog):
     def __init__(self, inventory: CertificateInventory, profile: Profile, parent: QWidget | None) -> None:
-        description = _("The stored CA signs them again for two years.")
+        description = _("The stored CA signs the certificates again, valid for two years.")
         super().__init__(_("Renew certificates"), description, profile, _SIZE, parent)
         self._inventory = inventory
         self._cluster_profile = profile

@@ -41,11 +41,11 @@ class CertificateFile:
 
 @dataclass(frozen=True)
 class RunningMember:
-    """A running etcd with TLS. `login` names the files with which etcdctl can query it on its node."""
+    """A running etcd with TLS. `tls_files` names the files with which etcdctl can query it on its node."""
 
     node: str
     client_url: str
-    login: HeartbeatLogin
+    tls_files: HeartbeatLogin
     is_ready: bool  # It serves clients only once it has joined its cluster.
 
 
@@ -54,11 +54,11 @@ class CertificateInventory:
     """The certificate files of a cluster.
 
     Attributes:
-        errors: Why a node's files are unknown, by node.
-        authority: The certificate of the CA that is stored on this workstation, if any.
+        errors_by_node: Why a node's files are unknown, by node.
+        ca_certificate: The certificate of the CA that is stored on this workstation, if any.
     """
 
     files: tuple[CertificateFile, ...] = ()
     members: tuple[RunningMember, ...] = ()
-    errors: Mapping[str, str] = field(default_factory=dict)
-    authority: Certificate | None = None
+    errors_by_node: Mapping[str, str] = field(default_factory=dict)
+    ca_certificate: Certificate | None = None

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.paths import cluster_folder_name
-from nasclustergui.session.certificate_driver import ADMINISTRATOR_PROFILE
+from nasclustergui.session.certificate_driver import ADMIN_PROFILE_FILENAME
 from nasclustergui.subsystems.etcd.certificates import steps
 from nasclustergui.subsystems.etcd.store import etcd_plan
 
@@ -21,10 +21,15 @@ CERTIFICATES_RESOURCE = "etcd/certificates"
 _NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}")
 
 
-def plan_step(profile: Profile, step: Step, consequences: Iterable[Consequence] = ()) -> Plan:
+def plan_single_step(profile: Profile, step: Step, consequences: Iterable[Consequence] = ()) -> Plan:
     """Plan a single certificate step. It takes no cluster lock, since it has to work without etcd."""
     return etcd_plan(
-        profile.name, step, consequences, icon="key-round", touches=(CERTIFICATES_RESOURCE,), takes_cluster_lock=False
+        profile.name,
+        step,
+        consequences,
+        icon="key-round",
+        affected_resources=(CERTIFICATES_RESOURCE,),
+        takes_cluster_lock=False,
     )
 
 
@@ -32,9 +37,9 @@ def plan_import_authority(profile: Profile, certificate: str, key: str) -> Plan:
     """Plan storing a CA from a backup, or one that was created with other tools."""
     if not certificate or not key:
         raise InvalidInput(_("Select the CA certificate and key."))
-    text = _("If it has no passphrase yet, you are asked to choose one. The original files are not changed.")
+    text = _("If the CA key has no passphrase yet, you are asked to choose one. The original files are not changed.")
     encrypted = Consequence(Severity.INFO, _("The key is stored encrypted"), text)
-    return plan_step(profile, steps.import_authority(_absolute(certificate), _absolute(key)), [encrypted])
+    return plan_single_step(profile, steps.import_authority(_absolute(certificate), _absolute(key)), [encrypted])
 
 
 def plan_add_administrator(profile: Profile, name: str, folder: str) -> Plan:
@@ -43,20 +48,25 @@ def plan_add_administrator(profile: Profile, name: str, folder: str) -> Plan:
         text = _("Enter a name of up to 64 characters: A to Z, digits, and . _ @ - after the first.")
         raise InvalidInput(text, field="name")
     path = Path(_absolute(folder))
-    handover = _("{name} puts it in their home directory and opens {file}. They also need SSH access to the nodes.")
+    handover = _(
+        "{name} puts the folder in their home directory and opens {file}. They also need SSH access to the nodes."
+    )
     consequences = [
         Consequence(
             Severity.WARN,
             _("The folder contains a private key"),
-            _("It gives access to etcd for two years and cannot be revoked. Hand it over securely, then delete it."),
+            _(
+                "The key gives access to etcd for two years and cannot be revoked. "
+                "Hand the folder over securely, then delete your copy."
+            ),
         ),
         Consequence(
             Severity.INFO,
             _("Give {folder} to {name}").format(folder=path, name=name),
-            handover.format(name=name, file=f"~/{path.name}/{ADMINISTRATOR_PROFILE}"),
+            handover.format(name=name, file=f"~/{path.name}/{ADMIN_PROFILE_FILENAME}"),
         ),
     ]
-    return plan_step(profile, steps.add_administrator(profile, name, path), consequences)
+    return plan_single_step(profile, steps.add_administrator(profile, name, path), consequences)
 
 
 def administrator_folder_name(profile: Profile, name: str) -> str:

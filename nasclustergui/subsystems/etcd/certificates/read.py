@@ -12,12 +12,12 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.local.authority import StoredAuthority
-from nasclustergui.local.certificates import Certificate, read_certificate
+from nasclustergui.local.certificates import Certificate, parse_certificate
 from nasclustergui.local.files import read_file
-from nasclustergui.machines.certificates import PRINT_CERTIFICATES
+from nasclustergui.machines.certificates import PRINT_CERTIFICATES_SCRIPT
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
@@ -46,11 +46,13 @@ done
 }} 2> /dev/null | sed -nE "s/[\"'\r]//g; s/^(ETCD_[A-Z_-]*(FILE|URLS)|ETCDCTL_(CA)?CERT)[= ]/\1 /p" |
 while read -r name value; do
     printf '@%s %s\n' "$name" "$value"
-    case $name in *CERT* | *TRUSTED*) {PRINT_CERTIFICATES} -- "$value" 2> /dev/null; echo ;; esac
+    case $name in *CERT* | *TRUSTED*) {PRINT_CERTIFICATES_SCRIPT} -- "$value" 2> /dev/null; echo ;; esac
 done
 echo @end
 """
-_COMMAND = replace(shell(_SCRIPT, ENVIRONMENT_FILE, SETTINGS_PATH, timeout=8.0), recorded=False, only_reads=True)
+_COMMAND = replace(
+    shell(_SCRIPT, ENVIRONMENT_FILE, SETTINGS_PATH, timeout=8.0), include_in_recording=False, read_only=True
+)
 _SETTING_PATTERN = re.compile(r"^@(\S+) (.+)\n([^@]*)", re.MULTILINE)
 # A file with several uses is listed under the first.
 _USES = {
@@ -65,24 +67,24 @@ _USES = {
 
 def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInventory:
     """Read the files of all nodes and of this workstation, and the stored CA. Raises InvalidInput for a recording."""
-    if profile.recording_notice:
+    if profile.playback_mode_message:
         raise InvalidInput(_("A recording does not contain the nodes' certificate files."))
     inventory = read_node_files(nodes, job)
     authority = StoredAuthority.for_profile(profile)
     return replace(
         inventory,
         files=(*inventory.files, *read_workstation_files(profile.etcd)),
-        authority=authority.certificate() if authority.exists() else None,
+        ca_certificate=authority.load_certificate() if authority.exists() else None,
     )
 
 
 def read_node_files(nodes: Nodes, job: Job) -> CertificateInventory:
-    results = gather({name: partial(_read_node, nodes[name]) for name in nodes}, job)
+    results = gather_outcomes({name: partial(_read_node, nodes[name]) for name in nodes}, job)
     readings = [result for result in results.values() if not isinstance(result, NasError)]
     return CertificateInventory(
         files=tuple(file for reading in readings for file in reading.files),
         members=tuple(member for reading in readings for member in reading.members),
-        errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
+        errors_by_node={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
     )
 
 
@@ -91,7 +93,7 @@ def read_workstation_files(etcd: EtcdProfile) -> Iterator[CertificateFile]:
         if not path:
             continue
         try:
-            certificate = read_certificate(read_file(path))
+            certificate = parse_certificate(read_file(path))
         except InvalidInput:
             certificate = None
         yield CertificateFile(node="", path=path, use=use, certificate=certificate)
@@ -131,7 +133,7 @@ def parse_node_files(node: str, result: Result) -> CertificateInventory:
 
 def _parse_certificate(pem: str) -> Certificate | None:
     try:
-        return read_certificate(pem.encode(errors="replace"))
+        return parse_certificate(pem.encode(errors="replace"))
     except InvalidInput:
         return None
 

@@ -44,7 +44,7 @@ def plan_renew(
 ) -> Plan:
     """Plan renewing the certificates of `nodes`, or of all nodes and this workstation. Raises InvalidInput."""
     require_nodes(profile, nodes)
-    authority = inventory.authority
+    authority = inventory.ca_certificate
     if authority is None:
         raise missing_authority_error()
     files_of_ca = [file for file in inventory.files if _belongs_to(file, authority)]
@@ -60,7 +60,7 @@ def plan_renew(
     if not files:
         raise InvalidInput(_("No certificate issued by the stored CA was found."))
 
-    plan_steps = [steps.extend_authority(profile)] if include_ca else []
+    plan_steps = [steps.extend_authority_validity(profile)] if include_ca else []
     plan_steps += [_renewal_step(file, inventory, profile) for file in files if file.node]
     if include_ca:
         plan_steps += _restart_steps(inventory.members, keep_quorum=not ca_has_expired)
@@ -69,8 +69,10 @@ def plan_renew(
 
     consequences = [_skipped_file(file) for file in selected if file not in files]
     if not nodes:
-        for node, error in inventory.errors.items():
-            consequences.append(Consequence(Severity.WARN, _("{node} is left out").format(node=node), error))
+        for node, error in inventory.errors_by_node.items():
+            consequences.append(
+                Consequence(Severity.WARN, _("The certificates of {node} are not renewed").format(node=node), error)
+            )
     if include_ca:
         consequences += _ca_consequences(inventory, profile, ca_has_expired=ca_has_expired)
     else:
@@ -80,11 +82,11 @@ def plan_renew(
         plan_steps,
         sort_by_severity(consequences),
         undo_text=_("Replaced files are kept with the suffix {suffix}.").format(suffix=".old"),
-        cancel_text=_("Old and new certificates work together. Renew again to finish."),
+        cancel_effect=_("Old and new certificates work together. Renew again to finish."),
         title=_("Renew certificates"),
         icon="key-round",
-        touches=(CERTIFICATES_RESOURCE, MEMBERS_RESOURCE),
-        seconds=float(len(plan_steps)),
+        affected_resources=(CERTIFICATES_RESOURCE, MEMBERS_RESOURCE),
+        estimated_seconds=float(len(plan_steps)),
     )
 
 
@@ -109,7 +111,7 @@ def _check_scope(
         raise InvalidInput(_("The CA certificate can only be renewed on all nodes together."))
     if ca_has_expired and not include_ca:
         raise InvalidInput(_("The CA certificate has expired."), hint=_renew_ca_hint())
-    for node, error in inventory.errors.items():
+    for node, error in inventory.errors_by_node.items():
         if include_ca or node in nodes:
             raise InvalidInput(_("The certificates of {node} cannot be read.").format(node=node), hint=error)
 
@@ -120,8 +122,12 @@ def _renewal_step(file: CertificateFile, inventory: CertificateInventory, profil
     if member is None or file.use is not CertificateUse.MEMBER:
         return step
     # The advertised URL may be in a network that this workstation cannot reach.
-    endpoints = [url for url in profile.etcd.endpoints if profile.hosts.get(parse_endpoint(url).host) == file.node]
-    return step.verified_by(steps.is_served(file.node, file.path, endpoints[0] if endpoints else member.client_url))
+    endpoints = [
+        url for url in profile.etcd.endpoints if profile.node_names_by_host.get(parse_endpoint(url).host) == file.node
+    ]
+    return step.with_postconditions(
+        steps.served_postcondition(file.node, file.path, endpoints[0] if endpoints else member.client_url)
+    )
 
 
 def _restart_steps(members: Sequence[RunningMember], *, keep_quorum: bool) -> Iterator[Step]:
@@ -139,21 +145,25 @@ def _restart_steps(members: Sequence[RunningMember], *, keep_quorum: bool) -> It
             driver="nodes",
             risk=Risk.CAUTION,
         )
-        yield restart.verified_by(unit_is_active(ETCD_UNIT)) if keep_quorum else restart
+        yield restart.with_postconditions(unit_is_active(ETCD_UNIT)) if keep_quorum else restart
     if members:
         yield _wait_for_all_members(members[0])
 
 
 def _wait_for_all_members(member: RunningMember) -> Step:
-    wait = etcdctl_script(f"retry {_ALL_HEALTHY}", endpoints=[member.client_url], files=member.login)
-    check = etcdctl_script(_ALL_HEALTHY, endpoints=[member.client_url], files=member.login)
+    wait = etcdctl_script(f"retry {_ALL_HEALTHY}", endpoints=[member.client_url], tls_files=member.tls_files)
+    check = etcdctl_script(_ALL_HEALTHY, endpoints=[member.client_url], tls_files=member.tls_files)
     step = Step(title=_("Wait until all etcd members are healthy"), node=member.node, command=wait, driver="nodes")
-    return step.verified_by(command_succeeds(_("All etcd members are healthy"), check))
+    return step.with_postconditions(command_succeeds(_("All etcd members are healthy"), check))
 
 
 def _skipped_file(file: CertificateFile) -> Consequence:
     title = _("{file} on {node} is not renewed").format(file=file.path, node=location_label(file.node))
-    reason = _("It belongs to another CA.") if file.certificate else _("It is missing or contains no certificate.")
+    reason = (
+        _("The certificate belongs to another CA.")
+        if file.certificate
+        else _("The file is missing or contains no certificate.")
+    )
     return Consequence(Severity.WARN, title, reason)
 
 

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step, location_label
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
-from nasclustergui.local.authority import StoredAuthority, with_client_files, workstation_folder
+from nasclustergui.local.authority import StoredAuthority, local_certificate_dir, with_client_files
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.session.session import CERTIFICATES_DRIVER
 
@@ -20,23 +20,25 @@ _WORKSTATION = ""  # in place of a node name
 
 
 def create_authority() -> Step:
-    return _step(_("Create the certificate authority"), "create-ca").verified_by(_authority_is_stored())
+    return _step(_("Create the certificate authority"), "create-ca").with_postconditions(_authority_is_stored())
 
 
 def import_authority(certificate: str, key: str) -> Step:
     step = _step(_("Import the certificate authority"), "import-ca", certificate, key)
-    return step.verified_by(_authority_is_stored())
+    return step.with_postconditions(_authority_is_stored())
 
 
-def extend_authority(profile: Profile) -> Step:
+def extend_authority_validity(profile: Profile) -> Step:
     path = str(StoredAuthority.for_profile(profile).certificate_file)
-    return _step(_("Renew the CA certificate"), "extend-ca").verified_by(_has_new_certificate(_WORKSTATION, path))
+    return _step(_("Renew the CA certificate"), "extend-ca").with_postconditions(
+        _has_new_certificate(_WORKSTATION, path)
+    )
 
 
 def issue_workstation_certificate(profile: Profile) -> Step:
-    path = with_client_files(profile.etcd, workstation_folder(profile)).cert
+    path = with_client_files(profile.etcd, local_certificate_dir(profile)).cert
     step = _step(_("Issue a certificate for this workstation"), "issue-workstation")
-    return step.verified_by(_has_new_certificate(_WORKSTATION, path))
+    return step.with_postconditions(_has_new_certificate(_WORKSTATION, path))
 
 
 def issue_node_certificate(node: str, files: HeartbeatLogin, *, owner: str, hosts: Sequence[str] = ()) -> Step:
@@ -46,29 +48,29 @@ def issue_node_certificate(node: str, files: HeartbeatLogin, *, owner: str, host
     """
     title = _("Issue and install a certificate for {node}").format(node=node)
     step = _step(title, "issue-node", node, owner, files.ca, files.cert, files.key, *hosts)
-    return step.verified_by(_has_new_certificate(node, files.cert))
+    return step.with_postconditions(_has_new_certificate(node, files.cert))
 
 
 def renew_file(path: str, node: str = "") -> Step:
     title = _("Renew {file} on {node}").format(file=path, node=location_label(node))
     arguments = (path, node) if node else (path,)
-    return _step(title, "renew-file", *arguments).verified_by(_has_new_certificate(node, path))
+    return _step(title, "renew-file", *arguments).with_postconditions(_has_new_certificate(node, path))
 
 
-def connect_profile(endpoints: Sequence[str]) -> Step:
+def add_etcd_to_profile(endpoints: Sequence[str]) -> Step:
     description = _("The profile contains etcd's endpoints and a client certificate")
     connected = Postcondition(
         description, verifier="connected", args={"endpoints": " ".join(endpoints)}, timeout=_READ_BACK_TIMEOUT
     )
-    return _step(_("Add etcd to the profile"), "connect", *endpoints).verified_by(connected)
+    return _step(_("Add etcd to the profile"), "connect", *endpoints).with_postconditions(connected)
 
 
 def add_administrator(profile: Profile, name: str, folder: Path) -> Step:
     step = _step(_("Create a profile and a certificate for {name}").format(name=name), "add-admin", name, str(folder))
-    return step.verified_by(_has_new_certificate(_WORKSTATION, with_client_files(profile.etcd, folder).cert))
+    return step.with_postconditions(_has_new_certificate(_WORKSTATION, with_client_files(profile.etcd, folder).cert))
 
 
-def is_served(node: str, path: str, url: str) -> Postcondition:
+def served_postcondition(node: str, path: str, url: str) -> Postcondition:
     description = _("{url} serves the new certificate").format(url=url)
     return Postcondition(
         description, verifier="served", args={"node": node, "path": path, "url": url}, driver=CERTIFICATES_DRIVER
@@ -88,7 +90,7 @@ def backup_reminder(profile: Profile) -> Consequence:
 
 
 def _step(title: str, *arguments: str) -> Step:
-    command = Command(("nasclustergui", "certificates", *arguments, "--yes"), root=False)
+    command = Command(("nasclustergui", "certificates", *arguments, "--yes"), needs_root=False)
     return Step(title=title, node="", command=command, driver=CERTIFICATES_DRIVER)
 
 

@@ -11,7 +11,7 @@ from nasclustergui.console.table import pick_fields, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.prefixes.archive import encode_field
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind, KeyDifference
@@ -45,7 +45,7 @@ def history(session: Session, options: Namespace) -> Exit:
             event = _("created")
         else:
             event = _("changed")
-        cells = (size(len(value)), summarize_value(value)) if value is not None else ("", "")
+        cells = (format_size(len(value)), summarize_value(value)) if value is not None else ("", "")
         rows.append((str(version.revision), event, *cells))
     print_table(rows)
     if key_history.compact_revision:

@@ -9,12 +9,12 @@ from nasclustergui.keyvalue.prefixes.driver import (
     run_delete,
     run_export,
 )
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 
-def run_txn(store: Store, command: Command, job: Job) -> Result:
+def run_txn(store: EtcdStore, command: Command, job: Job) -> Result:
     return transactions.run_txn(store.client, command, job)
 
 
 # The functions that run a step's command, selected by its first arguments.
-RUNS = {("txn",): run_txn, ("etcd", "export"): run_export, ("etcd", "del-prefix"): run_delete}
+COMMAND_RUNNERS = {("txn",): run_txn, ("etcd", "export"): run_export, ("etcd", "del-prefix"): run_delete}

@@ -9,10 +9,10 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.keys.schema import validation_error
-from nasclustergui.keyvalue.location import IN_ETCD
+from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.keyvalue.prefixes.model import (
     DifferenceKind,
     KeyDifference,
@@ -24,12 +24,12 @@ from nasclustergui.keyvalue.prefixes.plans import (
     edit_risk,
     edit_steps,
 )
-from nasclustergui.remote.etcd.txn import put_if_unchanged, txn
+from nasclustergui.remote.etcd.txn import put_if_unchanged_command, txn_command
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 
-_keys_plan = partial(etcd_plan, touches=(IN_ETCD.keys_resource,))  # locks the keys against other plans
+_keys_plan = partial(etcd_plan, affected_resources=(ETCD_LOCATION.keys_resource,))  # locks the keys against other plans
 
 
 def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan:
@@ -48,21 +48,21 @@ def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan
     conditions = [Compare(key, CompareTarget.VALUE, value)]
     if current is None:
         undo_text = _("Undo: delete it again")
-        undo = txn(conditions, [Delete(key)])
+        undo_command = txn_command(conditions, [Delete(key)])
         plan_undo_text = _("Delete the key again.")
-        restore_step = etcd_step(title, put_if_unchanged(key, value, 0), undo_text, undo)
+        restore_step = etcd_step(title, put_if_unchanged_command(key, value, 0), undo_text, undo_command)
     else:
         undo_text = _("Undo: write the current value back")
-        undo = txn(conditions, [Put(key, current.value or b"", current.lease)])
+        undo_command = txn_command(conditions, [Put(key, current.value or b"", current.lease)])
         plan_undo_text = _("Restore revision {n}, the key's current value.").format(n=current.revision)
         restore_step = etcd_step(
             title,
-            command=put_if_unchanged(key, value, current.revision, current.lease),
+            command=put_if_unchanged_command(key, value, current.revision, current.lease),
             undo_text=undo_text,
-            undo=undo,
+            undo_command=undo_command,
             risk=Risk.CAUTION,
         )
-    cancel_text = _("The value from before this change is restored.")
+    cancel_effect = _("The value from before this change is restored.")
     consequences = _restore_consequences(history, version, value)
     title = _("Restore {key}").format(key=name)
     return _keys_plan(
@@ -70,10 +70,10 @@ def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan
         restore_step,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="undo-2",
-        seconds=1.0,
+        estimated_seconds=1.0,
         confirmation_name=name,
     )
 
@@ -89,10 +89,10 @@ def _restore_consequences(history: KeyHistory, version: KeyVersion, value: bytes
         title = _("The key is recreated")
         yield Consequence(Severity.WARN, title, _("Its value will be {value}.").format(value=summarize_value(value)))
         if version.lease:
-            text = _("It used to have a lease but is restored without one, so it remains until it is deleted.")
+            text = _("The key used to have a lease but is restored without one, so it remains until it is deleted.")
             yield Consequence(Severity.WARN, _("The key no longer expires"), text)
     else:
-        text = _("It changes from {current} to {old}.").format(
+        text = _("The value changes from {current} to {old}.").format(
             current=summarize_value(current.value), old=summarize_value(value)
         )
         yield Consequence(Severity.WARN, _("Clients see the old value immediately"), text)
@@ -124,22 +124,22 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
     if n == 1 and restorable[0].name:
         title = _("Restore {key} to revision {rev}")
         confirmation_name = restorable[0].name
-    title = title.format(n=count(n), key=confirmation_name, rev=comparison.from_revision)
+    title = title.format(n=format_count(n), key=confirmation_name, rev=comparison.from_revision)
     risk = edit_risk(deletes=bool(removed), overwrites=bool(overwritten))
-    steps = edit_steps(edits, risk, IN_ETCD)
+    steps = edit_steps(edits, risk, ETCD_LOCATION)
     consequences = _restore_keys_consequences(writes, removed, len(selected) - n)
     plan_undo_text = _("Compare with revision {n} and restore the same keys.").format(n=comparison.to_revision)
-    cancel_text = _("Keys that are already restored stay restored. Compare again to see what remains.")
-    seconds = max(1.0, n / 2000)  # estimated duration
+    cancel_effect = _("Keys that are already restored stay restored. Compare again to see what remains.")
+    estimated_seconds = max(1.0, n / 2000)  # estimated duration
     return _keys_plan(
         cluster,
         steps,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="undo-2",
-        seconds=seconds,
+        estimated_seconds=estimated_seconds,
         confirmation_name=confirmation_name,
     )
 
@@ -158,14 +158,16 @@ def _restore_keys_consequences(writes: int, removed: int, skipped: int) -> Itera
             "{n} keys that were created later will be deleted",
             removed,
         )
-        yield Consequence(Severity.CRITICAL, title.format(n=count(removed)), _("Their values remain in the history."))
+        yield Consequence(
+            Severity.CRITICAL, title.format(n=format_count(removed)), _("Their values remain in the history.")
+        )
     if writes:
         title = ngettext("{n} key is reset to its old value", "{n} keys are reset to their old values", writes)
         text = _("Clients see the old values immediately.")
-        yield Consequence(Severity.WARN, title.format(n=count(writes)), text)
+        yield Consequence(Severity.WARN, title.format(n=format_count(writes)), text)
     if skipped:
         title = ngettext("{n} key with a lease is skipped", "{n} keys with a lease are skipped", skipped)
         text = _("They belong to the process that renews the lease.")
-        yield Consequence(Severity.INFO, title.format(n=count(skipped)), text)
+        yield Consequence(Severity.INFO, title.format(n=format_count(skipped)), text)
     text = _("If one of the keys has changed in the meantime, the transaction that contains it is not applied.")
     yield Consequence(Severity.OK, _("Concurrent changes are not overwritten"), text)

@@ -12,12 +12,12 @@ from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.keyspace import was_compacted
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 DEFAULT_VERSION_LIMIT = 200  # each version costs one request (about 2 ms)
 
 
-def read_history(store: Store, key: str | bytes, job: Job, limit: int = DEFAULT_VERSION_LIMIT) -> KeyHistory:
+def read_history(store: EtcdStore, key: str | bytes, job: Job, limit: int = DEFAULT_VERSION_LIMIT) -> KeyHistory:
     """Read the newest `limit` versions of a key, including deletions and earlier generations.
 
     The current generation is read backwards, one revision at a time. Range reads do not show deletions, so anything
@@ -29,7 +29,7 @@ def read_history(store: Store, key: str | bytes, job: Job, limit: int = DEFAULT_
     if not name:
         raise InvalidInput(_("An etcd key must not be empty."), field="key")
     current = client.get(name, job=job)
-    _key_count, revision = client.count(name, job=job)
+    _key_count, revision = client.count_and_revision(name, job=job)
     if current is None:
         return _history_with_replay(
             client, key=name, stored_versions=[], created=0, revision=revision, limit=limit, job=job
@@ -59,7 +59,7 @@ def _read_backwards(client: EtcdClient, current: KeyValue, limit: int, job: Job)
     """Read the versions back to the key's creation, newest first. Also return whether compaction cut this short."""
     versions = [current]
     while versions[-1].version > 1 and len(versions) < limit:
-        job.report(_("Reading revision {n}").format(n=versions[-1].mod_revision - 1))
+        job.report_progress(_("Reading revision {n}").format(n=versions[-1].mod_revision - 1))
         try:
             before = client.get(current.key, revision=versions[-1].mod_revision - 1, job=job)
         except StoreError as error:
@@ -83,14 +83,14 @@ def _history_with_replay(
     client: EtcdClient, key: bytes, stored_versions: list[KeyValue], created: int, revision: int, limit: int, job: Job
 ) -> KeyHistory:
     """Build the history, adding the events before revision `created` (0 if the key does not exist)."""
-    replay = client.replay(key, until=created, newest=limit + 1, job=job)
+    replay = client.key_history(key, until_revision=created, max_events=limit + 1, job=job)
     events = [event for event in replay.events if not created or event.kv.mod_revision < created]
     versions = (
         *_versions(stored_versions),
         *_versions_from_events(events, first_generation=2 if stored_versions else 1),
     )
-    has_more = bool(replay.dropped) or len(versions) > limit
-    compacted = replay.since if replay.since > 1 else 0
+    has_more = bool(replay.omitted_count) or len(versions) > limit
+    compacted = replay.since_revision if replay.since_revision > 1 else 0
     return KeyHistory(
         key=key, versions=versions[:limit], revision=revision, compact_revision=compacted, has_older_versions=has_more
     )
@@ -112,16 +112,16 @@ def _versions_from_events(events: list[WatchEvent], first_generation: int) -> It
         )
 
 
-def read_comparison(store: Store, prefix: str | bytes, first: int, last: int, job: Job) -> PrefixComparison:
+def read_comparison(store: EtcdStore, prefix: str | bytes, first: int, last: int, job: Job) -> PrefixComparison:
     """Compare the keys under a prefix at revisions `first` and `last` (0: current).
 
     Raises StoreError or InvalidInput.
     """
     if first < 1:
         raise InvalidInput(_("Enter the revision to compare with: a number of at least 1."), field="first")
-    job.report(_("Reading revision {n}").format(n=first))
+    job.report_progress(_("Reading revision {n}").format(n=first))
     before = store.client.get_prefix(prefix, revision=first, job=job)
-    job.report(_("Reading the current state") if not last else _("Reading revision {n}").format(n=last))
+    job.report_progress(_("Reading the current state") if not last else _("Reading revision {n}").format(n=last))
     after = store.client.get_prefix(prefix, revision=last, job=job)
     changed, unchanged = diff_keys(before.items, after.items)
     return PrefixComparison(

@@ -57,11 +57,11 @@ def _add_key_commands(commands: CommandGroup) -> None:
     listing = commands.add_command("list", _("list the keys with a prefix"), "cli.keys:list_keys")
     arguments.add_list_arguments(listing)
     put = commands.add_command(
-        "put", _("write a key, unless it is changed concurrently"), "cli.keys:put", key, change=True
+        "put", _("write a key, unless it is changed concurrently"), "cli.keys:put", key, runs_plan=True
     )
     arguments.add_put_arguments(put)
     commands.add_command(
-        "del", _("delete a key, unless it is changed concurrently"), "cli.keys:delete", key, change=True
+        "del", _("delete a key, unless it is changed concurrently"), "cli.keys:delete", key, runs_plan=True
     )
     find = commands.add_command("find", _("search all keys for a text"), "cli.keys:find")
     arguments.add_find_arguments(find)
@@ -85,7 +85,7 @@ def _add_change_commands(commands: CommandGroup) -> None:
         "--to-revision", type=int, default=0, metavar="N", help=_("the later revision (default: current)")
     )
     restore = commands.add_command(
-        "restore", _("restore an old value of a key"), "changes.cli:restore", key, change=True
+        "restore", _("restore an old value of a key"), "changes.cli:restore", key, runs_plan=True
     )
     restore.add_argument("--revision", type=int, required=True, metavar="N", help=_("use the state at revision N"))
     file = {"file": _("output file: .json, or .yaml for text values")}
@@ -93,11 +93,11 @@ def _add_change_commands(commands: CommandGroup) -> None:
         "export", _("export all keys under a prefix to a file"), "cli.keys:export", prefix | file
     )
     export.add_argument("--revision", type=int, default=0, metavar="N", help=_("use the state at revision N"))
-    import_ = commands.add_command("import", _("import keys from a file"), "cli.keys:import_file", change=True)
+    import_ = commands.add_command("import", _("import keys from a file"), "cli.keys:import_file", runs_plan=True)
     arguments.add_import_arguments(import_)
     import_.add_argument("--equal", dest="delete_extra", action="store_true", help=argparse.SUPPRESS)  # earlier name
     text = _("back up and delete all keys under a prefix")
-    delete = commands.add_command("del-prefix", text, "cli.keys:delete_prefix", prefix, change=True)
+    delete = commands.add_command("del-prefix", text, "cli.keys:delete_prefix", prefix, runs_plan=True)
     arguments.add_delete_prefix_arguments(delete)
 
 
@@ -110,8 +110,8 @@ def _add_member_commands(commands: CommandGroup) -> None:
         "add",
         _("add a member to the member list"),
         "members.cli:member_add",
-        change=True,
-        group_text=group_text,
+        runs_plan=True,
+        group_help=group_text,
     )
     add_parser.add_argument("name", metavar="NAME", help=_("name of the new member"))
     add_parser.add_argument("url", metavar="PEER-URL", help=_("URL at which the other members reach it"))
@@ -121,13 +121,20 @@ def _add_member_commands(commands: CommandGroup) -> None:
         ("promote", _("promote a learner to voting member")),
     ):
         commands.add_nested_command(
-            group="member", name=name, text=text, handler=f"members.cli:member_{name}", positionals=member, change=True
+            group="member",
+            name=name,
+            help_text=text,
+            handler=f"members.cli:member_{name}",
+            positionals=member,
+            runs_plan=True,
         )
     commands.add_command(
-        "move-leader", _("transfer leadership to another member"), "members.cli:move_leader", member, change=True
+        "move-leader", _("transfer leadership to another member"), "members.cli:move_leader", member, runs_plan=True
     )
-    _add_keep_option(commands.add_command("compact", _("compact the key history"), "members.cli:compact", change=True))
-    defrag = commands.add_command("defrag", _("defragment members one at a time"), "members.cli:defrag", change=True)
+    _add_keep_option(
+        commands.add_command("compact", _("compact the key history"), "members.cli:compact", runs_plan=True)
+    )
+    defrag = commands.add_command("defrag", _("defragment members one at a time"), "members.cli:defrag", runs_plan=True)
     defrag.add_argument(
         "member", metavar="MEMBER", nargs="*", help=_("default: all members where it frees enough space")
     )
@@ -136,15 +143,15 @@ def _add_member_commands(commands: CommandGroup) -> None:
         "list",
         _("list the alarms of all members"),
         "members.cli:alarm_list",
-        group_text=_("list or disarm etcd alarms"),
+        group_help=_("list or disarm etcd alarms"),
     )
     commands.add_nested_command(
-        "alarm", "disarm", _("disarm the NOSPACE alarm"), "members.cli:alarm_disarm", change=True
+        "alarm", "disarm", _("disarm the NOSPACE alarm"), "members.cli:alarm_disarm", runs_plan=True
     )
     text = _("save the etcd database to a new local file")
     group_text = _("save snapshots of the etcd database")
     save = commands.add_nested_command(
-        "snapshot", "save", text, "members.cli:snapshot_save", change=True, group_text=group_text
+        "snapshot", "save", text, "members.cli:snapshot_save", runs_plan=True, group_help=group_text
     )
     save.add_argument("file", metavar="FILE", help=_("a new file on this workstation"))
     save.add_argument("--member", metavar="MEMBER", default="", help=_("the member to take the snapshot from"))
@@ -156,8 +163,8 @@ def _add_member_commands(commands: CommandGroup) -> None:
             "nospace",
             text,
             "members.cli:recover_nospace",
-            change=True,
-            group_text=group_text,
+            runs_plan=True,
+            group_help=group_text,
             group_aliases=("rescue",),
         ),
         default=0,
@@ -165,20 +172,20 @@ def _add_member_commands(commands: CommandGroup) -> None:
     commands.add_nested_command(
         group="recover",
         name="member",
-        text=_("re-add a failed member with an empty database"),
+        help_text=_("re-add a failed member with an empty database"),
         handler="members.cli:recover_member",
         positionals=member,
-        change=True,
+        runs_plan=True,
     )
     text = _("force a new cluster from one member after quorum is permanently lost")
     commands.add_nested_command(
         group="recover",
         name="force-new-cluster",
         aliases=("majority",),
-        text=text,
+        help_text=text,
         handler="members.cli:force_new_cluster",
         positionals=member,
-        change=True,
+        runs_plan=True,
     )
 
 
@@ -193,12 +200,14 @@ def _add_cluster_lock_commands(commands: CommandGroup) -> None:
 def _add_coordination_commands(commands: CommandGroup) -> None:
     text = _("manage leases, which make keys expire")
     commands.add_nested_command(
-        "lease", "list", _("list all leases with their keys"), "coordination.cli:leases", group_text=text
+        "lease", "list", _("list all leases with their keys"), "coordination.cli:leases", group_help=text
     )
-    grant = commands.add_nested_command("lease", "grant", _("grant a new lease"), "coordination.cli:grant", change=True)
+    grant = commands.add_nested_command(
+        "lease", "grant", _("grant a new lease"), "coordination.cli:grant", runs_plan=True
+    )
     grant.add_argument("ttl", metavar="SECONDS", type=int, help=_("time to live (TTL)"))
     text = _("revoke a lease and delete its keys")
-    revoke = commands.add_nested_command("lease", "revoke", text, "coordination.cli:revoke", change=True)
+    revoke = commands.add_nested_command("lease", "revoke", text, "coordination.cli:revoke", runs_plan=True)
     revoke.add_argument("lease", metavar="ID", help=_("lease ID, as shown by list"))
     keep = commands.add_nested_command(
         "lease", "keep-alive", _("keep a lease alive until Ctrl-C"), "coordination.cli:keep_alive", aliases=("keep",)
@@ -224,7 +233,7 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
         "locks", _("list locks and elections with their holders and waiters"), "coordination.cli:locks"
     )
     locks.add_argument("name", nargs="?", metavar="NAME", default="", help=_("restrict the output to this name"))
-    unlock = commands.add_command("unlock", _("force the release of a lock"), "coordination.cli:unlock", change=True)
+    unlock = commands.add_command("unlock", _("force the release of a lock"), "coordination.cli:unlock", runs_plan=True)
     unlock.add_argument("name", metavar="NAME", help=_("lock name"))
     observe = commands.add_command(
         "observe", _("show the leader of an election and follow changes"), "coordination.cli:observe"
@@ -244,10 +253,15 @@ def _add_access_commands(commands: CommandGroup) -> None:
     user = {"user": _("etcd user name")}
     role = {"role": _("etcd role name")}
     commands.add_nested_command(
-        "user", "list", _("list users and their permissions"), "access.cli:user_list", group_text=_("manage etcd users")
+        "user", "list", _("list users and their permissions"), "access.cli:user_list", group_help=_("manage etcd users")
     )
     add_parser = commands.add_nested_command(
-        group="user", name="add", text=_("add a user"), handler="access.cli:user_add", positionals=user, change=True
+        group="user",
+        name="add",
+        help_text=_("add a user"),
+        handler="access.cli:user_add",
+        positionals=user,
+        runs_plan=True,
     )
     add_parser.add_argument(
         "--no-password", action="store_true", help=_("create a user who logs in by client certificate")
@@ -258,47 +272,57 @@ def _add_access_commands(commands: CommandGroup) -> None:
         commands.add_nested_command(
             group="user",
             name="passwd",
-            text=_("change a password"),
+            help_text=_("change a password"),
             handler="access.cli:user_passwd",
             positionals=user,
-            change=True,
+            runs_plan=True,
         ),
         help_text="",
     )
     commands.add_nested_command(
         group="user",
         name="delete",
-        text=_("delete a user"),
+        help_text=_("delete a user"),
         handler="access.cli:user_delete",
         positionals=user,
-        change=True,
+        runs_plan=True,
     )
     for name, text in (("grant-role", _("grant a role to a user")), ("revoke-role", _("revoke a role from a user"))):
         commands.add_nested_command(
             group="user",
             name=name,
-            text=text,
+            help_text=text,
             handler=f"access.cli:user_{name.replace('-', '_')}",
             positionals=user | role,
-            change=True,
+            runs_plan=True,
         )
     commands.add_nested_command(
-        "role", "list", _("list roles and their permissions"), "access.cli:role_list", group_text=_("manage etcd roles")
+        "role", "list", _("list roles and their permissions"), "access.cli:role_list", group_help=_("manage etcd roles")
     )
     commands.add_nested_command(
-        group="role", name="add", text=_("add a role"), handler="access.cli:role_add", positionals=role, change=True
+        group="role",
+        name="add",
+        help_text=_("add a role"),
+        handler="access.cli:role_add",
+        positionals=role,
+        runs_plan=True,
     )
     commands.add_nested_command(
         group="role",
         name="delete",
-        text=_("delete a role"),
+        help_text=_("delete a role"),
         handler="access.cli:role_delete",
         positionals=role,
-        change=True,
+        runs_plan=True,
     )
     text = _("grant a role access to keys")
     grant = commands.add_nested_command(
-        group="role", name="grant-permission", text=text, handler="access.cli:role_grant", positionals=role, change=True
+        group="role",
+        name="grant-permission",
+        help_text=text,
+        handler="access.cli:role_grant",
+        positionals=role,
+        runs_plan=True,
     )
     kinds = ("read", "write", "readwrite")
     grant.add_argument("permission", choices=kinds, metavar="read|write|readwrite", help=_("type of access"))
@@ -308,24 +332,26 @@ def _add_access_commands(commands: CommandGroup) -> None:
         commands.add_nested_command(
             group="role",
             name="revoke-permission",
-            text=text,
+            help_text=text,
             handler="access.cli:role_revoke",
             positionals=role,
-            change=True,
+            runs_plan=True,
         )
     )
     group_text = _("manage etcd authentication")
     text = _("show whether authentication is enabled, and the current user")
-    commands.add_nested_command("auth", "status", text, "access.cli:auth_status", group_text=group_text)
+    commands.add_nested_command("auth", "status", text, "access.cli:auth_status", group_help=group_text)
     enable = commands.add_nested_command(
-        "auth", "enable", _("enable authentication"), "access.cli:auth_enable", change=True
+        "auth", "enable", _("enable authentication"), "access.cli:auth_enable", runs_plan=True
     )
     text = _("read root's new password from the first line of FILE")
     enable.add_argument("--root-password-file", metavar="FILE", default="", help=text)
     _add_password_option(
         enable, _("read the password of the profile's user from FILE, if that user does not exist yet")
     )
-    commands.add_nested_command("auth", "disable", _("disable authentication"), "access.cli:auth_disable", change=True)
+    commands.add_nested_command(
+        "auth", "disable", _("disable authentication"), "access.cli:auth_disable", runs_plan=True
+    )
     commands.add_command("certs", _("show the certificates of the endpoints and the profile"), "access.cli:certs")
 
 

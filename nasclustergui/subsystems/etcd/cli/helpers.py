@@ -22,11 +22,11 @@ def read_etcd(session: Session, title: str, read: Callable[..., T], *args: objec
     return run_without_progress(title, lambda job: read(session.require_manager(ETCD).store(), *args, job, **kwargs))
 
 
-def plan_handler(read: Callable[[Session], T], make_plan: Callable[..., Plan], *option_names: str) -> Handler:
-    """Return a handler that runs the plan `make_plan(read(session), cluster name, *named options)`."""
+def plan_handler(read: Callable[[Session], T], plan_factory: Callable[..., Plan], *option_names: str) -> Handler:
+    """Return a handler that runs the plan `plan_factory(read(session), cluster name, *named options)`."""
 
     def handler(session: Session, options: Namespace) -> Exit:
         arguments = [getattr(options, name) for name in option_names]
-        return run_plan_command(session, make_plan(read(session), session.profile.name, *arguments), options)
+        return run_plan_command(session, plan_factory(read(session), session.profile.name, *arguments), options)
 
     return handler

@@ -6,9 +6,9 @@ from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.keyvalue.changes import cli as changes
-from nasclustergui.keyvalue.command import KeyCommand, KeyHandler
+from nasclustergui.keyvalue.command import KeyCommandContext, KeyHandler
 from nasclustergui.keyvalue.keys import cli as keys
-from nasclustergui.keyvalue.location import IN_ETCD
+from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.keyvalue.prefixes import cli as prefixes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import Handler
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.etcd.subsystem import ETCD
 def _on_etcd(shared_handler: KeyHandler) -> Handler:
     def handler(session: Session, options: Namespace) -> Exit:
         return shared_handler(
-            KeyCommand(session, options, IN_ETCD, lambda: session.require_manager(ETCD).store()), options
+            KeyCommandContext(session, options, ETCD_LOCATION, lambda: session.require_manager(ETCD).store()), options
         )
 
     return handler

@@ -15,7 +15,7 @@ def etcdctl(*words: str | int, timeout: float | None = DEFAULT_TIMEOUT, secret: 
     Integers are member or lease IDs and are formatted in hexadecimal, as etcdctl does.
     """
     arguments = (format_id(word) if isinstance(word, int) else word for word in words)
-    return Command(("etcdctl", *arguments), timeout=timeout, root=False, secret=secret)
+    return Command(("etcdctl", *arguments), timeout=timeout, needs_root=False, stdin_secret=secret)
 
 
 def format_id(member_or_lease: int) -> str:

@@ -40,12 +40,12 @@ move_leader = partial(etcdctl, "move-leader")  # etcdctl finds the leader among 
 
 def member_promote_by_url(peer_url: str) -> Command:
     """Build the command that promotes the learner with this peer URL, for plans that add the learner first."""
-    return Command(("sh", "-c", PROMOTE_BY_URL_SCRIPT, peer_url), timeout=DEFAULT_TIMEOUT, root=False)
+    return Command(("sh", "-c", PROMOTE_BY_URL_SCRIPT, peer_url), timeout=DEFAULT_TIMEOUT, needs_root=False)
 
 
 def member_remove_by_url(peer_url: str) -> Command:
     """Build the command that removes the member with this peer URL, to undo adding it."""
-    return Command(("sh", "-c", REMOVE_BY_URL_SCRIPT, peer_url), timeout=DEFAULT_TIMEOUT, root=False)
+    return Command(("sh", "-c", REMOVE_BY_URL_SCRIPT, peer_url), timeout=DEFAULT_TIMEOUT, needs_root=False)
 
 
 _ENDPOINTS_VARIABLE = "ETCDCTL_ENDPOINTS="
@@ -53,7 +53,7 @@ _ENDPOINTS_VARIABLE = "ETCDCTL_ENDPOINTS="
 
 def etcdctl_at(endpoint: str, *words: str) -> Command:
     """Build an `etcdctl` command for a single endpoint, without a timeout."""
-    return Command(("env", f"{_ENDPOINTS_VARIABLE}{endpoint}", "etcdctl", *words), timeout=None, root=False)
+    return Command(("env", f"{_ENDPOINTS_VARIABLE}{endpoint}", "etcdctl", *words), timeout=None, needs_root=False)
 
 
 def endpoint_of(command: Command) -> str:

@@ -8,7 +8,7 @@ from typing import TypeVar
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.remote.keyvalue.txn import keys_written
+from nasclustergui.remote.keyvalue.txn import keys_written_postcondition
 from nasclustergui.subsystems.etcd.commands.members import PROMOTE_BY_URL_SCRIPT, REMOVE_BY_URL_SCRIPT
 
 T = TypeVar("T")
@@ -51,7 +51,7 @@ def postconditions_of(command: Command | None) -> tuple[Postcondition, ...]:
     if command is None:
         return ()
     if command.argv == ("etcdctl", "txn"):
-        return (keys_written(),)
+        return (keys_written_postcondition(),)
     expected = lookup_by_subcommand(_EXPECTED, command)
     if expected is None:
         return ()

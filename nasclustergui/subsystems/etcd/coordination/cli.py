@@ -11,17 +11,17 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job, run_without_progress
 from nasclustergui.console.plan_command import print_plan, run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import DASH, duration
+from nasclustergui.core.units import DASH, format_duration
 from nasclustergui.keyvalue.holding import HeldKey, run_while_held
 from nasclustergui.keyvalue.locks.cli import observe_leader
 from nasclustergui.keyvalue.locks.validation import validate_name
-from nasclustergui.remote.keyvalue.types import decoded, printable
+from nasclustergui.remote.keyvalue.types import decode_escaping_invalid, printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import read_etcd
 from nasclustergui.subsystems.etcd.coordination import plans
@@ -34,9 +34,9 @@ from nasclustergui.subsystems.etcd.coordination.model import (
     HeartbeatTracker,
     NodeHeartbeat,
 )
-from nasclustergui.subsystems.etcd.coordination.read import read_coordination, read_lease, read_queue
+from nasclustergui.subsystems.etcd.coordination.read import read_contender_queue, read_coordination, read_lease
 from nasclustergui.subsystems.etcd.model import partial_leases_text
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 T = TypeVar("T")
@@ -58,13 +58,15 @@ def leases(session: Session, options: Namespace) -> Exit:
                 "id": f"{lease.id:x}",
                 "left": lease.remaining_ttl,
                 "granted": lease.granted_ttl,
-                "keys": [decoded(key) for key in lease.keys],
+                "keys": [decode_escaping_invalid(key) for key in lease.keys],
             }
         )
         keys = ", ".join(printable(key) for key in lease.keys)
-        rows.append((f"{lease.id:x}", duration(lease.remaining_ttl), duration(lease.granted_ttl), keys or DASH))
+        rows.append(
+            (f"{lease.id:x}", format_duration(lease.remaining_ttl), format_duration(lease.granted_ttl), keys or DASH)
+        )
     print_result(options, data, rows)
-    if coordination.is_partial and not options.json:
+    if coordination.only_readable_leases and not options.json:
         print_line(partial_leases_text())
     return Exit.OK
 
@@ -84,18 +86,18 @@ def revoke(session: Session, options: Namespace) -> Exit:
 def locks(session: Session, options: Namespace) -> Exit:
     """List the locks and elections. One without contenders has no row."""
     if options.name:
-        queues: tuple[ContenderQueue, ...] = (_read_store(session, read_queue, validate_name(options.name)),)
+        queues: tuple[ContenderQueue, ...] = (_read_store(session, read_contender_queue, validate_name(options.name)),)
     else:
         coordination = _read_store(session, read_coordination)
         if coordination.leases_error is not None:  # Locks are found through their leases.
             raise coordination.leases_error
-        queues = coordination.queues
+        queues = coordination.contender_queues
     rows = [(_("Name"), _("Type"), _("Position"), _("Value"), _("Lease"), _("Remaining"))]
     for queue in queues:
         kind = _("election") if queue.is_election else _("lock")
         for index, contender in enumerate(queue.contenders):
             position = _position_text(queue, index)
-            remaining = duration(contender.remaining_ttl) if contender.remaining_ttl is not None else DASH
+            remaining = format_duration(contender.remaining_ttl) if contender.remaining_ttl is not None else DASH
             rows.append(
                 (queue.name, kind, position, printable(contender.value) or DASH, f"{contender.lease:x}", remaining)
             )
@@ -113,9 +115,9 @@ def _position_text(queue: ContenderQueue, index: int) -> str:
 def _queue_data(queue: ContenderQueue) -> dict[str, Any]:
     def contender_data(contender: Contender) -> dict[str, Any]:
         return {
-            "key": decoded(contender.key),
+            "key": decode_escaping_invalid(contender.key),
             "lease": f"{contender.lease:x}",
-            "value": decoded(contender.value),
+            "value": decode_escaping_invalid(contender.value),
             "left": contender.remaining_ttl,
         }
 
@@ -126,8 +128,8 @@ def _queue_data(queue: ContenderQueue) -> dict[str, Any]:
 
 def unlock(session: Session, options: Namespace) -> Exit:
     """Force the release of a lock that another client holds."""
-    queue = _read_store(session, read_queue, validate_name(options.name))
-    plan = plans.plan_release(session.profile.name, queue, plans.require_owner(queue), ours=False)
+    queue = _read_store(session, read_contender_queue, validate_name(options.name))
+    plan = plans.plan_release(session.profile.name, queue, plans.require_owner(queue), held_by_this_app=False)
     return run_plan_command(session, plan, options)
 
 
@@ -150,7 +152,7 @@ def heartbeats(session: Session, options: Namespace) -> Exit:
     """List the heartbeats. Exit with FAILED if a node of the profile is not registered."""
     tracker = HeartbeatTracker()
 
-    def read(store: Store, job: Job) -> CoordinationState:
+    def read(store: EtcdStore, job: Job) -> CoordinationState:
         deadline = time.monotonic() + options.watch
         while True:
             coordination = read_coordination(store, job)
@@ -167,8 +169,8 @@ def heartbeats(session: Session, options: Namespace) -> Exit:
     ages = [tracker.age(heartbeat, time.monotonic(), wall_time()) for heartbeat in coordination.heartbeats]
     rows = [(_("Node"), _("Role"), _("Status"), _("Age"), _("Lease remaining"), _("Timestamp"))]
     for heartbeat, age in zip(coordination.heartbeats, ages, strict=True):
-        age_text = DASH if age.estimate is None else duration(round(age.estimate, 1))
-        remaining = duration(heartbeat.remaining_ttl) if heartbeat.remaining_ttl is not None else _("no lease")
+        age_text = DASH if age.estimated_seconds is None else format_duration(round(age.estimated_seconds, 1))
+        remaining = format_duration(heartbeat.remaining_ttl) if heartbeat.remaining_ttl is not None else _("no lease")
         rows.append(
             (
                 heartbeat.node,
@@ -190,7 +192,7 @@ def _heartbeat_data(heartbeat: NodeHeartbeat, age: HeartbeatAge) -> dict[str, An
     return {
         **pick_fields(heartbeat, "node ip role status"),
         "last_heartbeat": heartbeat.timestamp,
-        "age": None if age.estimate is None else round(age.estimate, 1),
+        "age": None if age.estimated_seconds is None else round(age.estimated_seconds, 1),
         "clock_ahead": None if age.clock_offset is None else round(age.clock_offset, 1),
         "lease": f"{heartbeat.lease:x}" if heartbeat.lease else None,
         "lease_left": heartbeat.remaining_ttl,
@@ -224,31 +226,44 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
         return Exit.OK
     outcomes = run_job(Job(plan.title), lambda job: session.executor.run(plan, job))
     store = run_without_progress("store", lambda _job: session.require_manager(ETCD).store())
-    holding = store.holdings.all()[0]
+    held_lease = store.held_leases.all()[0]
     if options.json:
-        print_json({"kind": holding.kind.value, "key": decoded(holding.key), "lease": f"{holding.lease:x}"})
+        print_json(
+            {
+                "kind": held_lease.kind.value,
+                "key": decode_escaping_invalid(held_lease.key),
+                "lease": f"{held_lease.lease:x}",
+            }
+        )
     elif options.argv:  # keep stdout for the command, which gets the key in its environment
-        print_note(outcomes[0].output.splitlines()[0])
+        print_stderr(outcomes[0].output.splitlines()[0])
     else:
         print_line(outcomes[0].output.splitlines()[0])
     held = HeldKey(
-        store.client, name=holding.name, key=holding.key, lease=holding.lease, is_lease_lost=lambda: holding.lost
+        store.client,
+        name=held_lease.name,
+        key=held_lease.key,
+        lease=held_lease.lease,
+        is_lease_lost=lambda: held_lease.has_expired,
     )
     # `etcdctl lock` sets the same variables.
-    environment = {"ETCD_LOCK_KEY": decoded(holding.key), "ETCD_LOCK_REV": str(holding.create_revision)}
+    environment = {
+        "ETCD_LOCK_KEY": decode_escaping_invalid(held_lease.key),
+        "ETCD_LOCK_REV": str(held_lease.create_revision),
+    }
     try:
         return run_while_held(held, options.argv, environment)
     finally:
-        store.holdings.close()
+        store.held_leases.close()
 
 
 def observe(session: Session, options: Namespace) -> Exit:
     name = validate_name(options.name)
 
-    def follow(store: Store, job: Job) -> Exit:
+    def follow(store: EtcdStore, job: Job) -> Exit:
         def read_leader() -> str | None:
-            owner = read_queue(store, name, job).owner
-            return decoded(owner.value) if owner is not None else None
+            owner = read_contender_queue(store, name, job).owner
+            return decode_escaping_invalid(owner.value) if owner is not None else None
 
         return observe_leader(store.client, f"{name}/", read_leader, options, job)
 

@@ -7,81 +7,89 @@ from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.remote.keyvalue.types import decoded
+from nasclustergui.remote.keyvalue.types import decode_escaping_invalid
 from nasclustergui.subsystems.etcd.coordination.commands import LOCK_TTL, parse_lease_id
-from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind, acquire
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLease, HeldLeaseKind, acquire
 from nasclustergui.subsystems.etcd.coordination.plans import keys_fingerprint
 from nasclustergui.subsystems.etcd.coordination.read import read_lease
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 
-def run_grant(store: Store, command: Command, job: Job) -> Result:
+def run_grant(store: EtcdStore, command: Command, job: Job) -> Result:
     """Grant a lease, without keeping it alive."""
     ttl = int(command.argv[3])
-    lease = store.client.lease(ttl, job=job)
+    lease = store.client.grant_lease(ttl, job=job)
     return Result(0, f"lease {lease:x} granted with TTL({ttl}s)\n")
 
 
-def run_revoke(store: Store, command: Command, job: Job) -> Result:
+def run_revoke(store: EtcdStore, command: Command, job: Job) -> Result:
     """Revoke a lease, and stop renewing it if the application holds it."""
     lease = parse_lease_id(command.argv[3])
     store.client.revoke(lease, job=job)
-    store.holdings.stop_renewing(lease)
+    store.held_leases.stop_renewing(lease)
     return Result(0, f"lease {lease:x} revoked\n")
 
 
-def run_keep_alive(store: Store, command: Command, job: Job) -> Result:
+def run_keep_alive(store: EtcdStore, command: Command, job: Job) -> Result:
     """Keep a lease alive until the application exits."""
     lease = parse_lease_id(command.argv[3])
     info = read_lease(store, lease, job)
     if info.remaining_ttl < 0 or store.client.keep_alive(lease, job=job) <= 0:
         raise StoreError(_("The lease has expired or was revoked."), hint=_("Request a new lease."))
-    if store.holdings.get(lease) is None:
-        store.holdings.add(
-            Holding(HoldingKind.LEASE, f"{lease:x}", store.client.start_renewing(lease, info.granted_ttl))
+    if store.held_leases.get(lease) is None:
+        store.held_leases.add(
+            HeldLease(HeldLeaseKind.LEASE, f"{lease:x}", store.client.start_renewing(lease, info.granted_ttl))
         )
     return Result(0, f"lease {lease:x} keepalived with TTL({info.granted_ttl})\n")
 
 
-def run_lock(store: Store, command: Command, job: Job) -> Result:
+def run_lock(store: EtcdStore, command: Command, job: Job) -> Result:
     """Wait for a lock and hold it until the application exits."""
     options = [word for word in command.argv[2:] if word.startswith("--ttl=")]
     names = [word for word in command.argv[2:] if word not in options]
     if len(names) != 1:
         raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     ttl = int(options[0].removeprefix("--ttl=")) if options else LOCK_TTL
-    holding = acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=names[0], ttl=ttl, job=job)
-    return Result(0, f"{decoded(holding.key)}\n")
+    held_lease = acquire(
+        store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=names[0], ttl=ttl, job=job
+    )
+    return Result(0, f"{decode_escaping_invalid(held_lease.key)}\n")
 
 
-def run_elect(store: Store, command: Command, job: Job) -> Result:
+def run_elect(store: EtcdStore, command: Command, job: Job) -> Result:
     """Campaign, wait to be elected, and stay leader until the application exits."""
     if len(command.argv) != 4:
         raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     name, value = command.argv[2:]
-    holding = acquire(
-        store.client, holdings=store.holdings, kind=HoldingKind.ELECTION, name=name, ttl=LOCK_TTL, job=job, value=value
+    held_lease = acquire(
+        store.client,
+        held_leases=store.held_leases,
+        kind=HeldLeaseKind.ELECTION,
+        name=name,
+        ttl=LOCK_TTL,
+        job=job,
+        value=value,
     )
-    return Result(0, f"{decoded(holding.key)}\n{value}\n")
+    return Result(0, f"{decode_escaping_invalid(held_lease.key)}\n{value}\n")
 
 
-def check_keys(store: Store, step: Step, job: Job) -> str:
+def check_keys(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that the keys attached to the lease are still those in the plan."""
-    info = read_lease(store, parse_lease_id(step.args["lease"]), job)
+    info = read_lease(store, parse_lease_id(step.driver_args["lease"]), job)
     if info.remaining_ttl < 0:
         return _("The lease has ended in the meantime.")
-    if keys_fingerprint(info.keys) != step.args["keys"]:
+    if keys_fingerprint(info.keys) != step.driver_args["keys"]:
         return _("The keys attached to the lease have changed since the plan was made.")
     return ""
 
 
 # The functions that run a step's command, selected by its first arguments.
-RUNS = {
+COMMAND_RUNNERS = {
     ("lease", "grant"): run_grant,
     ("lease", "revoke"): run_revoke,
     ("lease", "keep-alive"): run_keep_alive,
     ("lock",): run_lock,
     ("elect",): run_elect,
 }
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {"lease-keys": check_keys}
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {"lease-keys": check_keys}

@@ -6,14 +6,15 @@ import threading
 import time
 from dataclasses import dataclass, field
 from enum import StrEnum
+from functools import partial
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.remote.keyvalue.store import retry_if_ambiguous
+from nasclustergui.remote.keyvalue.store import retry_if_outcome_unknown
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Get, KeyValue, Put, to_bytes
-from nasclustergui.subsystems.etcd.coordination.model import queue_name
+from nasclustergui.subsystems.etcd.coordination.model import lock_or_election_name
 
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
@@ -22,17 +23,17 @@ if TYPE_CHECKING:
 _RELEASE_TIMEOUT = 1.0
 
 
-class HoldingKind(StrEnum):
+class HeldLeaseKind(StrEnum):
     LEASE = "lease"
     LOCK = "lock"
     ELECTION = "election"
 
 
 @dataclass(eq=False)
-class Holding:
+class HeldLease:
     """A lease, lock or candidacy that the application keeps alive."""
 
-    kind: HoldingKind
+    kind: HeldLeaseKind
     name: str
     lease_keeper: LeaseKeeper
     key: bytes = b""  # its key in the queue; b"" for a plain lease
@@ -46,50 +47,53 @@ class Holding:
         return self.lease_keeper.id
 
     @property
-    def lost(self) -> bool:
+    def has_expired(self) -> bool:
         """Whether the lease expired despite renewal, which deleted its keys."""
         return self.lease_keeper.lost
 
 
-class Holdings:
+class HeldLeases:
     """Everything that one etcd client holds. Thread-safe."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._by_lease: dict[int, Holding] = {}
+        self._by_lease: dict[int, HeldLease] = {}
 
-    def add(self, holding: Holding) -> None:
-        """Keep the holding until it is released or the application exits."""
+    def add(self, held_lease: HeldLease) -> None:
+        """Keep the lease until it is released or the application exits."""
         with self._lock:
-            self._by_lease[holding.lease] = holding
+            self._by_lease[held_lease.lease] = held_lease
 
-    def all(self) -> tuple[Holding, ...]:
-        """Return all holdings, oldest first."""
+    def all(self) -> tuple[HeldLease, ...]:
+        """Return all held leases, oldest first."""
         with self._lock:
-            return tuple(sorted(self._by_lease.values(), key=lambda holding: holding.created_at))
+            return tuple(sorted(self._by_lease.values(), key=lambda held_lease: held_lease.created_at))
 
-    def get(self, lease: int) -> Holding | None:
-        """Return the holding with this lease, or None."""
+    def get(self, lease: int) -> HeldLease | None:
+        """Return the held lease with this ID, or None."""
         with self._lock:
             return self._by_lease.get(lease)
 
-    def stop_renewing(self, lease: int) -> Holding | None:
+    def stop_renewing(self, lease: int) -> HeldLease | None:
         """Stop renewing a lease. The caller revokes it or lets it expire."""
         with self._lock:
-            holding = self._by_lease.pop(lease, None)
-        if holding is not None:
-            holding.lease_keeper.stop()
-        return holding
+            held_lease = self._by_lease.pop(lease, None)
+        if held_lease is not None:
+            held_lease.lease_keeper.stop()
+        return held_lease
 
     def close(self) -> None:
         """Release everything in parallel. Blocks for about 1 s at most."""
         with self._lock:
-            holdings = list(self._by_lease.values())
+            held_leases = list(self._by_lease.values())
             self._by_lease.clear()
-        options = {"seconds": _RELEASE_TIMEOUT / 2}
         threads = [
-            threading.Thread(target=holding.lease_keeper.close, kwargs=options, name="etcd-release", daemon=True)
-            for holding in holdings
+            threading.Thread(
+                target=partial(held_lease.lease_keeper.close, timeout_seconds=_RELEASE_TIMEOUT / 2),
+                name="etcd-release",
+                daemon=True,
+            )
+            for held_lease in held_leases
         ]
         for thread in threads:
             thread.start()
@@ -101,72 +105,76 @@ _POLL_INTERVAL = 2.0  # seconds; fallback in case the watch misses a change
 
 
 def acquire(
-    client: EtcdClient, holdings: Holdings, kind: HoldingKind, name: str, ttl: int, job: Job, value: str = ""
-) -> Holding:
+    client: EtcdClient, held_leases: HeldLeases, kind: HeldLeaseKind, name: str, ttl: int, job: Job, value: str = ""
+) -> HeldLease:
     """Join the queue and wait to be first. If the job is cancelled, nothing is left behind.
 
     Raises Cancelled or StoreError, also if the lease expires while waiting.
     """
-    keeper = client.keep_lease(ttl, job=job)
+    keeper = client.grant_renewing_lease(ttl, job=job)
     key = to_bytes(name) + b"/" + f"{keeper.id:x}".encode()
-    holding = Holding(kind, name, keeper, key, value=value, is_waiting=True)
-    holdings.add(holding)
+    held_lease = HeldLease(kind, name, keeper, key, value=value, is_waiting=True)
+    held_leases.add(held_lease)
     try:
-        holding.create_revision = _enqueue(client, key, value, lease=keeper.id, job=job)
-        _wait_until_first(client, holding, job)
+        held_lease.create_revision = _enqueue(client, key, value, lease=keeper.id, job=job)
+        _wait_until_first(client, held_lease, job)
     except BaseException:
-        holdings.stop_renewing(keeper.id)
+        held_leases.stop_renewing(keeper.id)
         keeper.close()
         raise
-    holding.is_waiting = False
-    return holding
+    held_lease.is_waiting = False
+    return held_lease
 
 
 def _enqueue(client: EtcdClient, key: bytes, value: str, lease: int, job: Job) -> int:
     """Create the queue key and return its creation revision."""
     if_absent = [Compare(key, CompareTarget.CREATE_REVISION, 0)]
-    result = retry_if_ambiguous(lambda: client.txn(if_absent, [Put(key, value, lease), Get(key)], [Get(key)], job=job))
+    result = retry_if_outcome_unknown(
+        lambda: client.txn(if_absent, [Put(key, value, lease), Get(key)], [Get(key)], job=job)
+    )
     if (entry := next((kv for keys in result.results for kv in keys), None)) is None:
         raise _entry_lost_error()
     return entry.create_revision
 
 
-def _wait_until_first(client: EtcdClient, holding: Holding, job: Job) -> None:
+def _wait_until_first(client: EtcdClient, held_lease: HeldLease, job: Job) -> None:
     """Wait until no other contender is ahead."""
     changed = threading.Event()
     unregister = job.on_cancel(changed.set)
     watch = client.watch_prefix(
-        to_bytes(holding.name) + b"/", lambda _events: changed.set(), lambda _state: changed.set()
+        to_bytes(held_lease.name) + b"/", lambda _events: changed.set(), lambda _state: changed.set()
     )
     try:
         while True:
             changed.clear()
-            ahead = contenders_ahead(client, holding, job)
+            ahead = contenders_ahead(client, held_lease, job)
             if not ahead:
                 return
             text = _("Waiting: held by lease {lease:x}, {n} ahead in the queue")
-            if holding.kind is HoldingKind.ELECTION:
+            if held_lease.kind is HeldLeaseKind.ELECTION:
                 text = _("Waiting: {value} is the leader, {n} ahead in the queue")
-            job.waits_for = text.format(lease=ahead[0].lease, value=ahead[0].text, n=len(ahead))
-            job.report(job.waits_for)
+            job.waiting_for_text = text.format(lease=ahead[0].lease, value=ahead[0].text, n=len(ahead))
+            job.report_progress(job.waiting_for_text)
             changed.wait(_POLL_INTERVAL)
-            job.check()
+            job.raise_if_cancelled()
     finally:
         watch.stop()
         unregister()
-        job.waits_for = ""
+        job.waiting_for_text = ""
 
 
-def contenders_ahead(client: EtcdClient, holding: Holding, job: Job | None = None) -> tuple[KeyValue, ...]:
+def contenders_ahead(client: EtcdClient, held_lease: HeldLease, job: Job | None = None) -> tuple[KeyValue, ...]:
     """Return the contenders ahead of this one, the holder first. Raises StoreError if its own key has vanished."""
-    name = to_bytes(holding.name)
+    name = to_bytes(held_lease.name)
     items = client.get_prefix(name + b"/", job=job).items
-    entries = sorted((kv for kv in items if queue_name(kv.key, kv.lease) == name), key=lambda kv: kv.create_revision)
-    if not any(kv.key == holding.key for kv in entries):
+    entries = sorted(
+        (kv for kv in items if lock_or_election_name(kv.key, kv.lease) == name), key=lambda kv: kv.create_revision
+    )
+    if not any(kv.key == held_lease.key for kv in entries):
         raise _entry_lost_error()
-    return tuple(kv for kv in entries if kv.create_revision < holding.create_revision)
+    return tuple(kv for kv in entries if kv.create_revision < held_lease.create_revision)
 
 
 def _entry_lost_error() -> StoreError:
     text = _("The queue entry was lost: its lease expired or it was deleted.")
-    return StoreError(text, hint=_("Nothing is held. Try again."))
+    return StoreError(text, hint=_("The lock or leadership was not acquired. Try again."))

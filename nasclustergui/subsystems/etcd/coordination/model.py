@@ -77,17 +77,17 @@ class CoordinationState:
 
     read_at: float  # Unix time
     leases: tuple[LeaseInfo, ...] = ()  # sorted by ID
-    queues: tuple[ContenderQueue, ...] = ()
+    contender_queues: tuple[ContenderQueue, ...] = ()
     services: tuple[ServiceRegistration, ...] = ()
     heartbeats: tuple[NodeHeartbeat, ...] = ()
     leases_error: NasError | None = None
     services_error: NasError | None = None
     heartbeats_error: NasError | None = None
     omitted_lease_count: int = 0  # number of leases beyond the limit that were not read
-    is_partial: bool = False  # only leases of keys that this user may read are listed
+    only_readable_leases: bool = False  # only leases of keys that this user may read are listed
 
 
-def queue_name(key: bytes, lease: int) -> bytes:
+def lock_or_election_name(key: bytes, lease: int) -> bytes:
     """Return the name of the lock or election that the key belongs to, or b"" if it is not such a key."""
     name, slash, suffix = key.rpartition(b"/")
     return name if slash and suffix.lstrip(b"0") == f"{lease:x}".encode() else b""
@@ -127,8 +127,8 @@ def _parse_heartbeat(name: str, keys: Mapping[str, KeyValue], leases: Mapping[in
 class HeartbeatAge:
     """The age of a node's last heartbeat. All values are in seconds."""
 
-    seconds: float | None = None  # since the application saw it change; None until it has seen a change
-    unchanged_for: float = 0.0  # how long the same heartbeat has been observed: a lower bound
+    seconds_since_change: float | None = None  # since the application saw it change; None until it has seen a change
+    min_age_seconds: float = 0.0  # how long the same heartbeat has been observed: a lower bound
     # according to the node's timestamp; negative if its clock is ahead, None if unparsable
     timestamp_age: float | None = None
     clock_offset: float | None = None  # offset of the node's clock at the last change; None if unknown
@@ -136,14 +136,14 @@ class HeartbeatAge:
     limit: float | None = None
 
     @property
-    def estimate(self) -> float | None:
+    def estimated_seconds(self) -> float | None:
         """The best estimate of the age, or None. The node's timestamp is used only if it is plausible."""
-        if self.seconds is not None:
-            return self.seconds
+        if self.seconds_since_change is not None:
+            return self.seconds_since_change
         limit = self.limit if self.limit is not None else math.inf
         if self.timestamp_age is not None and 0 <= self.timestamp_age <= limit:
-            return max(self.unchanged_for, self.timestamp_age)
-        return self.unchanged_for if self.unchanged_for > limit else None
+            return max(self.min_age_seconds, self.timestamp_age)
+        return self.min_age_seconds if self.min_age_seconds > limit else None
 
 
 @dataclass
@@ -185,8 +185,8 @@ class HeartbeatTracker:
             return HeartbeatAge(timestamp_age=timestamp_age, limit=heartbeat.granted_ttl)
         unchanged = monotonic - seen.seen_at
         return HeartbeatAge(
-            seconds=unchanged if seen.change_seen else None,
-            unchanged_for=unchanged,
+            seconds_since_change=unchanged if seen.change_seen else None,
+            min_age_seconds=unchanged,
             timestamp_age=timestamp_age,
             clock_offset=seen.clock_offset,
             limit=heartbeat.granted_ttl,

@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.keyvalue.locks.plans import election_plan, lock_plan
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.txn import txn
+from nasclustergui.remote.etcd.txn import txn_command
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, printable
 from nasclustergui.subsystems.etcd.coordination import commands
 from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue
@@ -30,9 +30,10 @@ def keys_fingerprint(keys: Iterable[bytes]) -> str:
 def plan_grant_lease(cluster: str, ttl: int) -> Plan:
     main_step = etcd_step(_("Grant a lease"), commands.lease_grant(ttl), _("Expires automatically"))
     main_step = replace(
-        main_step, unverified=_("The lease ID is known only from etcd's reply, and the lease expires automatically.")
+        main_step,
+        unverified_reason=_("The lease ID is known only from etcd's reply, and the lease expires automatically."),
     )
-    text = _("Keys attached to it are deleted when it expires. You can keep it alive from the list of leases.")
+    text = _("Keys attached to the lease are deleted when it expires. You can keep it alive from the list of leases.")
     consequence = Consequence(Severity.INFO, _("The lease expires after {n} seconds").format(n=ttl), text)
     return etcd_plan(cluster, main_step, [consequence], icon="hourglass", takes_cluster_lock=False)
 
@@ -50,10 +51,10 @@ def plan_keep_alive(cluster: str, lease: LeaseInfo) -> Plan:
     return etcd_plan(cluster, main_step, consequences, icon="repeat", title=title, takes_cluster_lock=False)
 
 
-def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> Plan:
-    """Plan revoking a lease, which deletes its keys. `ours` means that this window holds the lease."""
+def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, held_by_this_app: bool = False) -> Plan:
+    """Plan revoking a lease, which deletes its keys. `held_by_this_app` means that this window holds the lease."""
     foreign_lease_risk = Risk.DESTRUCTIVE if lease.keys else Risk.CAUTION
-    risk = Risk.SAFE if ours else foreign_lease_risk
+    risk = Risk.SAFE if held_by_this_app else foreign_lease_risk
     lease_hex = f"{lease.id:x}"
     args = {"lease": lease_hex, "keys": keys_fingerprint(lease.keys)}
     main_step = etcd_step(
@@ -61,15 +62,15 @@ def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> 
         command=commands.lease_revoke(lease.id),
         undo_text=_("Cannot be undone"),
         risk=risk,
-        check="lease-keys",
-        args=args,
+        precondition="lease-keys",
+        driver_args=args,
     )
     title = _("Revoke lease {lease}").format(lease=lease_hex)
     confirmation_name = lease_hex if risk is Risk.DESTRUCTIVE else ""
     plan_undo_text = _(
         "This cannot be undone: the keys are deleted. Their values remain in the history until it is compacted."
     )
-    consequences = _revoke_consequences(lease, ours)
+    consequences = _revoke_consequences(lease, held_by_this_app)
     return etcd_plan(
         cluster,
         main_step,
@@ -78,18 +79,18 @@ def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> 
         icon="trash-2",
         title=title,
         confirmation_name=confirmation_name,
-        takes_cluster_lock=not ours,
+        takes_cluster_lock=not held_by_this_app,
     )
 
 
-def _revoke_consequences(lease: LeaseInfo, ours: bool) -> tuple[Consequence, ...]:
+def _revoke_consequences(lease: LeaseInfo, held_by_this_app: bool) -> tuple[Consequence, ...]:
     if not lease.keys:
         return (Consequence(Severity.INFO, _("No keys are attached to the lease")),)
     n = len(lease.keys)
     title = ngettext("{n} key is deleted immediately", "{n} keys are deleted immediately", n).format(n=n)
     consequences = [
         Consequence(
-            Severity.INFO if ours else Severity.CRITICAL,
+            Severity.INFO if held_by_this_app else Severity.CRITICAL,
             title,
             summarize_names(map(printable, lease.keys), _MAX_LISTED_KEYS),
         )
@@ -114,20 +115,26 @@ def plan_elect(cluster: str, name: str, value: str) -> Plan:
     return election_plan(cluster, step, name=name, value=value, ttl=commands.LOCK_TTL)
 
 
-def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, ours: bool) -> Plan:
+def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, held_by_this_app: bool) -> Plan:
     """Plan releasing our own lock or candidacy, or forcibly removing another client's."""
     own_title = _("Resign from {name}") if queue.is_election else _("Release lock {name}")
     forced_title = _("Force the leader of {name} to resign") if queue.is_election else _("Force release of lock {name}")
-    title = (own_title if ours else forced_title).format(name=queue.name)
-    undo_text, risk = (_("Can be acquired again"), Risk.SAFE) if ours else (_("Cannot be undone"), Risk.DESTRUCTIVE)
+    title = (own_title if held_by_this_app else forced_title).format(name=queue.name)
+    undo_text, risk = (
+        (_("Can be acquired again"), Risk.SAFE) if held_by_this_app else (_("Cannot be undone"), Risk.DESTRUCTIVE)
+    )
     # Our lease has only this key, so it can be revoked. Another client's lease may have unrelated keys.
     unchanged = Compare(contender.key, CompareTarget.CREATE_REVISION, contender.create_revision)
-    command = commands.lease_revoke(contender.lease) if ours else txn([unchanged], [Delete(contender.key)])
+    command = (
+        commands.lease_revoke(contender.lease)
+        if held_by_this_app
+        else txn_command([unchanged], [Delete(contender.key)])
+    )
     main_step = etcd_step(_("Delete the queue entry"), command, undo_text, risk=risk)
-    consequences = _release_consequences(queue, contender, ours)
-    plan_undo_text = _("This cannot be undone: the owner has to request it again.")
+    consequences = _release_consequences(queue, contender, held_by_this_app)
+    plan_undo_text = _("This cannot be undone: the owner has to request the lock or leadership again.")
     confirmation_name = queue.name
-    if ours:
+    if held_by_this_app:
         plan_undo_text = confirmation_name = ""
     return etcd_plan(
         cluster,
@@ -137,23 +144,25 @@ def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, o
         icon="lock-open",
         title=title,
         confirmation_name=confirmation_name,
-        takes_cluster_lock=not ours,
+        takes_cluster_lock=not held_by_this_app,
     )
 
 
-def _release_consequences(queue: ContenderQueue, contender: Contender, ours: bool) -> Iterator[Consequence]:
+def _release_consequences(queue: ContenderQueue, contender: Contender, held_by_this_app: bool) -> Iterator[Consequence]:
     if contender != queue.owner:
         return
-    if not ours:
+    if not held_by_this_app:
         text = _(
             "Two clients may then run an operation that is meant to be exclusive. Make sure that the owner has stopped."
         )
         yield Consequence(Severity.CRITICAL, _("The owner is not notified and keeps running"), text)
     if waiting := len(queue.contenders) - 1:
-        text = ngettext("It passes to the {n} waiting client", "It passes to the first of {n} waiting clients", waiting)
+        text = ngettext(
+            "{n} client is waiting and takes over", "{n} clients are waiting, and the first takes over", waiting
+        )
         yield Consequence(Severity.INFO, text.format(n=waiting))
     else:
-        yield Consequence(Severity.INFO, _("No client is waiting for it"))
+        yield Consequence(Severity.INFO, _("No client is waiting to take over"))
 
 
 def require_owner(queue: ContenderQueue) -> Contender:

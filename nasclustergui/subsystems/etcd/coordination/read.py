@@ -21,11 +21,11 @@ from nasclustergui.subsystems.etcd.coordination.model import (
     Contender,
     ContenderQueue,
     CoordinationState,
+    lock_or_election_name,
     parse_heartbeats,
     parse_services,
-    queue_name,
 )
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 MAX_LEASES = 500
 _PARALLEL_REQUESTS = 8
@@ -39,7 +39,7 @@ class _LeaseListing(NamedTuple):
     is_partial: bool = False
 
 
-def read_coordination(store: Store, job: Job) -> CoordinationState:
+def read_coordination(store: EtcdStore, job: Job) -> CoordinationState:
     """Read all coordination data. Raises Cancelled, or StoreError if no part can be read."""
     now = wall_time()
     no_items: tuple[KeyValue, ...] = ()
@@ -53,21 +53,21 @@ def read_coordination(store: Store, job: Job) -> CoordinationState:
     return CoordinationState(
         read_at=now,
         leases=leases,
-        queues=_read_queues(store, leases, job),
+        contender_queues=_read_queues(store, leases, job),
         services=parse_services(services),
         heartbeats=parse_heartbeats(heartbeats, by_id),
         leases_error=leases_error,
         services_error=services_error,
         heartbeats_error=heartbeats_error,
         omitted_lease_count=max(0, len(keys_by_lease) - MAX_LEASES),
-        is_partial=is_partial,
+        only_readable_leases=is_partial,
     )
 
 
-def _list_leases(store: Store, job: Job) -> _LeaseListing:
+def _list_leases(store: EtcdStore, job: Job) -> _LeaseListing:
     """List the leases. If that is denied, derive them from the readable keys."""
     try:
-        return _LeaseListing(dict.fromkeys(store.admin().leases(seconds=_READ_TIMEOUT, job=job), ()))
+        return _LeaseListing(dict.fromkeys(store.admin_client().leases(timeout_seconds=_READ_TIMEOUT, job=job), ()))
     except StoreError as list_error:
         if not list_error.permission_denied:
             return _LeaseListing({}, list_error)
@@ -77,25 +77,29 @@ def _list_leases(store: Store, job: Job) -> _LeaseListing:
         return _LeaseListing({}, error)
 
 
-def read_queue(store: Store, name: str, job: Job) -> ContenderQueue:
+def read_contender_queue(store: EtcdStore, name: str, job: Job) -> ContenderQueue:
     """Read the lock or election with this name, which may have no contenders. Raises StoreError."""
     prefix = name.encode("utf-8", "surrogateescape") + b"/"
-    return _build_queue(prefix[:-1], store.client.get_prefix(prefix, seconds=_READ_TIMEOUT, job=job).items, leases={})
+    return _build_queue(
+        prefix[:-1], store.client.get_prefix(prefix, timeout_seconds=_READ_TIMEOUT, job=job).items, leases={}
+    )
 
 
-def read_lease(store: Store, lease: int, job: Job) -> LeaseInfo:
+def read_lease(store: EtcdStore, lease: int, job: Job) -> LeaseInfo:
     """Read a lease, without its keys if they are not readable. Raises StoreError."""
     try:
-        return store.admin().time_to_live(lease, seconds=_READ_TIMEOUT, job=job)
+        return store.admin_client().time_to_live(lease, timeout_seconds=_READ_TIMEOUT, job=job)
     except NasError:
-        return store.admin().time_to_live(lease, keys=False, seconds=_READ_TIMEOUT, job=job)
+        return store.admin_client().time_to_live(lease, keys=False, timeout_seconds=_READ_TIMEOUT, job=job)
 
 
-def _read_prefix(store: Store, prefix: bytes, job: Job) -> tuple[KeyValue, ...]:
-    return store.client.get_prefix(prefix, seconds=_READ_TIMEOUT, job=job).items
+def _read_prefix(store: EtcdStore, prefix: bytes, job: Job) -> tuple[KeyValue, ...]:
+    return store.client.get_prefix(prefix, timeout_seconds=_READ_TIMEOUT, job=job).items
 
 
-def _read_live_leases(store: Store, keys_by_lease: Mapping[int, tuple[bytes, ...]], job: Job) -> tuple[LeaseInfo, ...]:
+def _read_live_leases(
+    store: EtcdStore, keys_by_lease: Mapping[int, tuple[bytes, ...]], job: Job
+) -> tuple[LeaseInfo, ...]:
     """Read the leases that are still alive. Where etcd lists no keys, use the known ones."""
     with ThreadPoolExecutor(_PARALLEL_REQUESTS, "etcd-leases") as pool:
         results = list(
@@ -105,9 +109,9 @@ def _read_live_leases(store: Store, keys_by_lease: Mapping[int, tuple[bytes, ...
     return tuple(replace(info, keys=info.keys or keys_by_lease[info.id]) for info in leases)
 
 
-def _read_queues(store: Store, leases: tuple[LeaseInfo, ...], job: Job) -> tuple[ContenderQueue, ...]:
+def _read_queues(store: EtcdStore, leases: tuple[LeaseInfo, ...], job: Job) -> tuple[ContenderQueue, ...]:
     """Find locks and elections among the leases' keys. Every queue entry has a lease, so no key scan is needed."""
-    entries = {(queue_name(key, info.id), key, info.id) for info in leases for key in info.keys}
+    entries = {(lock_or_election_name(key, info.id), key, info.id) for info in leases for key in info.keys}
     by_id = {info.id: info for info in leases}
     queues = []
     for name in sorted({name for name, _key, _lease in entries if name}):
@@ -120,7 +124,7 @@ def _read_queues(store: Store, leases: tuple[LeaseInfo, ...], job: Job) -> tuple
 
 
 def _build_queue(name: bytes, items: Iterable[KeyValue], leases: Mapping[int, LeaseInfo]) -> ContenderQueue:
-    entries = [kv for kv in items if queue_name(kv.key, kv.lease) == name]
+    entries = [kv for kv in items if lock_or_election_name(kv.key, kv.lease) == name]
     contenders = tuple(
         _build_contender(kv, leases.get(kv.lease)) for kv in sorted(entries, key=lambda kv: kv.create_revision)
     )
@@ -149,7 +153,7 @@ def _try_read(read: Callable[[], T], default: T) -> tuple[T, NasError | None]:
 _MAX_SCANNED_KEYS = 50_000  # 10,000 keys take about 0.1 s
 
 
-def read_leased_keys(store: Store, job: Job) -> Mapping[int, tuple[bytes, ...]]:
+def read_leased_keys(store: EtcdStore, job: Job) -> Mapping[int, tuple[bytes, ...]]:
     """Return the keys by lease, among those that this user may read. Raises StoreError."""
     by_lease: defaultdict[int, list[bytes]] = defaultdict(list)
     budget = _MAX_SCANNED_KEYS

@@ -14,16 +14,22 @@ from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import DASH, count, size
+from nasclustergui.core.units import DASH, format_count, format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import Handler, plan_handler, read_etcd
 from nasclustergui.subsystems.etcd.members import plans, recovery
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint, require_visible_alarms
+from nasclustergui.subsystems.etcd.model import (
+    EtcdState,
+    Member,
+    require_visible_alarms,
+    root_login_hint,
+    root_only_info_text,
+)
 
 
 def _read_state(session: Session) -> EtcdState:
-    state: EtcdState = read_etcd(session, _("Read etcd"), lambda store, job: store.read(job))
+    state: EtcdState = read_etcd(session, _("Read etcd"), lambda store, job: store.read_state(job))
     return state
 
 
@@ -34,13 +40,13 @@ def members(session: Session, options: Namespace) -> Exit:
     if options.json:
         print_json(_state_data(state))
         return code
-    if hidden := hidden_info_text(state):
+    if hidden := root_only_info_text(state):
         print_line(hidden)
-        print_line(login_hint())
+        print_line(root_login_hint())
     rows = [(_("Member"), _("Status"), _("Version"), _("Database"), _("Used"), _("Lag"), _("Endpoint"))]
     for member in state.members:
-        sizes = (size(member.db_size), size(member.db_in_use)) if member.healthy else (DASH, DASH)
-        lag = count(raft_lag(member, state.leader))
+        sizes = (format_size(member.db_size), format_size(member.db_size_in_use)) if member.healthy else (DASH, DASH)
+        lag = format_count(raft_lag(member, state.leader))
         rows.append((member.label, _status_text(member), member.version or DASH, *sizes, lag, member.endpoint or DASH))
     if state.members:
         print_table(rows)
@@ -53,11 +59,11 @@ def members(session: Session, options: Namespace) -> Exit:
 def _status_text(member: Member) -> str:
     if not member.healthy:
         return member.error
-    if member.hidden:
+    if member.status_requires_root:
         return _("online")
-    if member.leader:
+    if member.is_leader:
         return _("leader")
-    return _("learner") if member.learner else _("follower")
+    return _("learner") if member.is_learner else _("follower")
 
 
 def _state_data(state: EtcdState) -> dict[str, Any]:
@@ -65,7 +71,7 @@ def _state_data(state: EtcdState) -> dict[str, Any]:
     return {
         "leader": state.leader.label if state.leader else None,
         "has_leader": state.has_leader,
-        "hidden": hidden_info_text(state) or None,
+        "hidden": root_only_info_text(state) or None,
         **pick_fields(quorum, "voters answering majority"),  # "answering" is the JSON name of `online_voters`
         "may_be_lost": max(0, quorum.spare_voters) if quorum.has_quorum else None,
         "alarms": [pick_fields(alarm, "kind member") for alarm in state.alarms],
@@ -98,9 +104,9 @@ def member_add(session: Session, options: Namespace) -> Exit:
     return run_plan_command(session, plan, options)
 
 
-def _member_handler(make_plan: Callable[[EtcdState, str, Member], Plan]) -> Handler:
+def _member_handler(plan_factory: Callable[[EtcdState, str, Member], Plan]) -> Handler:
     def plan_for_name(state: EtcdState, cluster: str, name: str) -> Plan:
-        return make_plan(state, cluster, plans.find_member(state, name))
+        return plan_factory(state, cluster, plans.find_member(state, name))
 
     return plan_handler(_read_state, plan_for_name, "member")
 
@@ -109,7 +115,7 @@ member_remove = _member_handler(plans.plan_remove_member)
 member_promote = _member_handler(plans.plan_promote_learner)
 move_leader = _member_handler(plans.plan_move_leader)
 compact = plan_handler(_read_state, plans.plan_compact, "keep")
-alarm_disarm = plan_handler(_read_state, plans.plan_disarm)
+alarm_disarm = plan_handler(_read_state, plans.plan_disarm_alarms)
 
 
 def defrag(session: Session, options: Namespace) -> Exit:
@@ -131,7 +137,8 @@ def snapshot_save(session: Session, options: Namespace) -> Exit:
     """Save a snapshot of the named member, or by default of a follower."""
     state = _read_state(session)
     voters = sorted(
-        (member for member in state.members if member.healthy and not member.learner), key=lambda m: (m.leader, m.label)
+        (member for member in state.members if member.healthy and not member.is_learner),
+        key=lambda m: (m.is_leader, m.label),
     )
     if not options.member and not voters:
         raise InvalidInput(_("No member is online."))
@@ -140,18 +147,18 @@ def snapshot_save(session: Session, options: Namespace) -> Exit:
     return run_plan_command(session, plans.plan_snapshot(state, session.profile.name, member, path), options)
 
 
-def _recovery_handler(make_plan: Callable[..., Plan], option: str) -> Handler:
+def _recovery_handler(plan_factory: Callable[..., Plan], option: str) -> Handler:
     """Return a handler for a recovery plan, which first reads the etcd settings on the nodes."""
 
     def handler(session: Session, options: Namespace) -> Exit:
         plan = read_etcd(
-            session, _("Read the nodes' settings"), make_plan, session.profile.name, getattr(options, option)
+            session, _("Read the nodes' settings"), plan_factory, session.profile.name, getattr(options, option)
         )
         return run_plan_command(session, plan, options)
 
     return handler
 
 
-recover_nospace = _recovery_handler(recovery.prepare_free_space, "keep")
-recover_member = _recovery_handler(recovery.prepare_recover_member, "member")
-force_new_cluster = _recovery_handler(recovery.prepare_force_new_cluster, "member")
+recover_nospace = _recovery_handler(recovery.read_and_plan_free_space, "keep")
+recover_member = _recovery_handler(recovery.read_and_plan_recover_member, "member")
+force_new_cluster = _recovery_handler(recovery.read_and_plan_force_new_cluster, "member")

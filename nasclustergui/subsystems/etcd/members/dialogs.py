@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.local.new_files import timestamped_path
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.subsystems.etcd.members import plans
@@ -90,7 +90,7 @@ class CompactDialog(PlanForm):
         self.keep_spin_box.setRange(0, min(max(0, newest - 1), _SPIN_BOX_LIMIT))
         self.keep_spin_box.setValue(plans.DEFAULT_KEPT_REVISIONS)
         self.keep_spin_box.setGroupSeparatorShown(True)
-        hint = _("The current revision is {n}.").format(n=count(newest))
+        hint = _("The current revision is {n}.").format(n=format_count(newest))
         self.build_form(self.add_field("keep", _("Revisions to keep"), self.keep_spin_box, hint))
 
     def make_plan(self) -> Plan:
@@ -104,11 +104,13 @@ class SnapshotDialog(PlanForm):
             title=_("Save an etcd snapshot"), description=subtitle, profile=profile, size=QSize(720, 480), parent=parent
         )
         self._state = state
-        voters = [m for m in state.members if m.healthy and not m.learner and m.endpoint]
-        self._members = sorted(voters, key=lambda m: (m.leader, m.label))  # followers first
+        voters = [m for m in state.members if m.healthy and not m.is_learner and m.endpoint]
+        self._members = sorted(voters, key=lambda m: (m.is_leader, m.label))  # followers first
         self.member = QComboBox()
         for member in self._members:
-            self.member.addItem(_("{member} (leader)").format(member=member.label) if member.leader else member.label)
+            self.member.addItem(
+                _("{member} (leader)").format(member=member.label) if member.is_leader else member.label
+            )
         self.path = QLineEdit(timestamped_path(f"etcd-{profile.name}", ".db"))
         text = _("The default is a follower, to keep the load off the leader.")
         source = self.add_field("member", _("Member"), self.member, text)

@@ -12,8 +12,8 @@ from nasclustergui.core.errors import InvalidInput, PlanOutdated, StoreError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count, size
-from nasclustergui.keyvalue.waiting import wait_until
+from nasclustergui.core.units import format_count, format_size
+from nasclustergui.keyvalue.waiting import wait_while_pending
 from nasclustergui.local.new_files import check_new_path
 from nasclustergui.remote.etcd.snapshot import verify_snapshot
 from nasclustergui.remote.etcd.types import MemberInfo
@@ -25,8 +25,8 @@ from nasclustergui.subsystems.etcd.commands.members import (
     parse_member_id,
 )
 from nasclustergui.subsystems.etcd.members.quorum import initial_cluster
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, root_required_error
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text, root_required_error
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 T = TypeVar("T")
 _RETRY_TIMEOUT = 20.0  # seconds; etcd accepts membership changes only after all members have been connected for 5 s
@@ -36,7 +36,7 @@ _MAX_LAG = 100  # a member at most this many Raft log entries behind the leader 
 _RETRY_INTERVAL = 0.5
 
 
-def run_add(store: Store, command: Command, job: Job) -> Result:
+def run_add(store: EtcdStore, command: Command, job: Job) -> Result:
     """Run `etcdctl member add NAME --peer-urls=… [--learner]`."""
     name = command.argv[3]
     urls = _peer_urls(command)
@@ -44,15 +44,17 @@ def run_add(store: Store, command: Command, job: Job) -> Result:
     learner = "--learner" in flags
 
     def find_added() -> tuple[MemberInfo, tuple[MemberInfo, ...]] | None:
-        members = store.admin().members(job=job)
+        members = store.admin_client().members(job=job)
         return next(((member, members) for member in members if set(urls) <= set(member.peer_urls)), None)
 
     def add() -> tuple[MemberInfo, tuple[MemberInfo, ...]]:
-        return _apply_membership_change(lambda: store.admin().member_add(urls, learner=learner, job=job), find_added)
+        return _apply_membership_change(
+            lambda: store.admin_client().member_add(urls, learner=learner, job=job), find_added
+        )
 
     added, members = _retry_on(lambda: _retry_on(add, _UNHEALTHY, job), _ID_COLLISION, job)
     if learner and not added.learner:
-        store.admin().member_remove(added.id, job=job)
+        store.admin_client().member_remove(added.id, job=job)
         text = _(
             "This etcd version does not support learners: the member was added as a voting member, so it was "
             "removed again."
@@ -65,23 +67,23 @@ def run_add(store: Store, command: Command, job: Job) -> Result:
     return Result(0, output)
 
 
-def run_remove(store: Store, command: Command, job: Job) -> Result:
+def run_remove(store: EtcdStore, command: Command, job: Job) -> Result:
     """Remove a member by ID or peer URL. An unknown URL is not an error, since this also undoes an addition."""
     if (member_id := _resolve_member_id(store, command.argv[3], job)) is None:
         return Result(0, _("No member has this peer URL.") + "\n")
 
     def is_removed() -> bool | None:
-        return all(member.id != member_id for member in store.admin().members(job=job)) or None
+        return all(member.id != member_id for member in store.admin_client().members(job=job)) or None
 
     def remove() -> bool:
-        store.admin().member_remove(member_id, job=job)
+        store.admin_client().member_remove(member_id, job=job)
         return True
 
     _retry_on(lambda: _apply_membership_change(remove, is_removed), _UNHEALTHY, job)
     return Result(0, f"Member {format_id(member_id)} removed\n")
 
 
-def run_promote(store: Store, command: Command, job: Job) -> Result:
+def run_promote(store: EtcdStore, command: Command, job: Job) -> Result:
     """Promote a learner by ID or peer URL, waiting until it has caught up.
 
     The request goes to the current leader and follows leader changes. Retrying is safe, as a member is promoted only
@@ -92,38 +94,38 @@ def run_promote(store: Store, command: Command, job: Job) -> Result:
     deadline = time.monotonic() + _PROMOTE_TIMEOUT
     while True:
         try:
-            store.admin().member_promote(_require_leader(store, job).endpoint, member_id, job=job)
+            store.admin_client().member_promote(_require_leader(store, job).endpoint, member_id, job=job)
             break
         except StoreError as error:
-            if not (error.ambiguous or any(text in error.details for text in _TRANSIENT_ERRORS)):
+            if not (error.outcome_unknown or any(text in error.details for text in _TRANSIENT_ERRORS)):
                 raise
-            if any(member.id == member_id and not member.learner for member in store.admin().members(job=job)):
+            if any(member.id == member_id and not member.learner for member in store.admin_client().members(job=job)):
                 break
             if time.monotonic() > deadline:
                 raise
-            job.report(str(error))
+            job.report_progress(str(error))
         job.sleep(_RETRY_INTERVAL)
     return Result(0, f"Member {format_id(member_id)} promoted\n")
 
 
-def _require_leader(store: Store, job: Job) -> Member:
+def _require_leader(store: EtcdStore, job: Job) -> Member:
     """Return the leader, for requests that only it can serve."""
-    state = store.read(job)
+    state = store.read_state(job)
     if state.leader is not None and state.leader.endpoint:
         return state.leader
     if state.leader_requires_root:
-        raise root_required_error(hidden_info_text(state))
+        raise root_required_error(root_only_info_text(state))
     hint = _("Bring enough members back online to restore quorum first.")
     raise StoreError(_("etcd currently has no leader."), hint=hint, details=_NO_LEADER)
 
 
-def run_move_leader(store: Store, command: Command, job: Job) -> Result:
+def run_move_leader(store: EtcdStore, command: Command, job: Job) -> Result:
     """Run `etcdctl move-leader ID` against the current leader."""
     target = parse_member_id(command.argv[2])
     leader = _require_leader(store, job)
     if leader.id == target:
         return Result(0, _("{member} is already the leader.").format(member=leader.label) + "\n")
-    store.admin().move_leader(leader.endpoint, target, job=job)
+    store.admin_client().move_leader(leader.endpoint, target, job=job)
     return Result(0, f"Leadership transferred from {format_id(leader.id)} to {format_id(target)}\n")
 
 
@@ -135,11 +137,11 @@ def _peer_urls(command: Command) -> tuple[str, ...]:
     return tuple(urls.split(","))
 
 
-def _resolve_member_id(store: Store, id_or_url: str, job: Job) -> int | None:
+def _resolve_member_id(store: EtcdStore, id_or_url: str, job: Job) -> int | None:
     """Resolve a member ID or peer URL to an ID. Return None if no member has the URL."""
     if "://" not in id_or_url:
         return parse_member_id(id_or_url)
-    return next((member.id for member in store.admin().members(job=job) if id_or_url in member.peer_urls), None)
+    return next((member.id for member in store.admin_client().members(job=job) if id_or_url in member.peer_urls), None)
 
 
 _UNHEALTHY = "unhealthy cluster"
@@ -157,9 +159,9 @@ def _retry_on(call: Callable[[], T], message: str, job: Job) -> T:
         try:
             return call()
         except StoreError as error:
-            if error.ambiguous or message not in error.details or time.monotonic() > deadline:
+            if error.outcome_unknown or message not in error.details or time.monotonic() > deadline:
                 raise
-            job.report(str(error))
+            job.report_progress(str(error))
         job.sleep(_RETRY_INTERVAL)
 
 
@@ -173,7 +175,7 @@ def _apply_membership_change(change: Callable[[], T], find_result: Callable[[], 
     try:
         return change()
     except StoreError as error:
-        if not error.ambiguous:
+        if not error.outcome_unknown:
             raise
         try:
             result = find_result()
@@ -182,44 +184,44 @@ def _apply_membership_change(change: Callable[[], T], find_result: Callable[[], 
         return change() if result is None else result
 
 
-def check_same_members(store: Store, step: Step, job: Job) -> str:
+def check_same_members(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that the member IDs still equal the comma-separated list in `args["members"]`."""
-    planned = set(step.args["members"].split(","))
-    current = {format_id(member.id) for member in store.admin().members(job=job)}
+    planned = set(step.driver_args["members"].split(","))
+    current = {format_id(member.id) for member in store.admin_client().members(job=job)}
     return "" if planned == current else _("The etcd member list has changed since the plan was made.")
 
 
-def check_quorate(store: Store, _step: Step, job: Job) -> str:
-    return "" if store.read(job).has_leader else _("etcd currently has no leader, so nothing can be changed.")
+def check_quorate(store: EtcdStore, _step: Step, job: Job) -> str:
+    return "" if store.read_state(job).has_leader else _("etcd currently has no leader, so nothing can be changed.")
 
 
-def wait_until_caught_up(store: Store, step: Step, job: Job) -> None:
+def wait_until_caught_up(store: EtcdStore, step: Step, job: Job) -> None:
     """Wait until the member with `args["peer_url"]` is online and has caught up with the leader."""
-    url = step.args["peer_url"]
+    url = step.driver_args["peer_url"]
     hint = _("Check the etcd log on that node (journalctl -u etcd), then continue or undo.")
-    wait_until(
-        lambda: _not_ready_reason(store.read(job), url),
+    wait_while_pending(
+        lambda: _not_ready_reason(store.read_state(job), url),
         _START_TIMEOUT,
         job,
         lambda reason: StoreError(reason, hint=hint),
     )
 
 
-def wait_until_sole_leader(store: Store, step: Step, job: Job) -> None:
+def wait_until_sole_leader(store: EtcdStore, step: Step, job: Job) -> None:
     """Wait until the member with `args["peer_url"]` is the leader and the only member."""
 
     def pending() -> str:
         try:
-            state = store.read(job)
+            state = store.read_state(job)
         except StoreError as error:
             return str(error)
         if state.leader is None:
             return _("etcd has no leader yet.")
-        is_only_member = len(state.members) == 1 and step.args["peer_url"] in state.leader.peer_urls
-        return "" if is_only_member else _("There are other members.")
+        is_only_member = len(state.members) == 1 and step.driver_args["peer_url"] in state.leader.peer_urls
+        return "" if is_only_member else _("etcd still lists other members.")
 
     hint = _("Check the etcd log on that node (journalctl -u etcd).")
-    wait_until(pending, _START_TIMEOUT, job, lambda reason: StoreError(reason, hint=hint))
+    wait_while_pending(pending, _START_TIMEOUT, job, lambda reason: StoreError(reason, hint=hint))
 
 
 def _not_ready_reason(state: EtcdState, peer_url: str) -> str:
@@ -253,11 +255,11 @@ _RECOVERY_TIMEOUT = 60.0  # seconds for all members to respond after a defragmen
 SLOW_STATUS_TIMEOUT = 10.0  # seconds; a member is slow right after defragmentation
 
 
-def run_compact(store: Store, command: Command, job: Job) -> Result:
+def run_compact(store: EtcdStore, command: Command, job: Job) -> Result:
     """Run `etcdctl compact REVISION`. An already compacted revision is not an error."""
     revision = int(command.argv[2])
     try:
-        store.admin().compact(revision, job=job)
+        store.admin_client().compact(revision, job=job)
     except StoreError as error:
         if "has been compacted" not in error.details:
             raise
@@ -265,46 +267,52 @@ def run_compact(store: Store, command: Command, job: Job) -> Result:
     return Result(0, f"compacted revision {revision}\n")
 
 
-def run_defrag(store: Store, command: Command, job: Job) -> Result:
+def run_defrag(store: EtcdStore, command: Command, job: Job) -> Result:
     """Defragment one member and report its database size before and after."""
     endpoint = endpoint_of(command)
     if not endpoint:
         raise InvalidInput(_("“{command}” has no endpoint.").format(command=command))
-    before = store.admin().status(endpoint, seconds=SLOW_STATUS_TIMEOUT, job=job)
-    job.report(
+    before = store.admin_client().status(endpoint, timeout_seconds=SLOW_STATUS_TIMEOUT, job=job)
+    job.report_progress(
         _("{endpoint} is defragmenting its database and does not respond until it is done.").format(endpoint=endpoint)
     )
-    store.admin().defragment(endpoint, job=job)
-    after = store.admin().status(endpoint, seconds=SLOW_STATUS_TIMEOUT, job=job)
-    size_change = "" if not (before.db_size and after.db_size) else f" ({size(before.db_size)} → {size(after.db_size)})"
+    store.admin_client().defragment(endpoint, job=job)
+    after = store.admin_client().status(endpoint, timeout_seconds=SLOW_STATUS_TIMEOUT, job=job)
+    size_change = (
+        ""
+        if not (before.db_size and after.db_size)
+        else f" ({format_size(before.db_size)} → {format_size(after.db_size)})"
+    )
     return Result(0, f"Finished defragmenting etcd member[{endpoint}]{size_change}\n")
 
 
-def run_alarm_disarm(store: Store, _command: Command, job: Job) -> Result:
+def run_alarm_disarm(store: EtcdStore, _command: Command, job: Job) -> Result:
     """Disarm all alarms."""
-    client = store.admin()
+    client = store.admin_client()
     alarms = client.alarms(job=job)
     for alarm in alarms:
         client.disarm(alarm, job=job)
     return Result(0, "".join(f"memberID:{alarm.member_id} alarm:{alarm.kind}\n" for alarm in alarms))
 
 
-def run_snapshot_save(store: Store, command: Command, job: Job) -> Result:
+def run_snapshot_save(store: EtcdStore, command: Command, job: Job) -> Result:
     """Save a snapshot of one member, reporting progress. The file appears only once it is complete."""
     endpoint = endpoint_of(command)
     path = Path(command.argv[-1])
 
     def on_chunk(written: int, remaining_bytes: int) -> None:
-        text = _("{written} of {total}").format(written=size(written), total=size(written + remaining_bytes))
-        job.report(text, written / max(1, written + remaining_bytes))
+        text = _("{written} of {total}").format(
+            written=format_size(written), total=format_size(written + remaining_bytes)
+        )
+        job.report_progress(text, written / max(1, written + remaining_bytes))
 
-    info = store.admin().snapshot(endpoint, path, on_chunk, job=job)
-    return Result(0, f"Snapshot saved at {path}\n{size(info.size)}, sha256 {info.sha256}\n")
+    info = store.admin_client().snapshot(endpoint, path, on_chunk, job=job)
+    return Result(0, f"Snapshot saved at {path}\n{format_size(info.size)}, sha256 {info.sha256}\n")
 
 
-def run_snapshot_status(_store: Store, command: Command, job: Job) -> Result:
+def run_snapshot_status(_store: EtcdStore, command: Command, job: Job) -> Result:
     """Verify a snapshot's hash and format, and its keys if etcdutl or etcdctl is installed."""
-    job.report(_("Verifying the snapshot."))
+    job.report_progress(_("Verifying the snapshot."))
     info = verify_snapshot(Path(command.argv[3]))
     output = _(
         "Neither etcdutl nor etcdctl is installed on this workstation: "
@@ -312,51 +320,53 @@ def run_snapshot_status(_store: Store, command: Command, job: Job) -> Result:
     )
     if info.verified_with:
         output = _("{tool}: revision {revision}, {keys} keys")
-        output = output.format(tool=info.verified_with, revision=info.revision, keys=count(info.key_count))
-    return Result(0, f"{size(info.size)}, sha256 {info.sha256}\n{output}\n")
+        output = output.format(tool=info.verified_with, revision=info.revision, keys=format_count(info.key_count))
+    return Result(0, f"{format_size(info.size)}, sha256 {info.sha256}\n{output}\n")
 
 
-def check_others_healthy(store: Store, step: Step, job: Job) -> str:
+def check_others_healthy(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that there is a leader and that all members other than `args["endpoint"]` are online."""
-    state = store.read(job)
+    state = store.read_state(job)
     if not state.has_leader:
         return _("etcd currently has no leader.")
     offline = [
-        member.label for member in state.members if not member.healthy and member.endpoint != step.args["endpoint"]
+        member.label
+        for member in state.members
+        if not member.healthy and member.endpoint != step.driver_args["endpoint"]
     ]
     if offline:
         text = ngettext(
-            "{members} is offline, so no other member should be blocked now.",
-            "{members} are offline, so no other member should be blocked now.",
+            "{members} is offline, and defragmenting would block another member.",
+            "{members} are offline, and defragmenting would block another member.",
             len(offline),
         )
         return text.format(members=", ".join(offline))
     return ""
 
 
-def check_file_free(_store: Store, step: Step, _job: Job) -> str:
+def check_file_free(_store: EtcdStore, step: Step, _job: Job) -> str:
     """Check that `args["path"]` is writable and does not exist yet."""
     try:
-        check_new_path(Path(step.args["path"]))
+        check_new_path(Path(step.driver_args["path"]))
     except InvalidInput as error:
         return str(error)
     return ""
 
 
-def check_alarms(store: Store, step: Step, job: Job) -> str:
+def check_alarms(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that only alarms of `args["kind"]` are active, so that no other is disarmed by accident."""
-    if others := {alarm.kind for alarm in store.admin().alarms(job=job)} - {step.args["kind"]}:
+    if others := {alarm.kind for alarm in store.admin_client().alarms(job=job)} - {step.driver_args["kind"]}:
         return _("Another alarm has been raised in the meantime: {kinds}.").format(kinds=", ".join(sorted(others)))
     return ""
 
 
-def wait_until_healthy(store: Store, _step: Step, job: Job) -> None:
+def wait_until_healthy(store: EtcdStore, _step: Step, job: Job) -> None:
     """Wait until all members are online and there is a leader."""
     offline = ""
 
     def pending() -> str:
         nonlocal offline
-        state = store.read(job)
+        state = store.read_state(job)
         offline = ", ".join(member.label for member in state.members if not member.healthy)
         done = state.has_leader and not offline
         return "" if done else _("Waiting for {members}").format(members=offline or _("a leader"))
@@ -365,18 +375,18 @@ def wait_until_healthy(store: Store, _step: Step, job: Job) -> None:
         hint = _("The other members were not changed. Check that member's log before you continue.")
         return StoreError(_("Some etcd members are not back online: {members}.").format(members=offline), hint=hint)
 
-    wait_until(pending, _RECOVERY_TIMEOUT, job, timeout_error)
+    wait_while_pending(pending, _RECOVERY_TIMEOUT, job, timeout_error)
 
 
-def verify_alarm_cleared(store: Store, step: Step, job: Job) -> None:
+def verify_alarm_cleared(store: EtcdStore, step: Step, job: Job) -> None:
     """Check that the test write did not raise the alarm `args["kind"]` again."""
-    if any(alarm.kind == step.args["kind"] for alarm in store.admin().alarms(job=job)):
+    if any(alarm.kind == step.driver_args["kind"] for alarm in store.admin_client().alarms(job=job)):
         hint = _("Delete unneeded keys or raise the quota (ETCD_QUOTA_BACKEND_BYTES), then try again.")
         raise StoreError(_("The alarm was raised again immediately: the database still exceeds the quota."), hint=hint)
 
 
 # The functions that run a step's command, selected by its first arguments.
-RUNS = {
+COMMAND_RUNNERS = {
     ("member", "add"): run_add,
     ("member", "remove"): run_remove,
     ("member", "promote"): run_promote,
@@ -389,16 +399,16 @@ RUNS = {
     ("snapshot", "save"): run_snapshot_save,
     ("snapshot", "status"): run_snapshot_status,
 }
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {
     "members.same": check_same_members,
     "members.quorate": check_quorate,
     "members.others_healthy": check_others_healthy,
     "members.file_free": check_file_free,
     "members.alarms": check_alarms,
 }
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS = {
     "members.caught_up": wait_until_caught_up,
     "members.alone": wait_until_sole_leader,
     "members.healthy": wait_until_healthy,

@@ -1,7 +1,7 @@
 """Plans for membership, leadership and database maintenance. They raise InvalidInput for what etcd would reject.
 
-A step's `check` names the preconditions that are tested just before it runs, and its `follow` the function that then
-waits for its work to finish. Both are in driver.py and read the step's `args`.
+A step's `precondition` names what is checked just before it runs, and its `background_task` the function that then
+waits for its work to finish. Both are in driver.py and read the step's `driver_args`.
 """
 
 from __future__ import annotations
@@ -14,10 +14,10 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import observed_by_follow
+from nasclustergui.core.postcondition import verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import count, percent, size
+from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.subsystems.etcd.commands import format_id
 from nasclustergui.subsystems.etcd.commands import members as commands
@@ -31,15 +31,15 @@ from nasclustergui.subsystems.etcd.members.quorum import (
 from nasclustergui.subsystems.etcd.model import (
     EtcdState,
     Member,
-    hidden_info_text,
     require_visible_alarms,
+    root_only_info_text,
     root_required_error,
     unknown_leader_reason,
 )
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-MEMBERS_RESOURCE = "etcd/members"  # a plan that `touches` this path locks it against other plans
-_members_plan = partial(etcd_plan, touches=(MEMBERS_RESOURCE,))
+MEMBERS_RESOURCE = "etcd/members"  # a plan that affects this path locks it against other plans
+_members_plan = partial(etcd_plan, affected_resources=(MEMBERS_RESOURCE,))
 
 
 @replannable
@@ -69,7 +69,7 @@ def plan_add_member(
     ]
     confirmation_name = name if assessment.needs_confirmation else ""
     plan_undo_text = _("Remove the member.")
-    cancel_text = _("The member is removed again.")
+    cancel_text = _("Cancelling removes the member again.")
     return _members_plan(
         cluster,
         main_step,
@@ -77,7 +77,7 @@ def plan_add_member(
         plan_undo_text,
         cancel_text,
         icon="plus",
-        seconds=3.0,
+        estimated_seconds=3.0,
         confirmation_name=confirmation_name,
     )
 
@@ -86,14 +86,16 @@ def plan_add_member(
 def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     assessment = _require_allowed(assess_remove(state.members, member))
     voter_risk = Risk.DESTRUCTIVE if assessment.needs_confirmation else Risk.CAUTION
-    risk = Risk.SAFE if member.learner else voter_risk
+    risk = Risk.SAFE if member.is_learner else voter_risk
     title = _("Remove {member} from etcd").format(member=member.label)
     main_step = _membership_step(
         state, title, commands.member_remove(member.id), _("Undo: add it again with an empty database"), risk=risk
     )
     consequences = [quorum_consequence(assessment)]
-    if member.leader:
-        consequences.append(Consequence(Severity.INFO, _("It is the leader: a new one is elected within about 2 s")))
+    if member.is_leader:
+        consequences.append(
+            Consequence(Severity.INFO, _("The member is the leader: a new leader is elected within about 2 s"))
+        )
     if member.healthy:
         text = _("Its data directory is kept but cannot be reused: the member can only rejoin with an empty one.")
         consequences.append(
@@ -111,14 +113,14 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
         plan_undo_text,
         cancel_text,
         icon="unplug",
-        seconds=3.0,
+        estimated_seconds=3.0,
         confirmation_name=member.label,
     )
 
 
 @replannable
 def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan:
-    if not member.learner:
+    if not member.is_learner:
         raise AlreadyInEffect(_("{member} is already a voting member.").format(member=member.label), field="member")
     assessment = _require_allowed(assess_promote(state.members, member))
     title = _("Promote learner {member}").format(member=member.label)
@@ -138,7 +140,7 @@ def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan
         plan_undo_text,
         _("The learner may already have been promoted."),
         icon="check",
-        seconds=3.0,
+        estimated_seconds=3.0,
     )
 
 
@@ -155,8 +157,10 @@ def plan_move_leader(state: EtcdState, cluster: str, member: Member) -> Plan:
     text = _("Writes to etcd pause briefly. {member} remains a voting member.").format(member=leader.label)
     consequences = [Consequence(Severity.OK, _("Current leader: {member}").format(member=leader.label), text)]
     plan_undo_text = _("Transfer the leadership back.")
-    cancel_text = _("The leadership is transferred back.")
-    return _members_plan(cluster, main_step, consequences, plan_undo_text, cancel_text, icon="crown", seconds=2.0)
+    cancel_text = _("Cancelling transfers the leadership back.")
+    return _members_plan(
+        cluster, main_step, consequences, plan_undo_text, cancel_text, icon="crown", estimated_seconds=2.0
+    )
 
 
 def _membership_step(
@@ -169,8 +173,8 @@ def _membership_step(
         undo_text,
         undo,
         risk=risk,
-        check="members.same members.quorate",
-        args={"members": member_ids(state)},
+        precondition="members.same members.quorate",
+        driver_args={"members": member_ids_text(state)},
     )
 
 
@@ -178,9 +182,9 @@ def why_not_make_leader(state: EtcdState, member: Member) -> str:
     """Return why the member cannot become the leader, or "" if it can."""
     if reason := unknown_leader_reason(state):
         return reason
-    if member.leader:
+    if member.is_leader:
         return _("{member} is already the leader.").format(member=member.label)
-    if member.learner:
+    if member.is_learner:
         return _("A learner cannot become the leader.")
     if not member.healthy:
         return _("{member} is offline.").format(member=member.label)
@@ -196,15 +200,15 @@ def quorum_consequence(assessment: QuorumAssessment) -> Consequence:
     return Consequence(assessment.severity, title, assessment.reason)
 
 
-def member_ids(state: EtcdState) -> str:
+def member_ids_text(state: EtcdState) -> str:
     """Return all member IDs in the format of the "members.same" check."""
     return ",".join(format_id(member.id) for member in state.members)
 
 
 def find_member(state: EtcdState, name: str) -> Member:
     """Find a member by node, name or ID. Raises NotFound with a list of the existing members."""
-    if state.members_hidden:
-        raise root_required_error(hidden_info_text(state))
+    if state.members_require_root:
+        raise root_required_error(root_only_info_text(state))
     for member in state.members:
         if member.is_named(name):
             return member
@@ -223,15 +227,15 @@ def _validate_new_member(state: EtcdState, name: str, peer_urls: Sequence[str]) 
     if not peer_urls:
         raise InvalidInput(_("Enter the member's peer URL."), field="url")
     urls = tuple(_validate_peer_url(state, url) for url in peer_urls)
-    learners = [member for member in state.members if member.learner]
+    learners = [member for member in state.members if member.is_learner]
     if learners:
         text = _("{member} is already a learner, and etcd allows only one at a time.").format(member=learners[0].label)
-        raise InvalidInput(text, hint=_("Promote or remove it first."))
+        raise InvalidInput(text, hint=_("Promote or remove that member first."))
     return urls
 
 
 def _validate_peer_url(state: EtcdState, url: str) -> str:
-    endpoint = parse_endpoint(url, tls=_peers_use_tls(state))
+    endpoint = parse_endpoint(url, default_tls=_peers_use_tls(state))
     existing = next((member for member in state.members if endpoint.url in member.peer_urls), None)
     if existing is not None:
         text = _("{member} already uses {url}.").format(member=existing.label, url=endpoint.url)
@@ -247,15 +251,15 @@ def _peers_use_tls(state: EtcdState) -> bool:
 
 
 def _require_allowed(assessment: QuorumAssessment) -> QuorumAssessment:
-    if assessment.refused:
+    if assessment.is_refused:
         raise InvalidInput(assessment.reason, field="member")
     return assessment
 
 
 def fault_tolerance_text(state: EtcdState) -> str:
     """Describe the current fault tolerance, counting members that are already offline."""
-    if state.members_hidden:
-        return hidden_info_text(state)
+    if state.members_require_root:
+        return root_only_info_text(state)
     quorum = state.quorum
     if not quorum.has_quorum:
         return _("no quorum")
@@ -284,9 +288,9 @@ def latest_revision(state: EtcdState) -> int | None:
 
 def reclaimable_bytes(member: Member) -> int | None:
     """Return the bytes that defragmentation would free, or None if unknown."""
-    if member.db_size is None or member.db_in_use is None:
+    if member.db_size is None or member.db_size_in_use is None:
         return None
-    return max(0, member.db_size - member.db_in_use)
+    return max(0, member.db_size - member.db_size_in_use)
 
 
 def is_worth_defragmenting(member: Member) -> bool:
@@ -302,21 +306,21 @@ def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISI
     loss_text = _("Older values can no longer be read or restored. No key is deleted.")
     space_text = _("etcd reuses the freed space. Defragment to return it to the file system.")
     consequences = [
-        Consequence(Severity.INFO, retention_title.format(n=count(keep)), loss_text),
+        Consequence(Severity.INFO, retention_title.format(n=format_count(keep)), loss_text),
         Consequence(Severity.OK, _("The database file does not shrink"), space_text),
     ]
     plan_undo_text = _("Compaction cannot be undone. An earlier snapshot still contains the history.")
     title = _("Compact the etcd history")
-    cancel_text = _("etcd completes the compaction anyway.")
+    cancel_effect = _("etcd completes the compaction anyway.")
     return _members_plan(
         cluster,
         main_step,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="combine",
-        seconds=10.0,
+        estimated_seconds=10.0,
     )
 
 
@@ -327,12 +331,12 @@ def compact_step(state: EtcdState, keep: int) -> Step:
     if keep < 0:
         raise InvalidInput(_("The number must not be negative."), field="keep")
     if keep >= newest:
-        text = _("There are only {n} revisions.").format(n=count(newest))
+        text = _("There are only {n} revisions.").format(n=format_count(newest))
         raise InvalidInput(text, field="keep", hint=_("Keep fewer revisions."))
     revision = newest - keep
-    title = _("Compact the history before revision {revision}").format(revision=count(revision))
+    title = _("Compact the history before revision {revision}").format(revision=format_count(revision))
     return etcd_step(
-        title, commands.compact(revision), _("Cannot be undone"), risk=Risk.CAUTION, check="members.quorate"
+        title, commands.compact(revision), _("Cannot be undone"), risk=Risk.CAUTION, precondition="members.quorate"
     )
 
 
@@ -358,36 +362,38 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
     ).format(n=len(members))
     consequences = [
         Consequence(Severity.WARN, blocked, _blocking_text(state)),
-        Consequence(Severity.OK, _("About {size} of disk space is freed").format(size=size(freed))),
+        Consequence(Severity.OK, _("About {size} of disk space is freed").format(size=format_size(freed))),
     ]
     if skipped and not selected:
-        text = _("They would free less than {share} of their database, or less than {size}.")
-        text = text.format(share=percent(100 * MIN_RECLAIM_FRACTION), size=size(MIN_RECLAIM_BYTES))
+        text = _("Defragmenting these members would free less than {share} of their database, or less than {size}.")
+        text = text.format(share=format_percent(100 * MIN_RECLAIM_FRACTION), size=format_size(MIN_RECLAIM_BYTES))
         consequences.append(
             Consequence(Severity.INFO, _("Skipped: {members}").format(members=", ".join(skipped)), text)
         )
-    title = _("Defragment {members}").format(members=", ".join(member_step.args["label"] for member_step in steps))
+    title = _("Defragment {members}").format(
+        members=", ".join(member_step.driver_args["label"] for member_step in steps)
+    )
     plan_undo_text = _("Nothing to undo: no keys are changed.")
-    cancel_text = _("The current member finishes defragmenting; the remaining ones are skipped.")
+    cancel_effect = _("The current member finishes defragmenting; the remaining ones are skipped.")
     return _members_plan(
         cluster,
         steps,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="combine",
-        seconds=5.0 * len(members),
+        estimated_seconds=5.0 * len(members),
     )
 
 
 def _blocking_text(state: EtcdState) -> str:
     quorum = state.quorum
-    if not quorum.tolerance:
+    if not quorum.failure_tolerance:
         return _("{quorum_summary}: etcd has no quorum in the meantime.").format(
             quorum_summary=quorum.describe_tolerance()
         )
-    return _("Followers go first and the leader last. Each member starts only when all are online again.")
+    return _("Followers go first and the leader last. The next member is defragmented only when all are online again.")
 
 
 def defragment_steps(state: EtcdState, members: tuple[Member, ...]) -> tuple[Step, ...]:
@@ -396,39 +402,39 @@ def defragment_steps(state: EtcdState, members: tuple[Member, ...]) -> tuple[Ste
         raise InvalidInput(unknown_leader_reason(state))
     if offline := [member.label for member in state.members if not member.healthy]:
         text = ngettext(
-            "{members} is offline, so no other member should be blocked now.",
-            "{members} are offline, so no other member should be blocked now.",
+            "{members} is offline, and defragmenting would block another member.",
+            "{members} are offline, and defragmenting would block another member.",
             len(offline),
         )
         text = text.format(members=", ".join(offline))
-        raise InvalidInput(text, hint=_("Bring it back online or remove it first."))
+        raise InvalidInput(text, hint=_("Bring offline members back online or remove them first."))
     if state.leader is None:
         raise InvalidInput(
             _("etcd currently has no leader."), hint=_("Bring enough members back online to restore quorum first.")
         )
-    return tuple(map(_defragment_step, sorted(members, key=lambda m: (m.leader, not m.learner, m.label))))
+    return tuple(map(_defragment_step, sorted(members, key=lambda m: (m.is_leader, not m.is_learner, m.label))))
 
 
 def _defragment_step(member: Member) -> Step:
     title = _("Defragment {member}").format(member=member.label)
     command = commands.defrag(member.endpoint)
     args = {"endpoint": member.endpoint, "label": member.label}
-    check = "members.others_healthy"
-    follow = "members.healthy"
+    precondition = "members.others_healthy"
+    background_task = "members.healthy"
     defragment = etcd_step(
         title,
         command,
         undo_text=_("Nothing to undo"),
         risk=Risk.CAUTION,
-        check=check,
-        args=args,
-        follow=follow,
+        precondition=precondition,
+        driver_args=args,
+        background_task=background_task,
     )
-    return defragment.verified_by(observed_by_follow(_("All members respond and have a leader")))
+    return defragment.with_postconditions(verified_by_task_waiter(_("All members respond and have a leader")))
 
 
 @replannable
-def plan_disarm(state: EtcdState, cluster: str) -> Plan:
+def plan_disarm_alarms(state: EtcdState, cluster: str) -> Plan:
     if not require_visible_alarms(state):
         raise AlreadyInEffect(_("No alarm is active."))
     warning = _("If the cause persists, the next write raises the alarm again")
@@ -439,16 +445,16 @@ def plan_disarm(state: EtcdState, cluster: str) -> Plan:
     ]
     title = _("Disarm the etcd alarm")
     plan_undo_text = _("etcd raises the alarm again when its database is full.")
-    cancel_text = _("The alarm may already be disarmed.")
+    cancel_effect = _("The alarm may already be disarmed.")
     return _members_plan(
         cluster,
         disarm_step(state),
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="bell",
-        seconds=2.0,
+        estimated_seconds=2.0,
     )
 
 
@@ -467,8 +473,8 @@ def disarm_step(state: EtcdState) -> Step:
         command=commands.alarm_disarm(),
         undo_text=undo_text,
         risk=Risk.CAUTION,
-        check="members.alarms",
-        args=args,
+        precondition="members.alarms",
+        driver_args=args,
     )
 
 
@@ -476,15 +482,19 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
     """Plan saving a member's database to a new local file and verifying it."""
     if not member.healthy or not member.endpoint:
         raise InvalidInput(_("{member} is offline.").format(member=member.label), field="member")
-    if member.learner:
+    if member.is_learner:
         raise InvalidInput(_("A learner cannot provide a snapshot. Select a voting member."), field="member")
     title = _("Save the database of {member}")
     command = commands.snapshot_save(member.endpoint, path)
-    check = "members.file_free"
+    precondition = "members.file_free"
     args = {"path": path}
-    save = etcd_step(title.format(member=member.label), command, _("Delete the file"), check=check, args=args)
+    save = etcd_step(
+        title.format(member=member.label), command, _("Delete the file"), precondition=precondition, driver_args=args
+    )
     secrets_warning = _("The file contains every key and the password hashes of etcd's users")
-    size_text = _("About {size} from {member}").format(size=size(member.db_size), member=member.label)
+    size_text = _("About {size} is downloaded from {member}").format(
+        size=format_size(member.db_size), member=member.label
+    )
     progress_text = _("etcd keeps running. The file appears only once it is complete and its checksum matches.")
     consequences = [Consequence(Severity.WARN, secrets_warning, _("Store it where only administrators can access it."))]
     consequences.append(Consequence(Severity.OK, size_text, progress_text))
@@ -494,17 +504,17 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
     steps = (save, etcd_step(_("Verify the snapshot"), commands.snapshot_status(path)))
     title = _("Save an etcd snapshot")
     plan_undo_text = _("Delete the file.")
-    cancel_text = _("No file is left behind.")
-    touches = ("etcd/snapshot",)
-    seconds = max(3.0, (member.db_size or 0) / 20e6)  # estimated duration, at 20 MB/s
+    cancel_effect = _("Cancelling leaves no file behind.")
+    affected_resources = ("etcd/snapshot",)
+    estimated_seconds = max(3.0, (member.db_size or 0) / 20e6)  # estimated duration, at 20 MB/s
     return etcd_plan(
         cluster,
         steps,
         consequences,
         plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="download",
-        touches=touches,
-        seconds=seconds,
+        affected_resources=affected_resources,
+        estimated_seconds=estimated_seconds,
     )

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.remote.etcd.types import MemberInfo
-from nasclustergui.subsystems.etcd.model import Member, QuorumCounts, count_quorum, login_hint
+from nasclustergui.subsystems.etcd.model import Member, QuorumCounts, count_quorum, root_login_hint
 
 
 @dataclass(frozen=True)
@@ -20,7 +20,7 @@ class QuorumAssessment:
     after: QuorumCounts
     severity: Severity
     reason: str  # one or two sentences
-    refused: bool = False  # it would break quorum, and etcd would reject it too
+    is_refused: bool = False  # it would break quorum, and etcd would reject it too
     needs_confirmation: bool = False  # requires typed confirmation, because the next failure would break quorum
 
 
@@ -37,11 +37,14 @@ def assess_add(members: Iterable[Member], *, learner: bool) -> QuorumAssessment:
     after = replace(before, voters=before.voters + 1)  # the new member is not online yet
     if not after.has_quorum:
         text = _(
-            "It counts towards quorum before it has started, so etcd has no quorum until then. Add it as a learner."
+            "The new member counts towards quorum before it has started, so etcd has no quorum until then. "
+            "Add it as a learner."
         )
         return QuorumAssessment(before, after, Severity.CRITICAL, text, needs_confirmation=True)
     if after.spare_voters < before.spare_voters:
-        text = _("It counts towards quorum before it has started, so one failure fewer is tolerated until then.")
+        text = _(
+            "The new member counts towards quorum before it has started, so one failure fewer is tolerated until then."
+        )
         return QuorumAssessment(before, after, Severity.WARN, f"{text} {_growth_text(before)}")
     return QuorumAssessment(before, after, Severity.INFO, _growth_text(before))
 
@@ -54,8 +57,8 @@ def assess_promote(members: Iterable[Member], member: Member) -> QuorumAssessmen
     after = QuorumCounts(before.voters + 1, before.online_voters + member.healthy, max(0, before.learners - 1))
     if not member.healthy:
         text = _("{member} is offline. As a voting member it would count as failed.").format(member=member.label)
-        return QuorumAssessment(before, after, Severity.CRITICAL, text, refused=True)
-    severity = Severity.OK if after.tolerance > before.tolerance else Severity.INFO
+        return QuorumAssessment(before, after, Severity.CRITICAL, text, is_refused=True)
+    severity = Severity.OK if after.failure_tolerance > before.failure_tolerance else Severity.INFO
     return QuorumAssessment(before, after, severity, _growth_text(before))
 
 
@@ -64,13 +67,13 @@ def assess_remove(members: Iterable[Member], member: Member) -> QuorumAssessment
     before = count_quorum(members)
     if refusal := _refusal(members, before):
         return refusal
-    if member.learner:
+    if member.is_learner:
         text = _("A learner does not vote, so quorum is unaffected.")
         return QuorumAssessment(before, before.without_member(member), Severity.OK, text)
     after = before.without_member(member)
     if not after.voters:
-        text = _("It is the only voting member. Removing it would destroy etcd.")
-        return QuorumAssessment(before, after, Severity.CRITICAL, text, refused=True)
+        text = _("Removing the only voting member would destroy the etcd cluster.")
+        return QuorumAssessment(before, after, Severity.CRITICAL, text, is_refused=True)
     if not after.has_quorum:
         text = _(
             "{healthy} of the {voters} remaining members would be online, but quorum requires {majority}: "
@@ -78,7 +81,7 @@ def assess_remove(members: Iterable[Member], member: Member) -> QuorumAssessment
         )
         reason = text.format(healthy=after.online_voters, voters=after.voters, majority=after.majority)
         reason += " " + _("Bring the failed member back online first.")
-        return QuorumAssessment(before, after, Severity.CRITICAL, reason, refused=True)
+        return QuorumAssessment(before, after, Severity.CRITICAL, reason, is_refused=True)
     if after.spare_voters < before.spare_voters and after.spare_voters == 0:
         text = _("Afterwards, {quorum_summary}: the next failure blocks all changes.").format(
             quorum_summary=_actual_tolerance_text(after)
@@ -94,9 +97,9 @@ def assess_remove(members: Iterable[Member], member: Member) -> QuorumAssessment
 
 def _refusal(members: tuple[Member, ...], before: QuorumCounts) -> QuorumAssessment | None:
     """Return a refusal if the membership cannot be changed now or by this user, else None."""
-    if any(member.hidden for member in members):
-        text = _("Only root may change the etcd membership.")
-        return QuorumAssessment(before, before, Severity.CRITICAL, f"{text} {login_hint()}", refused=True)
+    if any(member.status_requires_root for member in members):
+        text = _("Only etcd's root user may change the membership.")
+        return QuorumAssessment(before, before, Severity.CRITICAL, f"{text} {root_login_hint()}", is_refused=True)
     return None if before.has_quorum else _no_quorum_refusal(before)
 
 
@@ -106,19 +109,19 @@ def _no_quorum_refusal(before: QuorumCounts) -> QuorumAssessment:
         "{online} of {voters} voting members are online, but {majority} are required: etcd has no quorum.",
         before.majority,
     ).format(online=before.online_voters, voters=before.voters, majority=before.majority)
-    return QuorumAssessment(before, before, Severity.CRITICAL, text, refused=True)
+    return QuorumAssessment(before, before, Severity.CRITICAL, text, is_refused=True)
 
 
 def _growth_text(before: QuorumCounts) -> str:
     """Describe how one more voting member changes the fault tolerance."""
     enlarged = QuorumCounts(before.voters + 1, before.online_voters + 1)
-    if enlarged.tolerance > before.tolerance:
+    if enlarged.failure_tolerance > before.failure_tolerance:
         return _("{before}; {after}.").format(before=before.describe_tolerance(), after=enlarged.describe_tolerance())
     text = _(
         "{before}; {voters} voting members still tolerate only {tolerance}, so add another member "
         "afterwards, or none at all."
     )
-    return text.format(before=before.describe_tolerance(), voters=enlarged.voters, tolerance=enlarged.tolerance)
+    return text.format(before=before.describe_tolerance(), voters=enlarged.voters, tolerance=enlarged.failure_tolerance)
 
 
 def _actual_tolerance_text(after: QuorumCounts) -> str:

@@ -13,7 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_DATA_DIR, ENVIRONMENT_FILE, parse_environment_file
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 _READ_SETTINGS_SCRIPT = (
     'cat -- "$0" 2>/dev/null; printf "\\n== %s %s\\n" '
@@ -54,7 +54,7 @@ def parse_settings(node: str, text: str) -> EtcdNodeSettings:
     return EtcdNodeSettings(node, parse_environment_file(content), user, active.strip())
 
 
-def read_settings(store: Store, node: str, job: Job) -> EtcdNodeSettings:
+def read_settings(store: EtcdStore, node: str, job: Job) -> EtcdNodeSettings:
     """Read a node's etcd settings. Raises NasError if it is unreachable or has no such file."""
     if node not in set(store.nodes):
         text = _("{node} is not in the cluster's profile, so the application cannot log in to it.").format(node=node)
@@ -75,23 +75,23 @@ _READ_TIMEOUT = 3.0
 _ALARM_POLL_INTERVAL = 60.0  # seconds; listing alarms goes through the Raft log, like a write
 
 
-def read_statuses(store: Store, endpoints: tuple[str, ...], job: Job | None) -> tuple[MemberStatus, ...]:
+def read_statuses(store: EtcdStore, endpoints: tuple[str, ...], job: Job | None) -> tuple[MemberStatus, ...]:
     """Read the status at the given endpoints, or at the profile's if there are none."""
-    result = store.client.statuses(endpoints, seconds=_STATUS_TIMEOUT, job=job)
+    result = store.client.statuses(endpoints, timeout_seconds=_STATUS_TIMEOUT, job=job)
     if store.admin_login.user and any(status.denied_reason for status in result):
-        return store.admin().statuses(endpoints, seconds=_STATUS_TIMEOUT, job=job)
+        return store.admin_client().statuses(endpoints, timeout_seconds=_STATUS_TIMEOUT, job=job)
     return result
 
 
-def read_members(store: Store, job: Job | None) -> tuple[MemberInfo, ...] | None:
+def read_members(store: EtcdStore, job: Job | None) -> tuple[MemberInfo, ...] | None:
     """Read the member list. Return None if only root may see it. Raises StoreError."""
     try:
-        return store.client.members(seconds=_READ_TIMEOUT, job=job)
+        return store.client.members(timeout_seconds=_READ_TIMEOUT, job=job)
     except StoreError as error:
         if not error.permission_denied:
             raise
     try:
-        return store.admin().members(seconds=_READ_TIMEOUT, job=job) if store.admin_login.user else None
+        return store.admin_client().members(timeout_seconds=_READ_TIMEOUT, job=job) if store.admin_login.user else None
     except StoreError as error:
         if not error.permission_denied:
             raise
@@ -103,17 +103,17 @@ class AlarmCache:
 
     def __init__(self) -> None:
         self._read_at = 0.0
-        self.hidden = False  # only root may see them
+        self.requires_root = False  # only root may see them
         self._alarms: tuple[Alarm, ...] = ()
 
-    def current(self, store: Store, job: Job | None) -> tuple[Alarm, ...]:
+    def read_cached(self, store: EtcdStore, job: Job | None) -> tuple[Alarm, ...]:
         """Return the alarms, reading them again if the cached list is older than a minute."""
         if self._read_at and time.monotonic() - self._read_at < _ALARM_POLL_INTERVAL:
             return self._alarms
         try:
-            self._alarms = store.admin().alarms(seconds=_READ_TIMEOUT, job=job)
-            self.hidden = False
+            self._alarms = store.admin_client().alarms(timeout_seconds=_READ_TIMEOUT, job=job)
+            self.requires_root = False
         except StoreError as error:
-            self.hidden = error.permission_denied
+            self.requires_root = error.permission_denied
         self._read_at = time.monotonic()
         return self._alarms

@@ -11,8 +11,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import observed_by_follow
-from nasclustergui.core.units import count, size
+from nasclustergui.core.postcondition import verified_by_task_waiter
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.remote.etcd import txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystems.etcd.commands import members as commands
@@ -21,11 +21,11 @@ from nasclustergui.subsystems.etcd.members import plans
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove, initial_cluster
 from nasclustergui.subsystems.etcd.members.read import EtcdNodeSettings, read_settings
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, QuorumCounts, count_quorum, unknown_leader_reason
-from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, quota_of
-from nasclustergui.subsystems.etcd.store import Store, etcd_plan, etcd_step
+from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, backend_quota_bytes
+from nasclustergui.subsystems.etcd.store import EtcdStore, etcd_plan, etcd_step
 
 TEST_KEY = "/cluster/selftest"
-_recovery_plan = partial(etcd_plan, icon="heart-pulse", seconds=30.0)
+_recovery_plan = partial(etcd_plan, icon="heart-pulse", estimated_seconds=30.0)
 
 
 def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, keep: int = 0) -> Plan:
@@ -34,8 +34,8 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
     No history is kept by default, since even a few changes of large values can fill the database.
     """
     newest = plans.latest_revision(state) or 0
-    delete_test_key = txn.apply_atomically([Delete(TEST_KEY)])
-    write = txn.apply_atomically([Put(TEST_KEY, value="")])
+    delete_test_key = txn.unconditional_txn_command([Delete(TEST_KEY)])
+    write = txn.unconditional_txn_command([Put(TEST_KEY, value="")])
     undo_text = _("Removed in the next step")
     steps = (
         plans.compact_step(state, min(keep, max(0, newest - 1))),
@@ -46,8 +46,8 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
             write,
             undo_text,
             delete_test_key,
-            args={"kind": "NOSPACE"},
-            follow="members.no_alarm",
+            driver_args={"kind": "NOSPACE"},
+            background_task="members.no_alarm",
         ),
         etcd_step(_("Remove the test key"), delete_test_key),
     )
@@ -59,19 +59,19 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         Consequence(Severity.INFO, hint_title, text.format(file=ENVIRONMENT_FILE)),
     )
     plan_undo_text = _("Compacted history cannot be recovered. The other steps need no undo.")
-    cancel_text = _("Completed steps remain in effect, and the plan can be run again.")
+    cancel_effect = _("Completed steps remain in effect, and the plan can be run again.")
     title = _("Free up space in the etcd database")
-    seconds = 10.0 + 5.0 * len(state.members)
+    estimated_seconds = 10.0 + 5.0 * len(state.members)
     return etcd_plan(
         cluster,
         steps,
         consequences,
         plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="database",
-        touches=(plans.MEMBERS_RESOURCE,),
-        seconds=seconds,
+        affected_resources=(plans.MEMBERS_RESOURCE,),
+        estimated_seconds=estimated_seconds,
     )
 
 
@@ -82,7 +82,7 @@ def _free_space_consequences(keep: int) -> tuple[Consequence, ...]:
             "The key history is discarded, except for the last revision",
             "The key history is discarded, except for the last {n} revisions",
             keep,
-        ).format(n=count(keep))
+        ).format(n=format_count(keep))
     text = _("Older values can no longer be restored. No key is deleted.")
     blocked = _("Each member is blocked in turn while it is defragmented")
     return (Consequence(Severity.WARN, history, text), Consequence(Severity.WARN, blocked, _("The leader goes last.")))
@@ -90,10 +90,10 @@ def _free_space_consequences(keep: int) -> tuple[Consequence, ...]:
 
 def _usage_consequences(state: EtcdState, quota: int | None) -> tuple[Consequence, ...]:
     largest = max((member.db_size for member in state.members if member.db_size is not None), default=None)
-    used = max((member.db_in_use for member in state.members if member.db_in_use is not None), default=None)
-    limit = size(quota) if quota is not None else _("unknown (etcd's default is 2 GiB)")
+    used = max((member.db_size_in_use for member in state.members if member.db_size_in_use is not None), default=None)
+    limit = format_size(quota) if quota is not None else _("unknown (etcd's default is 2 GiB)")
     text = _("Database size {size}, in use {used}, quota {quota}.")
-    text = text.format(size=size(largest), used=size(used), quota=limit)
+    text = text.format(size=format_size(largest), used=format_size(used), quota=limit)
     full = bool(state.alarms)
     title = _("etcd rejects writes: its database is full") if full else _("The etcd database is not currently full")
     return (Consequence(Severity.CRITICAL if full else Severity.INFO, title, text),)
@@ -118,25 +118,27 @@ def plan_recover_member(
             ),
         )
     others = [other_member for other_member in state.members if member is None or other_member.id != member.id]
-    if member is not None and (assessment := assess_remove(state.members, member)).refused:
+    if member is not None and (assessment := assess_remove(state.members, member)).is_refused:
         raise InvalidInput(assessment.reason, field="member")
-    if (learner := next((member for member in others if member.learner or not member.name), None)) is not None:
+    if (learner := next((member for member in others if member.is_learner or not member.name), None)) is not None:
         text = _("{member} is not a voting member yet, and etcd allows only one new member at a time.")
-        raise InvalidInput(text.format(member=learner.label), hint=_("Promote or remove it first."))
+        raise InvalidInput(text.format(member=learner.label), hint=_("Promote or remove that member first."))
     timestamp = _timestamp(now)
     node = settings.node
-    aside_text = _("Nothing is deleted: it is kept as {name}.").format(name=f"{settings.data_dir}.lost-{timestamp}")
+    aside_text = _("Nothing is deleted: the directory is kept as {name}.").format(
+        name=f"{settings.data_dir}.lost-{timestamp}"
+    )
     sync_title = _("The member rejoins as a learner and copies all data from the leader")
     sync_text = _("It is promoted once it has caught up. etcd accepts writes throughout.")
     consequences = [
         _recovery_quorum_consequence(quorum, others),
-        Consequence(Severity.WARN, _("Its data directory is moved aside"), aside_text),
+        Consequence(Severity.WARN, _("The member's data directory is renamed"), aside_text),
     ]
     consequences.append(Consequence(Severity.INFO, sync_title, sync_text))
     steps = _rejoin_steps(state, settings, member, others, timestamp=timestamp)
-    touches = (plans.MEMBERS_RESOURCE,)
+    affected_resources = (plans.MEMBERS_RESOURCE,)
     plan_undo_text = _("See the individual steps. A removed member can only rejoin as a new member.")
-    cancel_text = _("Completed steps remain in effect. Run the plan again to continue.")
+    cancel_effect = _("Completed steps remain in effect. Run the plan again to continue.")
     title = _("Recover etcd member {node}").format(node=node)
     confirmation_name = node if member and member.healthy else ""
     return _recovery_plan(
@@ -144,9 +146,9 @@ def plan_recover_member(
         steps,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
-        touches=touches,
+        affected_resources=affected_resources,
         confirmation_name=confirmation_name,
     )
 
@@ -173,17 +175,17 @@ def _rejoin_steps(
     yield _stop_step(settings)
     if member is not None:
         title = _("Remove {member} from etcd")
-        undo_text = _("No undo: it is added again below")
-        check = "members.same members.quorate"
-        args = {"members": plans.member_ids(state)}
+        undo_text = _("No undo: a later step adds the member again")
+        precondition = "members.same members.quorate"
+        args = {"members": plans.member_ids_text(state)}
         remove = commands.member_remove(member.id)
         yield etcd_step(
             title=title.format(member=member.label),
             command=remove,
             undo_text=undo_text,
             risk=Risk.CAUTION,
-            check=check,
-            args=args,
+            precondition=precondition,
+            driver_args=args,
         )
     backup_dir = f"{settings.data_dir}.lost-{timestamp}"
     move_aside = on_node.move_data_aside(settings.data_dir, backup_dir, settings.service_user)
@@ -192,21 +194,25 @@ def _rejoin_steps(
         title=_("Move the data directory aside"),
         command=move_aside,
         undo_text=_("Undo: rename it back"),
-        undo=restore,
+        undo_command=restore,
         risk=Risk.CAUTION,
         node=node,
     )
     add = commands.member_add(settings.name, urls, learner=True)
     undo = commands.member_remove_by_url(url)
-    yield etcd_step(_("Add the member again as a learner"), add, _("Undo: remove it"), undo, check="members.quorate")
+    yield etcd_step(
+        _("Add the member again as a learner"), add, _("Undo: remove it"), undo, precondition="members.quorate"
+    )
     cluster = initial_cluster(others, settings.name, urls)
     values = {"ETCD_INITIAL_CLUSTER": cluster, "ETCD_INITIAL_CLUSTER_STATE": "existing"}
-    yield _change_settings_step(_("Configure it to join the existing cluster"), node, values, f".before-{timestamp}")
+    yield _change_settings_step(_("Configure etcd to join the existing cluster"), node, values, f".before-{timestamp}")
     title = _("Start etcd on {node} and wait until it has caught up").format(node=node)
     start = on_node.systemctl("start")
     stop = on_node.systemctl("stop")
     args = {"peer_url": url}
-    yield etcd_step(title, start, _("Undo: stop it"), stop, args=args, follow="members.caught_up", node=node)
+    yield etcd_step(
+        title, start, _("Undo: stop it"), stop, driver_args=args, background_task="members.caught_up", node=node
+    )
     yield etcd_step(_("Promote the learner"), commands.member_promote_by_url(url), _("Undo: remove it"))
 
 
@@ -215,14 +221,16 @@ def _stop_step(settings: EtcdNodeSettings) -> Step:
     stop = on_node.systemctl("stop")
     start = on_node.systemctl("start")
     return etcd_step(
-        title, command=stop, undo_text=_("Undo: start it"), undo=start, risk=Risk.CAUTION, node=settings.node
+        title, command=stop, undo_text=_("Undo: start it"), undo_command=start, risk=Risk.CAUTION, node=settings.node
     )
 
 
 def _change_settings_step(title: str, node: str, values: Mapping[str, str], suffix: str) -> Step:
     command = on_node.change_settings(ENVIRONMENT_FILE, values, suffix)
     restore = on_node.restore_settings(ENVIRONMENT_FILE, suffix)
-    return etcd_step(title, command, undo_text=_("Undo: restore the file"), undo=restore, risk=Risk.CAUTION, node=node)
+    return etcd_step(
+        title, command, undo_text=_("Undo: restore the file"), undo_command=restore, risk=Risk.CAUTION, node=node
+    )
 
 
 def plan_force_new_cluster(
@@ -237,7 +245,7 @@ def plan_force_new_cluster(
     if state.has_leader:
         text = _("etcd has a leader. A new cluster can be forced only after quorum is permanently lost.")
         raise InvalidInput(text, hint=_("Recover the failed member instead."))
-    if member.learner:
+    if member.is_learner:
         raise InvalidInput(_("A learner cannot become the leader."), field="member")
     node = settings.node
     reached = {other.node for other in others}
@@ -250,21 +258,21 @@ def plan_force_new_cluster(
     candidates = [
         other_member
         for other_member in state.members
-        if other_member.healthy and not other_member.learner and other_member.id != member.id
+        if other_member.healthy and not other_member.is_learner and other_member.id != member.id
     ]
     newer = [m.label for m in candidates if _log_position(m) > _log_position(member)]
     consequences = _force_new_consequences(node, unreachable, newer)
     plan_undo_text = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
-    cancel_text = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
+    cancel_effect = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
     title = _("Force a new etcd cluster from {node}").format(node=node)
     return _recovery_plan(
         cluster,
         steps,
         consequences,
         undo_text=plan_undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
-        touches=("etcd",),  # no other etcd plan may run at the same time
+        affected_resources=("etcd",),  # no other etcd plan may run at the same time
         confirmation_name=node,
     )
 
@@ -281,15 +289,25 @@ def _force_new_cluster_steps(settings: EtcdNodeSettings, suffix: str) -> Iterato
     title = _("Start etcd on {node} as the only member")
     undo_text = _("No undo; the copy is unchanged")
     start = on_node.systemctl("start")
-    follow = "members.alone"
+    background_task = "members.alone"
     yield etcd_step(
-        title.format(node=node), start, undo_text, risk=Risk.DESTRUCTIVE, args=args, follow=follow, node=node
+        title.format(node=node),
+        start,
+        undo_text,
+        risk=Risk.DESTRUCTIVE,
+        driver_args=args,
+        background_task=background_task,
+        node=node,
     )
     restore = on_node.restore_settings(ENVIRONMENT_FILE, suffix)
     yield etcd_step(_("Remove ETCD_FORCE_NEW_CLUSTER"), restore, _("The option must not stay set"), node=node)
     title = _("Restart etcd without the option")
-    restart = etcd_step(title, on_node.systemctl("restart"), no_undo, args=args, follow=follow, node=node)
-    yield restart.verified_by(observed_by_follow(_("{node} is the leader and the only member").format(node=node)))
+    restart = etcd_step(
+        title, on_node.systemctl("restart"), no_undo, driver_args=args, background_task=background_task, node=node
+    )
+    yield restart.with_postconditions(
+        verified_by_task_waiter(_("{node} is the leader and the only member").format(node=node))
+    )
 
 
 def _log_position(member: Member) -> tuple[int, int]:
@@ -307,10 +325,12 @@ def _force_new_consequences(node: str, unreachable: Sequence[str], newer: Sequen
         ).format(members=", ".join(newer))
     yield Consequence(Severity.CRITICAL, _("Changes that {node} has not received are lost").format(node=node), text)
     if unreachable:
-        title = _("Cannot be stopped from this workstation: {members}").format(members=", ".join(unreachable))
+        title = _("etcd cannot be stopped on these members from this workstation: {members}").format(
+            members=", ".join(unreachable)
+        )
         text = _(
-            "If they start with their old data, the old cluster runs alongside the new one. "
-            "Disable etcd on those nodes."
+            "If these members start with their old data, the old cluster runs alongside the new one. "
+            "Disable etcd on their nodes."
         )
         yield Consequence(Severity.CRITICAL, title, text)
     text = _("Recover the other members one at a time, which moves their old data aside.")
@@ -321,17 +341,17 @@ def _timestamp(now: float | None) -> str:
     return time.strftime("%Y%m%d-%H%M%S", time.localtime(now))
 
 
-def prepare_free_space(store: Store, cluster: str, keep: int, job: Job) -> Plan:
+def read_and_plan_free_space(store: EtcdStore, cluster: str, keep: int, job: Job) -> Plan:
     """Read the state and plan recovery from a full database. Raises NasError."""
-    state = store.read(job)
+    state = store.read_state(job)
     return plan_free_space(state, cluster, read_quota(store, state, job), keep)
 
 
-def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
+def read_quota(store: EtcdStore, state: EtcdState, job: Job) -> int | None:
     """Read the smallest quota configured on the members' nodes, in bytes. Return None if no node can be read."""
     return min(
         [
-            quota_of(settings.variables)
+            backend_quota_bytes(settings.variables)
             for member in state.members
             if (settings := _try_read_settings(store, member.node, job)) is not None
         ],
@@ -339,9 +359,9 @@ def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
     )
 
 
-def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_recover_member(store: EtcdStore, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan recovering a member, or a node that is no longer a member. Raises NasError."""
-    state = store.read(job)
+    state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
     node = member.node if member is not None else name
     if not node:
@@ -352,9 +372,9 @@ def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> P
     return plan_recover_member(state, cluster, read_settings(store, node, job), member)
 
 
-def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_force_new_cluster(store: EtcdStore, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan forcing a new cluster from the named member. Raises NasError."""
-    state = store.read(job)
+    state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
     if member is None or not member.healthy:
         raise InvalidInput(_("{member} is not an online member.").format(member=name))
@@ -369,13 +389,13 @@ def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -
     )
 
 
-def most_recent_member(state: EtcdState) -> Member | None:
+def most_up_to_date_member(state: EtcdState) -> Member | None:
     """Return the online voting member with the most recent data."""
-    candidates = [member for member in state.members if member.healthy and not member.learner and member.node]
+    candidates = [member for member in state.members if member.healthy and not member.is_learner and member.node]
     return max(candidates, key=_log_position, default=None)
 
 
-def _try_read_settings(store: Store, node: str, job: Job) -> EtcdNodeSettings | None:
+def _try_read_settings(store: EtcdStore, node: str, job: Job) -> EtcdNodeSettings | None:
     try:
         return read_settings(store, node, job) if node else None
     except NasError:

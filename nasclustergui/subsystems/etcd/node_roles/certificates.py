@@ -15,7 +15,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.local import files
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, FileUpload, PreflightFinding
@@ -68,7 +68,7 @@ class CertificateContext:
         return self.template_files.contents.get(self.template_paths.get(path, path), b"")
 
 
-def default_choice(profile: Profile) -> CertificateChoice:
+def default_certificate_choice(profile: Profile) -> CertificateChoice:
     """Choose the CA that is stored on this workstation if there is one, and otherwise the files on the node."""
     from nasclustergui.local.authority import StoredAuthority
 
@@ -78,7 +78,7 @@ def default_choice(profile: Profile) -> CertificateChoice:
     return CertificateChoice(CertificateSource.ISSUE, ca=str(stored.certificate_file), ca_key=str(stored.key_file))
 
 
-def with_passphrase(choice: CertificateChoice, credentials: Credentials | None) -> CertificateChoice:
+def with_resolved_passphrase(choice: CertificateChoice, credentials: Credentials | None) -> CertificateChoice:
     """Add the CA key's passphrase from the environment, the keyring or a prompt. Raises InvalidInput."""
     from nasclustergui.local.authority import passphrase_if_encrypted
 
@@ -87,7 +87,7 @@ def with_passphrase(choice: CertificateChoice, credentials: Credentials | None) 
     return replace(choice, passphrase=passphrase_if_encrypted(choice.ca_key, credentials))
 
 
-def provide_certificates(
+def prepare_certificate_uploads(
     choice: CertificateChoice, context: CertificateContext
 ) -> tuple[tuple[FileUpload, ...], tuple[PreflightFinding, ...]]:
     """Return the files to upload and the findings about the certificates. Reads files on this workstation."""
@@ -97,7 +97,7 @@ def provide_certificates(
         ca = context.template_files.contents.get(context.template_paths.get(path, path), b"")
         if ca and context.node_files.contents.get(path) != ca:
             uploads.append(
-                FileUpload(path, ca, secret=False, title=_("Upload the CA certificate to {path}").format(path=path))
+                FileUpload(path, ca, is_secret=False, title=_("Upload the CA certificate to {path}").format(path=path))
             )
     for pair in context.key_pairs:
         try:
@@ -120,7 +120,7 @@ def paths_needing_access(
     """Return the paths that etcd's group must be given access to, and findings for those where that is not
     possible.
     """
-    unreadable = {path for path in node_files.unreadable if path not in uploads}
+    unreadable = {path for path in node_files.unreadable_paths if path not in uploads}
     parents = {folder for path in (*unreadable, *uploads) for folder in map(str, PurePosixPath(path).parents)}
     inaccessible = sorted(
         path
@@ -149,11 +149,14 @@ def _obtain_pair(
         FileUpload(
             pair.certificate,
             certificate,
-            secret=False,
+            is_secret=False,
             title=_("Upload the certificate to {path}").format(path=pair.certificate),
         ),
         FileUpload(
-            pair.key, key, secret=True, title=_("Upload the key to {path}, readable only by etcd").format(path=pair.key)
+            pair.key,
+            key,
+            is_secret=True,
+            title=_("Upload the key to {path}, readable only by etcd").format(path=pair.key),
         ),
     )
     return certificate, key, uploads
@@ -180,24 +183,24 @@ def _pair_from_files(choice: CertificateChoice, pair: KeyPairPaths) -> tuple[byt
 
 
 def _issue_pair(choice: CertificateChoice, pair: KeyPairPaths, context: CertificateContext) -> tuple[bytes, bytes]:
-    from nasclustergui.local.certificates import is_signed_by, issue_certificate, read_certificate
+    from nasclustergui.local.certificates import is_signed_by, issue_certificate, parse_certificate
 
     ca = read_local_file(choice.ca, "ca", _("The CA certificate"))
     ca_key = read_local_file(choice.ca_key, "ca_key", _("The CA key"))
     if (trusted := context.trusted_ca(pair)) and not is_signed_by(ca, trusted):
         text = _("{file} is not the CA that the etcd members trust.").format(file=choice.ca)
-        hint = _("They trust “{name}”.").format(name=read_certificate(trusted).subject)
+        hint = _("The etcd members trust “{name}”.").format(name=parse_certificate(trusted).subject)
         raise InvalidInput(text, field="ca", hint=hint)
     template_pem = context.template_files.contents.get(
         context.template_paths.get(pair.certificate, pair.certificate), b""
     )
     # copy lifetime and usages from a member's certificate
-    template = read_certificate(template_pem) if template_pem else None
-    seconds = template.not_after - template.not_before if template is not None else SECONDS_PER_YEAR
+    template = parse_certificate(template_pem) if template_pem else None
+    lifetime_seconds = template.not_after - template.not_before if template is not None else SECONDS_PER_YEAR
     usages = (template.usages if template is not None else ()) or ("serverAuth", "clientAuth")
     hosts = (context.host, "127.0.0.1", context.node, "localhost")
     issued = issue_certificate(
-        ca, ca_key, context.node, hosts, seconds=seconds, usages=usages, passphrase=choice.passphrase
+        ca, ca_key, context.node, hosts, lifetime_seconds=lifetime_seconds, usages=usages, passphrase=choice.passphrase
     )
     return issued.certificate, issued.key
 
@@ -218,10 +221,10 @@ def check_certificate(
     pair: KeyPairPaths, certificate: bytes, key: bytes, context: CertificateContext, now: float, *, issued: bool = False
 ) -> Iterator[PreflightFinding]:
     """Yield the problems of a certificate for its use, or one OK finding. `key` is the private or public key."""
-    from nasclustergui.local.certificates import public_key, read_certificate
+    from nasclustergui.local.certificates import parse_certificate, public_key
 
     try:
-        parsed = read_certificate(certificate)
+        parsed = parse_certificate(certificate)
         actual_public_key = public_key(key) if key else None
     except InvalidInput as error:
         yield PreflightFinding(Severity.CRITICAL, f"{pair.certificate}: {error}", error.hint, CERTIFICATES_FIELD)
@@ -237,7 +240,7 @@ def check_certificate(
         return
     seconds_left = parsed.not_after - now
     if seconds_left < _EXPIRY_WARNING_SECONDS:
-        text = _("The certificate expires in {time}.").format(time=duration(seconds_left))
+        text = _("The certificate expires in {time}.").format(time=format_duration(seconds_left))
         yield PreflightFinding(
             Severity.WARN,
             text,
@@ -257,13 +260,13 @@ def check_certificate(
 def _certificate_faults(
     pair: KeyPairPaths, parsed: Certificate, actual_public_key: bytes | None, context: CertificateContext, now: float
 ) -> Iterator[tuple[str, str]]:
-    from nasclustergui.local.certificates import covers_host, is_signed_by, read_certificate
+    from nasclustergui.local.certificates import covers_host, is_signed_by, parse_certificate
 
     path = pair.certificate
     if (trusted := context.trusted_ca(pair)) and not is_signed_by(parsed.pem, trusted):
-        details = _("It is signed by “{issuer}”, but the members trust “{name}”.")
+        details = _("The certificate is signed by “{issuer}”, but the members trust “{name}”.")
         text = _("The certificate {path} is not signed by the CA that the members trust.").format(path=path)
-        yield text, details.format(issuer=parsed.issuer, name=read_certificate(trusted).subject)
+        yield text, details.format(issuer=parsed.issuer, name=parse_certificate(trusted).subject)
     if parsed.not_after <= now:
         text = _("The certificate {path} has expired.").format(path=path)
         yield text, _("It was valid until {time}.").format(time=format_time(parsed.not_after))
@@ -271,13 +274,13 @@ def _certificate_faults(
         text = _("The certificate {path} is not valid yet.").format(path=path)
         yield text, _("It is valid from {time}.").format(time=format_time(parsed.not_before))
     if not covers_host(parsed, context.host):
-        names = ", ".join(parsed.names) or _("no names")
+        names = ", ".join(parsed.alt_names) or _("no names")
         text = _("The certificate {path} is not valid for the host {host}.").format(path=path, host=context.host)
-        yield text, _("It is issued for {names}.").format(names=names)
+        yield text, _("The certificate is issued for {names}.").format(names=names)
     needed = ("serverAuth",) if pair.purpose == "server" else ("serverAuth", "clientAuth")
     if parsed.usages and not set(needed) <= set(parsed.usages):
         text = _("The certificate {path} lacks a key usage that members need.").format(path=path)
-        details = _("It needs {needed} but has {given}.")
+        details = _("The certificate needs the extended key usage {needed}, but has {given}.")
         yield text, details.format(needed=", ".join(needed), given=", ".join(parsed.usages))
     if actual_public_key is not None and actual_public_key != parsed.public_key:
         yield _("The key for {path} does not match its certificate.").format(path=pair.key), ""

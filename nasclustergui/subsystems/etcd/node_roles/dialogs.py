@@ -27,7 +27,7 @@ from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.plans.form import message_row
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.buttons import Button
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, clear_layout, col, fixed_space, row, stretched
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, clear_layout, col, fixed_space, row, stretched
 from nasclustergui.ui.widgets.list_fields import PathField
 from nasclustergui.ui.widgets.parts import ContentStack, Field, Icon, Label, Panel, button
 from nasclustergui.ui.widgets.password_fields import password_edit
@@ -50,25 +50,26 @@ class NodeRoleDialog(ValidatingDialog):
         self,
         title: str,
         subtitle: str,
-        inspect: Inspector,
-        plan: PlanFactory,
+        start_inspection: Inspector,
+        plan_factory: PlanFactory,
         profile: Profile | None,
         size: QSize,
         parent: QWidget | None,
     ) -> None:
-        """`inspect(*inspection_arguments(), done, failed)` runs in the background; `plan(candidate)` may raise
-        NasError.
+        """`start_inspection(*inspection_arguments(), done, failed)` runs in the background.
+
+        `plan_factory(candidate)` may raise NasError.
         """
         super().__init__(title=title, description=subtitle, profile=profile, size=size, parent=parent)
-        self._inspect = inspect
-        self._plan_factory = plan
+        self._inspect = start_inspection
+        self._plan_factory = plan_factory
         self._request_number = 0
         self.quorum_table = QuorumTable()
         self._findings_layout = col(gap=9, margins=(6, 8, 6, 8))
-        area = FormScrollArea(box(col(self._findings_layout, FLEXIBLE_SPACE)))
+        area = FormScrollArea(as_widget(col(self._findings_layout, FLEXIBLE_SPACE)))
         area.setAccessibleName(_("Check results"))
         self.findings = ContentStack(area, _("Checking etcd and the nodes…"))
-        self.findings.retry.connect(self.run_checks)
+        self.findings.retry_requested.connect(self.run_checks)
         self.recheck_button = button(_("Check again"), icon="refresh-cw", on_click=self.run_checks)
         self._debounce = single_shot_timer(self, DEBOUNCE_MS, self.run_checks)
 
@@ -126,7 +127,7 @@ class NodeRoleDialog(ValidatingDialog):
     def validation_error(self) -> str:
         if self.candidate is not None:
             return self.blocking_reason()
-        checking = self.findings.showing() in ("loading", "empty")
+        checking = self.findings.current_view_name() in ("loading", "empty")
         return _("Checking etcd and the nodes…") if checking else _("The check failed.")
 
     def blocking_reason(self) -> str:
@@ -146,8 +147,8 @@ class PromoteDialog(NodeRoleDialog):
     def __init__(
         self,
         node: str,
-        inspect: Inspector,
-        plan: PlanFactory,
+        start_inspection: Inspector,
+        plan_factory: PlanFactory,
         profile: Profile | None = None,
         parent: QWidget | None = None,
     ) -> None:
@@ -156,8 +157,8 @@ class PromoteDialog(NodeRoleDialog):
         super().__init__(
             title=title,
             subtitle=subtitle,
-            inspect=inspect,
-            plan=plan,
+            start_inspection=start_inspection,
+            plan_factory=plan_factory,
             profile=profile,
             size=QSize(860, 640),
             parent=parent,
@@ -181,7 +182,7 @@ class PromoteDialog(NodeRoleDialog):
         assert candidate is not None
         self.form.setVisible(bool(candidate.key_pairs) or not candidate.settings)
         self.undo_button.setVisible(candidate.stage in (PromotionStage.UNSTARTED, PromotionStage.LEARNER))
-        if (assessment := candidate.assessment) is None:
+        if (assessment := candidate.quorum_assessment) is None:
             self.quorum_table.show_assessment(None, Severity.INFO, _("The node is already a voting member."))
         else:
             parity_severity = Severity.WARN if assessment.after.voters % 2 == 0 else Severity.OK
@@ -193,7 +194,7 @@ class PromoteDialog(NodeRoleDialog):
             PromotionStage.UNSTARTED: _("A promotion is unfinished: {node} was added to etcd but never started."),
             PromotionStage.LEARNER: _("A promotion is unfinished: {node} is still a learner."),
         }.get(candidate.stage, "")
-        details = _("Resume it with the plan, or undo it.")
+        details = _("Run the plan to resume the promotion, or undo the promotion.")
         return (
             *([PreflightFinding(Severity.INFO, unfinished.format(node=candidate.node), details)] if unfinished else ()),
             *candidate.findings,
@@ -212,8 +213,8 @@ class DemoteDialog(NodeRoleDialog):
     def __init__(
         self,
         node: str,
-        inspect: Inspector,
-        plan: PlanFactory,
+        start_inspection: Inspector,
+        plan_factory: PlanFactory,
         profile: Profile | None = None,
         parent: QWidget | None = None,
     ) -> None:
@@ -224,8 +225,8 @@ class DemoteDialog(NodeRoleDialog):
         super().__init__(
             title=title,
             subtitle=subtitle,
-            inspect=inspect,
-            plan=plan,
+            start_inspection=start_inspection,
+            plan_factory=plan_factory,
             profile=profile,
             size=QSize(760, 440),
             parent=parent,
@@ -236,17 +237,23 @@ class DemoteDialog(NodeRoleDialog):
         candidate = self.candidate
         assert candidate is not None
         if candidate.member is None:
-            return "" if candidate.has_leftovers else _("{node} is not an etcd member.").format(node=candidate.node)
-        return candidate.assessment.reason if candidate.assessment is not None and candidate.assessment.refused else ""
+            return "" if candidate.has_leftover_etcd else _("{node} is not an etcd member.").format(node=candidate.node)
+        return (
+            candidate.quorum_assessment.reason
+            if candidate.quorum_assessment is not None and candidate.quorum_assessment.is_refused
+            else ""
+        )
 
     def show_candidate(self) -> Iterable[PreflightFinding]:
         assert self.candidate is not None
-        if (assessment := self.candidate.assessment) is None:
+        if (assessment := self.candidate.quorum_assessment) is None:
             self.quorum_table.show_assessment(
                 None, Severity.INFO, _("The node is not a voting member, so quorum is unaffected.")
             )
         else:
-            severity = Severity.CRITICAL if assessment.needs_confirmation or assessment.refused else assessment.severity
+            severity = (
+                Severity.CRITICAL if assessment.needs_confirmation or assessment.is_refused else assessment.severity
+            )
             self.quorum_table.show_assessment(assessment, severity, assessment.reason)
         return list(_demotion_findings(self.candidate)) or [
             PreflightFinding(Severity.OK, _("All other members are online"))
@@ -256,17 +263,17 @@ class DemoteDialog(NodeRoleDialog):
 def _demotion_findings(candidate: DemotionCandidate) -> Iterator[PreflightFinding]:
     member = candidate.member
     # the reason is shown in the quorum table
-    refused = candidate.assessment is not None and candidate.assessment.refused
+    refused = candidate.quorum_assessment is not None and candidate.quorum_assessment.is_refused
     if candidate.installation is None:
         text = _("{node} is unreachable, so it can only be removed from etcd for now.").format(node=candidate.node)
         yield PreflightFinding(Severity.WARN, text, _("When it is back online, clean up its etcd leftovers."))
-    elif member is None and candidate.has_leftovers:
+    elif member is None and candidate.has_leftover_etcd:
         text = _("{node} is not a member but has etcd leftovers.").format(node=candidate.node)
         yield PreflightFinding(Severity.WARN, text, _("The plan stops etcd and renames its data directory."))
     elif member is not None and not refused:
         text = _("etcd is stopped on {node} and its data directory is renamed").format(node=candidate.node)
         yield PreflightFinding(Severity.INFO, text, _("Nothing is deleted. The certificates stay in place."))
-    if member is not None and member.leader and not refused:
+    if member is not None and member.is_leader and not refused:
         text = _("The node is the etcd leader: leadership is transferred first")
         yield PreflightFinding(Severity.INFO, text, _("Writes to etcd pause briefly, usually for less than a second."))
     if offline := [m.label for m in candidate.state.members if not m.healthy and m is not member]:
@@ -295,9 +302,9 @@ class CertificateForm(QWidget):
         passphrase = Field(_("Passphrase of the key, if any"), self.passphrase)
         fields = (self.certificate, self.key, self.ca, self.ca_key, passphrase)
         self.fields = dict(zip(("cert", "key", "ca", "ca_key", "passphrase"), fields, strict=True))
-        self._upload_fields = box(row(stretched(self.certificate), stretched(self.key), gap=12))
+        self._upload_fields = as_widget(row(stretched(self.certificate), stretched(self.key), gap=12))
         key_note = Label(_("The CA key is used only on this workstation and is never copied."), "caption", "text_muted")
-        self._issue_fields = box(
+        self._issue_fields = as_widget(
             col(row(stretched(self.ca), stretched(self.ca_key), stretched(passphrase), gap=12), key_note, gap=4)
         )
         title = Label(_("Certificates"), "label", "text_secondary")
@@ -332,7 +339,7 @@ class CertificateForm(QWidget):
     def show_error(self, field: str, reason: str) -> None:
         """Mark a field as invalid. An empty field name clears all marks."""
         for name, widget in self.fields.items():
-            widget.set_invalid(reason if name == field else "")
+            widget.set_error_text(reason if name == field else "")
 
     def _on_toggled(self, _button: object, checked: bool) -> None:
         if checked:

@@ -8,14 +8,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
-from nasclustergui.keyvalue.waiting import journal_tail, wait_until
-from nasclustergui.remote.keyvalue.txn import unchanged
+from nasclustergui.keyvalue.waiting import journal_tail, wait_while_pending
+from nasclustergui.remote.keyvalue.txn import compare_mod_revision
 from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 START_TIMEOUT = 120.0  # seconds; systemd gives up after 90
 PROMOTE_TIMEOUT = 30.0
@@ -24,66 +24,66 @@ MAX_ATTEMPTS = 5
 _UNIT_STATE_COMMAND = Command(("systemctl", "is-active", "etcd.service"), timeout=10.0)
 
 
-def check_not_voting(store: Store, step: Step, job: Job) -> str:
+def check_not_voting(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that `args["node"]` is not a voting member, so that its etcd can be stopped and its data moved aside."""
-    node = step.args["node"]
-    state = store.read(job)
-    if state.members_hidden:
-        return hidden_info_text(state)
-    member = next((member for member in state.members if member.node == node and not member.learner), None)
+    node = step.driver_args["node"]
+    state = store.read_state(job)
+    if state.members_require_root:
+        return root_only_info_text(state)
+    member = next((member for member in state.members if member.node == node and not member.is_learner), None)
     if member is None or not member.name:
         return ""
     return _("{node} is a voting member of etcd.").format(node=node)
 
 
-def check_quorum_remains(store: Store, step: Step, job: Job) -> str:
+def check_quorum_remains(store: EtcdStore, step: Step, job: Job) -> str:
     """Check that etcd would keep quorum if `args["member"]` were removed now."""
-    state = store.read(job)
-    member_id = parse_member_id(step.args["member"])
+    state = store.read_state(job)
+    member_id = parse_member_id(step.driver_args["member"])
     member = next((member for member in state.members if member.id == member_id), None)
     if member is None:
-        return _("It is no longer an etcd member.")
-    if member.leader and state.quorum.voters > 1:
+        return _("The node is no longer an etcd member.")
+    if member.is_leader and state.quorum.voters > 1:
         return _("{member} is the etcd leader again.").format(member=member.label)
     assessment = assess_remove(state.members, member)
-    return assessment.reason if assessment.refused else ""
+    return assessment.reason if assessment.is_refused else ""
 
 
-def wait_until_joined(store: Store, step: Step, job: Job) -> None:
+def wait_until_joined(store: EtcdStore, step: Step, job: Job) -> None:
     """Wait until the newly started member with `args["peer_url"]` has caught up."""
-    node = step.args["node"]
-    url = step.args["peer_url"]
+    node = step.driver_args["node"]
+    url = step.driver_args["peer_url"]
 
     def pending() -> str:
-        state = store.read(job)
+        state = store.read_state(job)
         if (member := _member_by_peer_url(state, url)) is not None and member.healthy:
             return catching_up_text(member, state.leader)
         _check_unit(store, node, job)
         return _("Waiting for etcd on {node}").format(node=node)
 
-    wait_until(pending, START_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
+    wait_while_pending(pending, START_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
 
 
-def wait_until_voting(store: Store, step: Step, job: Job) -> None:
+def wait_until_voting(store: EtcdStore, step: Step, job: Job) -> None:
     """Wait until the member is a voting member and online, and etcd has a leader."""
-    node = step.args["node"]
-    url = step.args["peer_url"]
+    node = step.driver_args["node"]
+    url = step.driver_args["peer_url"]
 
     def pending() -> str:
-        state = store.read(job)
-        if (member := _member_by_peer_url(state, url)) is None or member.learner:
+        state = store.read_state(job)
+        if (member := _member_by_peer_url(state, url)) is None or member.is_learner:
             return _("{node} is not a voting member yet.").format(node=node)
         if not member.healthy:
             return _("{node} is a voting member, but its etcd is not responding.").format(node=node)
         return "" if state.has_leader else _("etcd is electing a leader.")
 
-    wait_until(pending, PROMOTE_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
+    wait_while_pending(pending, PROMOTE_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
 
 
-def wait_for_role(store: Store, step: Step, job: Job) -> None:
+def wait_for_role(store: EtcdStore, step: Step, job: Job) -> None:
     """Wait until the node's "role" key equals `args["role"]`."""
-    node = step.args["node"]
-    role = step.args["role"]
+    node = step.driver_args["node"]
+    role = step.driver_args["role"]
 
     def pending() -> str:
         kv = store.client.get(f"{NODES_PREFIX}{node}/role", job=job)
@@ -94,14 +94,14 @@ def wait_for_role(store: Store, step: Step, job: Job) -> None:
         text = _("{node} has not registered as {role}.").format(node=node, role=role)
         return NasError(text, hint=_("Check its heartbeat service: journalctl -u nascluster-heartbeat"))
 
-    wait_until(pending, ROLE_TIMEOUT, job, timeout_error)
+    wait_while_pending(pending, ROLE_TIMEOUT, job, timeout_error)
 
 
 def _member_by_peer_url(state: EtcdState, peer_url: str) -> Member | None:
     return next((member for member in state.members if peer_url in member.peer_urls), None)
 
 
-def _check_unit(store: Store, node: str, job: Job) -> None:
+def _check_unit(store: EtcdStore, node: str, job: Job) -> None:
     """Raise ServiceDown if systemd reports that etcd failed, to end the wait early."""
     unit_state = store.nodes[node].run(_UNIT_STATE_COMMAND, job).stdout.strip()
     if unit_state == "failed":
@@ -112,14 +112,14 @@ def _check_unit(store: Store, node: str, job: Job) -> None:
         )
 
 
-def _timeout_error(store: Store, node: str, reason: str, job: Job) -> NasError:
+def _timeout_error(store: EtcdStore, node: str, reason: str, job: Job) -> NasError:
     hint = _("See its log for details. Then resume, or undo the promotion.")
     return StoreError(
         reason, hint=hint, details=journal_tail(store.nodes, node, unit="etcd.service", lines=12, job=job)
     )
 
 
-def run_put(store: Store, command: Command, job: Job) -> Result:
+def run_put(store: EtcdStore, command: Command, job: Job) -> Result:
     """Run `etcdctl put --ignore-lease -- KEY VALUE`, keeping the lease even if the node re-registers concurrently.
 
     A missing key is not created, since it means that the node is not registered.
@@ -128,15 +128,15 @@ def run_put(store: Store, command: Command, job: Job) -> Result:
     for _try in range(MAX_ATTEMPTS):
         if (kv := store.client.get(key, job=job)) is None:
             return Result(0, _("{key} does not exist, so nothing was written.").format(key=key) + "\n")
-        condition = unchanged(key, kv.mod_revision)
+        condition = compare_mod_revision(key, kv.mod_revision)
         if store.client.txn([condition], [Put(key, value, kv.lease)], job=job).succeeded:
             return Result(0, "OK\n")
     raise PlanOutdated(_("{key} keeps being changed by another client.").format(key=key))
 
 
 # The functions that run a step's command, selected by its first arguments.
-RUNS = {("put", "--ignore-lease"): run_put}
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {"roles.no_voter": check_not_voting, "roles.majority_stays": check_quorum_remains}
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {"roles.joined": wait_until_joined, "roles.voting": wait_until_voting, "roles.registered": wait_for_role}
+COMMAND_RUNNERS = {("put", "--ignore-lease"): run_put}
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {"roles.no_voter": check_not_voting, "roles.majority_stays": check_quorum_remains}
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS = {"roles.joined": wait_until_joined, "roles.voting": wait_until_voting, "roles.registered": wait_for_role}

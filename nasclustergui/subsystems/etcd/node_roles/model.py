@@ -38,7 +38,7 @@ class EtcdInstallation:
     settings: Mapping[str, str] = field(default_factory=dict)
     file_settings: Mapping[str, str] = field(default_factory=dict)  # the ETCD_ variables in the environment file
     listening_ports: Mapping[int, str] = field(default_factory=dict)  # port → name of the listening program
-    data_entries: tuple[str, ...] = ()  # entries of the data directory
+    data_dir_entries: tuple[str, ...] = ()  # entries of the data directory
     data_dir: str = ""  # the directory that was inspected
     free_bytes: int | None = None  # free bytes in it, None if unknown
     clock_skew: float | None = None  # the node's clock minus this workstation's, in seconds; None if unknown
@@ -90,7 +90,7 @@ class CertificateFiles:
     contents: Mapping[str, bytes] = field(default_factory=dict)
     # path → public key in PEM, b"" if unavailable; private keys never leave the node
     public_keys: Mapping[str, bytes] = field(default_factory=dict)
-    unreadable: tuple[str, ...] = ()  # paths that etcd's user cannot read
+    unreadable_paths: tuple[str, ...] = ()  # paths that etcd's user cannot read
     # for all these paths and their parent directories
     owners: Mapping[str, FileOwnership] = field(default_factory=dict)
 
@@ -107,11 +107,11 @@ class PreflightFinding:
 
 @dataclass(frozen=True)
 class FileUpload:
-    """A file to upload to the node. A `secret` file is readable only by root and etcd, and is never displayed."""
+    """A file to upload to the node. A `is_secret` file is readable only by root and etcd, and is never displayed."""
 
     path: str
     content: bytes = field(repr=False)
-    secret: bool
+    is_secret: bool
     title: str
 
 
@@ -124,7 +124,7 @@ class PromotionCandidate:
     member: Member | None = None  # None if it is not a member
     stage: PromotionStage = PromotionStage.NOT_MEMBER
     installation: EtcdInstallation | None = None  # None if it is unreachable
-    host: str = ""  # the address that etcd will listen on, "" if unknown
+    listen_host: str = ""  # the address that etcd will listen on, "" if unknown
     settings: Mapping[str, str] = field(default_factory=dict)  # its future settings, empty if they cannot be derived
     peer_url: str = ""  # the URLs that it will advertise
     client_url: str = ""
@@ -132,14 +132,14 @@ class PromotionCandidate:
     uploads: tuple[FileUpload, ...] = ()  # files to upload first
     inaccessible_paths: tuple[str, ...] = ()  # files and directories that etcd must be given access to
     findings: tuple[PreflightFinding, ...] = ()  # most severe first
-    assessment: QuorumAssessment | None = None  # the effect on quorum; None if it is already a voting member
+    quorum_assessment: QuorumAssessment | None = None  # the effect on quorum; None if it is already a voting member
     # node → its installation, or an error message
-    installations: Mapping[str, EtcdInstallation | str] = field(default_factory=dict)
+    installation_or_error_by_node: Mapping[str, EtcdInstallation | str] = field(default_factory=dict)
     template_node: str = ""  # the member whose settings serve as the template, "" if none could be read
     # port → why it cannot be bound, "" if it can; empty if not tested
     port_errors: Mapping[int, str] = field(default_factory=dict)
     # source node → "host:port" → error, "" if reachable
-    reachability: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    connect_errors_by_node: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     missing_files: Sequence[str] = ()  # files other than certificates that the settings refer to but the node lacks
 
     @property

@@ -2,7 +2,7 @@
 
 A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
-A plan's `touches` are the resources that it locks against other plans.
+A plan's `affected_resources` are locked against other plans.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import NodeRole, Profile
-from nasclustergui.session.plan_scope import system_paths
+from nasclustergui.session.plan_scope import system_resource_paths
 from nasclustergui.subsystems.etcd.bootstrap.model import has_setup_token
 from nasclustergui.subsystems.etcd.bootstrap.steps import write_drop_in
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
@@ -50,23 +50,23 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
         "Demote the node to worker, which reverses these steps. "
         "Until it is a voting member, the promotion can be undone."
     )
-    cancel_text = _(
+    cancel_effect = _(
         "The current step is undone; earlier steps remain in effect. “Promote” then offers to resume or undo."
     )
-    touches = (MEMBERS_RESOURCE, *system_paths(node, plan_steps))
+    affected_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
     title = title.format(node=node)
     cluster = profile.name
-    seconds = 120.0 if candidate.installation is not None and not candidate.installation.version else 20.0
+    estimated_seconds = 120.0 if candidate.installation is not None and not candidate.installation.version else 20.0
     return etcd_plan(
         cluster,
         plan_steps,
         consequences,
         undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="crown",
-        touches=touches,
-        seconds=seconds,
+        affected_resources=affected_resources,
+        estimated_seconds=estimated_seconds,
         confirmation_name=node,
     )
 
@@ -80,7 +80,7 @@ def _promotion_steps(candidate: PromotionCandidate, registered_role: str, profil
         yield steps.add_learner(candidate)
     if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED) or not installation.running:
         yield steps.start_etcd(candidate.node, candidate.peer_url)
-    if candidate.member is None or candidate.member.learner:
+    if candidate.member is None or candidate.member.is_learner:
         yield steps.promote_learner(candidate)
     yield from role_steps(
         candidate.node,
@@ -103,7 +103,7 @@ def _preparation_steps(candidate: PromotionCandidate) -> Iterator[Step]:
     user = installation.user
     if installation.running or not installation.version:
         yield steps.stop_etcd(node)
-    if installation.data_entries or not installation.version:
+    if installation.data_dir_entries or not installation.version:
         yield steps.move_data_aside(node, data_dir, user, wall_time())
     else:
         yield steps.create_data_dir(node, data_dir, user)
@@ -131,15 +131,15 @@ def role_steps(
 
 
 def _promotion_consequences(candidate: PromotionCandidate) -> Iterator[Consequence]:
-    if candidate.assessment is not None:
-        yield quorum_change_consequence(candidate.assessment)
+    if candidate.quorum_assessment is not None:
+        yield quorum_change_consequence(candidate.quorum_assessment)
     yield from (
         Consequence(finding.severity, finding.text, finding.details)
         for finding in candidate.findings
         if finding.severity > Severity.OK
     )
     if candidate.stage is PromotionStage.NOT_MEMBER:
-        text = _("It remains a learner until it has caught up with the leader, so writes never wait for it.")
+        text = _("The node remains a learner until it has caught up with the leader, so writes never wait for it.")
         yield Consequence(Severity.INFO, _("The node joins as a learner"), text)
     if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
         title = _("etcd will listen on {url}").format(url=candidate.client_url)
@@ -164,7 +164,7 @@ def quorum_rows(before: QuorumCounts, after: QuorumCounts) -> tuple[tuple[str, i
     return (
         (_("Voting members"), before.voters, after.voters),
         (_("Quorum"), before.majority, after.majority),
-        (_("Failures tolerated"), before.tolerance, after.tolerance),
+        (_("Failures tolerated"), before.failure_tolerance, after.failure_tolerance),
         (_("Online"), before.online_voters, after.online_voters),
     )
 
@@ -179,22 +179,22 @@ class DemotionCandidate:
     installation: EtcdInstallation | None  # None if it is unreachable
     error: str = ""  # why it is unreachable
     registered_role: str = ""  # the role in its registration, "" if it is not registered
-    dependent_nodes: tuple[str, ...] = ()  # nodes whose heartbeat has no other endpoint than this member
+    heartbeat_dependent_nodes: tuple[str, ...] = ()  # nodes whose heartbeat has no other endpoint than this member
 
     @property
-    def assessment(self) -> QuorumAssessment | None:
+    def quorum_assessment(self) -> QuorumAssessment | None:
         """The effect of its removal on quorum, or None if it is not a member."""
         return assess_remove(self.state.members, self.member) if self.member is not None else None
 
     @property
-    def has_leftovers(self) -> bool:
+    def has_leftover_etcd(self) -> bool:
         """Whether it is not a member, but its etcd is running, is enabled, or has data."""
         installation = self.installation
         if self.member is not None or installation is None:
             return False
         return (
             installation.running
-            or bool(installation.data_entries)
+            or bool(installation.data_dir_entries)
             or bool(installation.version and installation.unit_file_state == "enabled")
         )
 
@@ -202,18 +202,18 @@ class DemotionCandidate:
 def plan_demote(candidate: DemotionCandidate, profile: Profile) -> Plan:
     """Plan demoting a member to worker. Raises InvalidInput if that would break quorum or there is nothing to do."""
     member = candidate.member
-    assessment = candidate.assessment
+    assessment = candidate.quorum_assessment
     if member is None or assessment is None:
-        if candidate.has_leftovers:
+        if candidate.has_leftover_etcd:
             return plan_clean_up(candidate, profile)
         raise AlreadyInEffect(_("{node} is not an etcd member.").format(node=candidate.node), field="node")
-    if assessment.refused:
+    if assessment.is_refused:
         text = _("{node} must remain a manager: {reason}").format(node=candidate.node, reason=assessment.reason)
         raise InvalidInput(
             text, hint=_("Promote another node first.") if assessment.before.has_quorum else "", field="node"
         )
     title = _("Demote {node} to worker")
-    if not member.name or member.learner:
+    if not member.name or member.is_learner:
         title = _("Undo the promotion of {node}")
     risk = Risk.DESTRUCTIVE if assessment.needs_confirmation else Risk.CAUTION
     plan_steps = tuple(_demotion_steps(candidate, member, profile, risk))
@@ -226,14 +226,14 @@ def plan_demote(candidate: DemotionCandidate, profile: Profile) -> Plan:
         plan_steps,
         consequences=consequences,
         undo_text=undo_text,
-        cancel_text=_("Completed steps remain in effect. Demote the node again to finish."),
-        seconds=10.0,
+        cancel_effect=_("Completed steps remain in effect. Demote the node again to finish."),
+        estimated_seconds=10.0,
     )
 
 
 def plan_clean_up(candidate: DemotionCandidate, profile: Profile) -> Plan:
     """Plan cleaning up etcd on a node that is no longer a member. Raises InvalidInput if there are no leftovers."""
-    if not candidate.has_leftovers:
+    if not candidate.has_leftover_etcd:
         raise AlreadyInEffect(_("{node} has no etcd leftovers.").format(node=candidate.node), field="node")
     text = _("Its data directory is renamed, not deleted. The other members do not need it.")
     plan_steps = (*_node_cleanup_steps(candidate), *_worker_role_steps(candidate, profile))
@@ -250,7 +250,7 @@ def plan_clean_up(candidate: DemotionCandidate, profile: Profile) -> Plan:
         plan_steps=plan_steps,
         consequences=consequences,
         undo_text=undo_text,
-        seconds=5.0,
+        estimated_seconds=5.0,
     )
 
 
@@ -261,23 +261,23 @@ def _demotion_plan(
     plan_steps: Sequence[Step],
     consequences: list[Consequence],
     undo_text: str,
-    seconds: float,
-    cancel_text: str = "",
+    estimated_seconds: float,
+    cancel_effect: str = "",
 ) -> Plan:
     node = candidate.node
     cluster = profile.name
     title = title.format(node=node)
-    touches = (MEMBERS_RESOURCE, *system_paths(node, plan_steps))
+    affected_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
     return etcd_plan(
         cluster,
         plan_steps,
         consequences,
         undo_text,
-        cancel_text=cancel_text,
+        cancel_effect=cancel_effect,
         title=title,
         icon="undo-2",
-        touches=touches,
-        seconds=seconds,
+        affected_resources=affected_resources,
+        estimated_seconds=estimated_seconds,
         confirmation_name=node,
     )
 
@@ -286,18 +286,18 @@ def _demotion_steps(candidate: DemotionCandidate, member: Member, profile: Profi
     voters = [
         other_member
         for other_member in candidate.state.members
-        if other_member.healthy and not other_member.learner and other_member.id != member.id
+        if other_member.healthy and not other_member.is_learner and other_member.id != member.id
     ]
     successor = max(voters, key=lambda m: m.raft_index or 0, default=None)
-    if member.leader and successor is not None:
+    if member.is_leader and successor is not None:
         yield steps.transfer_leadership(member, successor)
     remaining_urls = tuple(
         url
         for other_member in candidate.state.members
-        if other_member is not member and not other_member.learner
+        if other_member is not member and not other_member.is_learner
         for url in other_member.client_urls
     )
-    for node in candidate.dependent_nodes:
+    for node in candidate.heartbeat_dependent_nodes:
         yield steps.set_heartbeat_endpoints(node, remaining_urls)
     yield steps.remove_member(member, candidate.state, risk)
     yield from _node_cleanup_steps(candidate)
@@ -313,7 +313,7 @@ def _node_cleanup_steps(candidate: DemotionCandidate) -> Iterator[Step]:
     data_dir = installation.settings.get("ETCD_DATA_DIR") or installation.data_dir or DEFAULT_DATA_DIR
     if installation.version:
         yield steps.stop_etcd(candidate.node)
-    if installation.data_entries:
+    if installation.data_dir_entries:
         yield steps.move_data_aside(candidate.node, data_dir, installation.user, wall_time())
     if installation.file_settings:
         yield steps.restore_settings(candidate.node)
@@ -332,7 +332,7 @@ def _worker_role_steps(candidate: DemotionCandidate, profile: Profile) -> Iterat
 
 
 def _demotion_consequences(candidate: DemotionCandidate, assessment: QuorumAssessment) -> Iterator[Consequence]:
-    if (member := candidate.member) is not None and not member.learner:
+    if (member := candidate.member) is not None and not member.is_learner:
         consequence = quorum_change_consequence(assessment)
         yield (
             consequence
@@ -346,6 +346,6 @@ def _demotion_consequences(candidate: DemotionCandidate, assessment: QuorumAsses
     else:
         title = _("etcd on {node} is stopped and its data directory is renamed").format(node=candidate.node)
         yield Consequence(Severity.INFO, title, _("Nothing is deleted. The certificates stay in place."))
-    if member is not None and member.leader:
+    if member is not None and member.is_leader:
         text = _("Writes to etcd pause briefly, usually for less than a second.")
         yield Consequence(Severity.INFO, _("Leadership is transferred to another member first"), text)

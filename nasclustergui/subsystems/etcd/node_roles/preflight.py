@@ -7,14 +7,14 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import duration, size
+from nasclustergui.core.units import format_duration, format_size
 from nasclustergui.subsystems.etcd.node_roles.model import (
     EtcdInstallation,
     PreflightFinding,
     PromotionCandidate,
     PromotionStage,
 )
-from nasclustergui.subsystems.etcd.node_roles.settings import ca_files, quota_of
+from nasclustergui.subsystems.etcd.node_roles.settings import backend_quota_bytes, ca_files
 
 MIB = 1 << 20
 MIN_FREE_BYTES = 512 * MIB  # etcd preallocates two 64 MB WAL files and copies the database when defragmenting
@@ -26,7 +26,7 @@ SKEW_CRITICAL_SECONDS = 60.0
 def run_preflight_checks(candidate: PromotionCandidate) -> tuple[PreflightFinding, ...]:
     """Run all checks of the node and the cluster, except those of the certificates."""
     findings = [*_check_cluster(candidate)]
-    installation = candidate.installations.get(candidate.node, "")
+    installation = candidate.installation_or_error_by_node.get(candidate.node, "")
     if not isinstance(installation, EtcdInstallation):
         return (
             *findings,
@@ -57,8 +57,8 @@ def minor_version(version: str) -> str:
 
 def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
     state = candidate.state
-    assessment = candidate.assessment
-    if assessment is not None and assessment.refused:
+    assessment = candidate.quorum_assessment
+    if assessment is not None and assessment.is_refused:
         yield PreflightFinding(Severity.CRITICAL, assessment.reason)
     others = [member for member in state.members if member is not candidate.member]
     for member in others:
@@ -67,7 +67,7 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
             yield PreflightFinding(
                 Severity.CRITICAL, text, _("Finish or undo that first: one member is added at a time.")
             )
-        elif member.learner and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
+        elif member.is_learner and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
             text = _("{member} is still a learner.").format(member=member.label)
             yield PreflightFinding(
                 Severity.CRITICAL, text, _("etcd allows only one learner at a time: promote or remove it first.")
@@ -75,10 +75,10 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
     for alarm in state.alarms:
         text = _("etcd has raised the alarm {alarm} on {member}.").format(alarm=alarm.kind, member=alarm.member)
         yield PreflightFinding(Severity.CRITICAL, text, _("Resolve that first, under etcd, Members."))
-    offline = [member.label for member in others if not member.healthy and not member.learner and member.name]
+    offline = [member.label for member in others if not member.healthy and not member.is_learner and member.name]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
-        details = _("A new member does not replace them. If possible, repair or remove them first.")
+        details = _("A new member does not replace failed members. If possible, repair or remove them first.")
         yield PreflightFinding(Severity.WARN, text.format(names=", ".join(offline)), details)
 
 
@@ -86,7 +86,7 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
     if not candidate.template_node:
         reasons = [
             f"{node}: {error}"
-            for node, error in candidate.installations.items()
+            for node, error in candidate.installation_or_error_by_node.items()
             if isinstance(error, str) and node != candidate.node
         ]
         text = _("No member could be inspected, so there are no settings to copy.")
@@ -94,7 +94,7 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
             Severity.CRITICAL, text, " ".join(reasons) or _("The members are not nodes of this profile.")
         )
         return
-    installation = candidate.installations.get(candidate.template_node)
+    installation = candidate.installation_or_error_by_node.get(candidate.template_node)
     if isinstance(installation, EtcdInstallation) and installation.uses_config_file:
         path = installation.settings.get("ETCD_CONFIG_FILE", "")
         text = _("etcd on {node} uses the configuration file {path}, whose settings cannot be copied.")
@@ -102,7 +102,7 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
         yield PreflightFinding(
             Severity.CRITICAL, text.format(node=candidate.template_node, path=path), details.format(node=candidate.node)
         )
-    elif not candidate.host:
+    elif not candidate.listen_host:
         text = _("The listen address for {node} cannot be determined.").format(node=candidate.node)
         details = _("The node has no address in the members' network. Enter one.")
         yield PreflightFinding(Severity.CRITICAL, text, details, "host")
@@ -168,7 +168,9 @@ def _check_unit(candidate: PromotionCandidate, installation: EtcdInstallation) -
         )
     if candidate.stage is PromotionStage.NOT_MEMBER and installation.running:
         text = _("etcd is running on {node} but is not a member of this cluster.").format(node=candidate.node)
-        yield PreflightFinding(Severity.WARN, text, _("The plan stops it and moves its data aside."))
+        yield PreflightFinding(
+            Severity.WARN, text, _("The plan stops that etcd instance and renames its data directory.")
+        )
 
 
 def _check_ports(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
@@ -191,7 +193,7 @@ def _check_ports(candidate: PromotionCandidate, installation: EtcdInstallation) 
         yield PreflightFinding(Severity.CRITICAL, text, details)
     for port, error in candidate.port_errors.items():
         if error and port not in used_ports:
-            text = _("Port {port} cannot be opened on {host}.").format(port=port, host=candidate.host)
+            text = _("Port {port} cannot be opened on {host}.").format(port=port, host=candidate.listen_host)
             yield PreflightFinding(Severity.CRITICAL, text, error)
 
 
@@ -199,7 +201,7 @@ def _check_connectivity(candidate: PromotionCandidate) -> Iterator[PreflightFind
     """Report the results of the connection tests, which reveal firewalls."""
     failed = [
         (source, target, error)
-        for source, results in candidate.reachability.items()
+        for source, results in candidate.connect_errors_by_node.items()
         for target, error in results.items()
         if error
     ]
@@ -210,21 +212,21 @@ def _check_connectivity(candidate: PromotionCandidate) -> Iterator[PreflightFind
         )
     if failed:
         return
-    if any(source != candidate.node for source in candidate.reachability):
+    if any(source != candidate.node for source in candidate.connect_errors_by_node):
         yield PreflightFinding(Severity.OK, _("The ports are free and reachable in both directions"))
-    elif candidate.host and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
-        text = _("Connectivity from the members to {host} was not tested.").format(host=candidate.host)
+    elif candidate.listen_host and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
+        text = _("Connectivity from the members to {host} was not tested.").format(host=candidate.listen_host)
         yield PreflightFinding(Severity.WARN, text, _("The test needs Perl on the nodes and free ports."))
 
 
 def _check_data_dir(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
-    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED) and installation.data_entries:
+    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED) and installation.data_dir_entries:
         text = _("{path} contains old etcd data.").format(path=installation.data_dir)
         yield PreflightFinding(Severity.WARN, text, _("The plan renames the directory; nothing is deleted."))
-    elif candidate.stage is PromotionStage.LEARNER and not installation.data_entries and not installation.running:
+    elif candidate.stage is PromotionStage.LEARNER and not installation.data_dir_entries and not installation.running:
         text = _("This member's data is missing from {path}.").format(path=installation.data_dir)
         yield PreflightFinding(
-            Severity.CRITICAL, text, _("It cannot start again. Undo the promotion, then start over.")
+            Severity.CRITICAL, text, _("The member cannot start again. Undo the promotion, then start over.")
         )
 
 
@@ -233,16 +235,18 @@ def _check_free_space(candidate: PromotionCandidate, installation: EtcdInstallat
         yield PreflightFinding(Severity.WARN, _("The free disk space for etcd's data is unknown."))
         return
     largest = max((member.db_size or 0 for member in candidate.state.members), default=0)
-    free = size(installation.free_bytes)
+    free = format_size(installation.free_bytes)
     path = installation.data_dir
     required = MIN_FREE_BYTES + 2 * largest
-    quota = quota_of(candidate.settings)
+    quota = backend_quota_bytes(candidate.settings)
     if installation.free_bytes < required:
         text = _("Only {size} is free for {path}.").format(size=free, path=path)
-        yield PreflightFinding(Severity.CRITICAL, text, _("etcd needs at least {size}.").format(size=size(required)))
+        yield PreflightFinding(
+            Severity.CRITICAL, text, _("etcd needs at least {size}.").format(size=format_size(required))
+        )
     elif installation.free_bytes < quota:
         text = _("{size} is free for {path}, which is less than the database quota.").format(size=free, path=path)
-        yield PreflightFinding(Severity.INFO, text, _("The quota is {size}.").format(size=size(quota)))
+        yield PreflightFinding(Severity.INFO, text, _("The quota is {size}.").format(size=format_size(quota)))
     else:
         yield PreflightFinding(Severity.OK, _("{size} is free for {path}").format(size=free, path=path))
 
@@ -251,7 +255,7 @@ def _check_clocks(candidate: PromotionCandidate, installation: EtcdInstallation)
     members = {member.node for member in candidate.state.members if member.node != candidate.node}
     member_skews = [
         other.clock_skew
-        for node, other in candidate.installations.items()
+        for node, other in candidate.installation_or_error_by_node.items()
         if node in members and isinstance(other, EtcdInstallation) and other.clock_skew is not None
     ]
     if installation.clock_skew is None or not member_skews:
@@ -261,6 +265,6 @@ def _check_clocks(candidate: PromotionCandidate, installation: EtcdInstallation)
     if offset < SKEW_WARNING_SECONDS:
         yield PreflightFinding(Severity.OK, _("The clock is in sync with the members"))
         return
-    text = _("The clock differs from the members' clocks by {time}.").format(time=duration(offset))
+    text = _("The clock differs from the members' clocks by {time}.").format(time=format_duration(offset))
     details = _("This affects certificate validation and logs. Check that chrony or systemd-timesyncd is running.")
     yield PreflightFinding(Severity.CRITICAL if offset > SKEW_CRITICAL_SECONDS else Severity.WARN, text, details)

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.machines.addresses import WITHOUT_CTDB_ADDRESSES
+from nasclustergui.machines.addresses import EXCLUDE_CTDB_IPS_SCRIPT
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, EtcdInstallation, FileOwnership
 from nasclustergui.subsystems.etcd.node_roles.settings import (
@@ -49,7 +49,7 @@ part heartbeat # its settings may hold a password: only these lines
 grep -hE '^(NODE_ROLE|HEARTBEAT_STORE|ETCDCTL_ENDPOINTS)=' "$3" 2> /dev/null
 part tools; command -v perl
 exit 0
-""".replace("WITHOUT_CTDB_ADDRESSES", WITHOUT_CTDB_ADDRESSES)
+""".replace("WITHOUT_CTDB_ADDRESSES", EXCLUDE_CTDB_IPS_SCRIPT)
 
 _READ_FILES_SCRIPT = r"""
 user=$1; shift
@@ -142,7 +142,7 @@ def parse_installation(node: str, result: Result, now: float) -> EtcdInstallatio
         settings=running or file,
         file_settings=file,
         listening_ports=_parse_listening(parts["listening"]),
-        data_entries=tuple(parts["data"].splitlines()),
+        data_dir_entries=tuple(parts["data"].splitlines()),
         data_dir=parts["directory"].strip(),
         free_bytes=int(free) if free else None,
         clock_skew=float(clock) - now if clock else None,
@@ -153,13 +153,13 @@ def parse_installation(node: str, result: Result, now: float) -> EtcdInstallatio
     )
 
 
-def files_command(paths: Iterable[str], keys: Iterable[str], user: str = "root") -> Command:
+def read_certificates_command(paths: Iterable[str], keys: Iterable[str], user: str = "root") -> Command:
     """Build the command that reads certificates and the public parts of keys, and tests `user`'s access to them."""
     return Command(("sh", "-c", _READ_FILES_SCRIPT, "files", user, *paths, *(f"key:{path}" for path in keys)))
 
 
-def parse_files(result: Result) -> CertificateFiles:
-    """Parse the output of `files_command`."""
+def parse_certificate_files(result: Result) -> CertificateFiles:
+    """Parse the output of `read_certificates_command`."""
     sections: dict[str, dict[str, str]] = {"text": {}, "key": {}, "owner": {}, "unreadable": {}}
     for kind, body in _split_sections(result.stdout):
         path, _newline, content = body.partition("\n")
@@ -191,7 +191,7 @@ def listen_command(host: str, ports: Sequence[int], connections: int) -> Command
     connections.
     """
     argv = ("perl", "-e", _LISTEN_SCRIPT, host, str(LISTEN_SECONDS), str(connections), *map(str, ports))
-    return Command(argv, timeout=LISTEN_SECONDS + 10, root=False)
+    return Command(argv, timeout=LISTEN_SECONDS + 10, needs_root=False)
 
 
 def parse_listen(result: Result) -> dict[int, str]:
@@ -199,10 +199,10 @@ def parse_listen(result: Result) -> dict[int, str]:
     return {int(port): error for port, error in parse_connect(result).items()}
 
 
-def connect_command(targets: Sequence[str], seconds: float = 3.0) -> Command:
-    """Build the command that tries to connect to each "host:port", retrying for `seconds` each."""
-    argv = ("perl", "-e", _CONNECT_SCRIPT, f"{seconds:g}", *targets)
-    return Command(argv, timeout=(seconds + 2.5) * len(targets) + 10, root=False)
+def connect_command(targets: Sequence[str], retry_seconds: float = 3.0) -> Command:
+    """Build the command that tries to connect to each "host:port", retrying for `retry_seconds` each."""
+    argv = ("perl", "-e", _CONNECT_SCRIPT, f"{retry_seconds:g}", *targets)
+    return Command(argv, timeout=(retry_seconds + 2.5) * len(targets) + 10, needs_root=False)
 
 
 def parse_connect(result: Result) -> dict[str, str]:

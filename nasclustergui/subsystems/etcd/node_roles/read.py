@@ -16,19 +16,19 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, NotFound, PlanOutdated
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.subsystems.etcd.members.quorum import QuorumAssessment, assess_promote, initial_cluster
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, root_required_error
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text, root_required_error
 from nasclustergui.subsystems.etcd.node_roles import probe
 from nasclustergui.subsystems.etcd.node_roles import settings as etcd_settings
 from nasclustergui.subsystems.etcd.node_roles.certificates import (
     CertificateChoice,
     CertificateContext,
     paths_needing_access,
-    provide_certificates,
+    prepare_certificate_uploads,
 )
 from nasclustergui.subsystems.etcd.node_roles.model import (
     CertificateFiles,
@@ -40,7 +40,7 @@ from nasclustergui.subsystems.etcd.node_roles.model import (
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.preflight import run_preflight_checks
 from nasclustergui.subsystems.etcd.node_roles.settings import choose_listen_host, derive_settings, hosts_of
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 _PLACEHOLDER_PATH = "/nonexistent"  # passed to the script when there is no file to read
 
@@ -50,26 +50,26 @@ class _Template(NamedTuple):
     installation: EtcdInstallation
 
 
-def read_candidate(
-    store: Store, node: str, job: Job, choice: CertificateChoice | None = None, host: str = ""
+def read_promotion_candidate(
+    store: EtcdStore, node: str, job: Job, choice: CertificateChoice | None = None, host: str = ""
 ) -> PromotionCandidate:
     """Inspect the node, the members and the network between them. `host` is the listen address; "" to detect it."""
     if node not in list(store.nodes):
         raise NotFound(_("The profile has no node “{node}”.").format(node=node), field="node")
-    job.report(_("Reading the etcd members"))
-    state = store.read(job)
-    job.report(_("Inspecting the nodes"))
+    job.report_progress(_("Reading the etcd members"))
+    state = store.read_state(job)
+    job.report_progress(_("Inspecting the nodes"))
     names = dict.fromkeys((node, *(member.node for member in state.members if member.node)))
-    answers = gather({name: partial(read_installation, store, name) for name in names}, job)
+    answers = gather_outcomes({name: partial(read_installation, store, name) for name in names}, job)
     installations = {name: str(answer) if isinstance(answer, NasError) else answer for name, answer in answers.items()}
     draft = _draft_candidate(store, node, state, installations, host=host)
     if draft.installation is None or not draft.settings:
         return _with_findings(draft)
-    job.report(_("Testing the ports and reading the certificates"))
+    job.report_progress(_("Testing the ports and reading the certificates"))
     return _check_network_and_certificates(store, draft, choice or CertificateChoice(), job)
 
 
-def read_installation(store: Store, node: str, job: Job) -> EtcdInstallation:
+def read_installation(store: EtcdStore, node: str, job: Job) -> EtcdInstallation:
     """Inspect the etcd installation on a node. Raises NasError."""
     started_at = wall_time()  # the script reads the node's clock first and may then run for seconds
     result = store.nodes[node].run(probe.inspect_command(), job)
@@ -89,11 +89,11 @@ def stage_of(member: Member | None) -> PromotionStage:
         return PromotionStage.NOT_MEMBER
     if not member.name:
         return PromotionStage.UNSTARTED  # added to the member list, but never started
-    return PromotionStage.LEARNER if member.learner else PromotionStage.VOTER
+    return PromotionStage.LEARNER if member.is_learner else PromotionStage.VOTER
 
 
 def _draft_candidate(
-    store: Store, node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str], host: str
+    store: EtcdStore, node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str], host: str
 ) -> PromotionCandidate:
     """Build the candidate with its stage and, if they can be derived, its future settings."""
     installation_or_error = installations[node]
@@ -126,12 +126,12 @@ def _draft_candidate(
         member=member,
         stage=stage,
         installation=installation,
-        host=host,
+        listen_host=host,
         settings=settings,
         peer_url=peer_url,
         client_url=client_url,
         key_pairs=etcd_settings.key_pairs(settings),
-        installations=installations,
+        installation_or_error_by_node=installations,
         template_node=template_node,
     )
 
@@ -154,7 +154,8 @@ def _find_template(
 ) -> _Template | None:
     """Return a voting member whose settings are known, preferring the leader."""
     order = sorted(
-        (member for member in state.members if not member.learner and member.node != node), key=lambda m: not m.leader
+        (member for member in state.members if not member.is_learner and member.node != node),
+        key=lambda m: not m.is_leader,
     )
     for member in order:
         installation = installations.get(member.node)
@@ -164,10 +165,10 @@ def _find_template(
 
 
 def _check_network_and_certificates(
-    store: Store, draft: PromotionCandidate, choice: CertificateChoice, job: Job
+    store: EtcdStore, draft: PromotionCandidate, choice: CertificateChoice, job: Job
 ) -> PromotionCandidate:
     """Test the ports and the connectivity between the nodes, and check the certificates."""
-    template_installation = draft.installations[draft.template_node]
+    template_installation = draft.installation_or_error_by_node[draft.template_node]
     assert isinstance(template_installation, EtcdInstallation)
     tasks = _port_tasks(store, draft)
     tasks["node_files"] = _command_task(store, draft.node, _node_files_command(draft))
@@ -176,12 +177,14 @@ def _check_network_and_certificates(
         *etcd_settings.ca_files(template_installation.settings),
     )
     tasks["template_files"] = _command_task(
-        store, draft.template_node, probe.files_command(paths or (_PLACEHOLDER_PATH,), keys=())
+        store, draft.template_node, probe.read_certificates_command(paths or (_PLACEHOLDER_PATH,), keys=())
     )
-    answers = gather(tasks, job)
+    answers = gather_outcomes(tasks, job)
     results = {name: answer for name, answer in answers.items() if not isinstance(answer, NasError)}
-    node_files = probe.parse_files(results["node_files"]) if "node_files" in results else CertificateFiles()
-    template_files = probe.parse_files(results["template_files"]) if "template_files" in results else CertificateFiles()
+    node_files = probe.parse_certificate_files(results["node_files"]) if "node_files" in results else CertificateFiles()
+    template_files = (
+        probe.parse_certificate_files(results["template_files"]) if "template_files" in results else CertificateFiles()
+    )
     ports = dict.fromkeys(_ports(draft), "")
     if "listen" in results:
         ports |= probe.parse_listen(results["listen"])
@@ -191,8 +194,8 @@ def _check_network_and_certificates(
         if task.startswith("from ")
     }
     tried = {node: errors for node, errors in reached.items() if errors} if "listen" in results else {}
-    missing = [path for path in etcd_settings.other_files(draft.settings) if path not in node_files.contents]
-    candidate = _with_findings(replace(draft, port_errors=ports, reachability=tried, missing_files=missing))
+    missing = [path for path in etcd_settings.jwt_and_crl_files(draft.settings) if path not in node_files.contents]
+    candidate = _with_findings(replace(draft, port_errors=ports, connect_errors_by_node=tried, missing_files=missing))
     if draft.stage is PromotionStage.VOTER or (
         draft.installation is not None and draft.installation.running and draft.stage is PromotionStage.LEARNER
     ):
@@ -204,14 +207,14 @@ def _check_network_and_certificates(
     }
     context = CertificateContext(
         node=draft.node,
-        host=draft.host,
+        host=draft.listen_host,
         key_pairs=draft.key_pairs,
         settings=draft.settings,
         node_files=node_files,
         template_files=template_files,
         template_paths=template_paths,
     )
-    uploads, findings = provide_certificates(choice, context)
+    uploads, findings = prepare_certificate_uploads(choice, context)
     needs_access, warnings = paths_needing_access(
         node_files, tuple(upload.path for upload in uploads), draft.installation.user if draft.installation else ""
     )
@@ -224,16 +227,16 @@ def _check_network_and_certificates(
 
 
 def _with_findings(draft: PromotionCandidate) -> PromotionCandidate:
-    draft = replace(draft, assessment=assess_promotion(draft.state, draft.node, draft.member))
+    draft = replace(draft, quorum_assessment=assess_promotion(draft.state, draft.node, draft.member))
     return replace(draft, findings=_by_severity(run_preflight_checks(draft)))
 
 
 def assess_promotion(state: EtcdState, node: str, member: Member | None) -> QuorumAssessment | None:
     """Assess the effect of the node becoming a running voting member. Return None if it is one already."""
-    if member is not None and not member.learner:
+    if member is not None and not member.is_learner:
         return None
     others = tuple(other_member for other_member in state.members if other_member is not member)
-    new = replace(member, healthy=True) if member else Member(id=0, name=node, node=node, healthy=True, learner=True)
+    new = replace(member, healthy=True) if member else Member(id=0, name=node, node=node, healthy=True, is_learner=True)
     return assess_promote((*others, new), new)
 
 
@@ -251,12 +254,12 @@ def _ports(draft: PromotionCandidate) -> tuple[int, int]:
 
 def _node_files_command(draft: PromotionCandidate) -> Command:
     certificates = [pair.certificate for pair in draft.key_pairs]
-    texts = (*certificates, *etcd_settings.ca_files(draft.settings), *etcd_settings.other_files(draft.settings))
+    texts = (*certificates, *etcd_settings.ca_files(draft.settings), *etcd_settings.jwt_and_crl_files(draft.settings))
     user = draft.installation.user if draft.installation is not None else probe.ETCD_USER
-    return probe.files_command(texts or (_PLACEHOLDER_PATH,), (pair.key for pair in draft.key_pairs), user)
+    return probe.read_certificates_command(texts or (_PLACEHOLDER_PATH,), (pair.key for pair in draft.key_pairs), user)
 
 
-def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
+def _port_tasks(store: EtcdStore, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
     """Return the tasks that test connections from the members to the node's ports, and in the other direction."""
     ports = _ports(draft)
     ports_are_free = draft.installation is not None and not any(
@@ -273,34 +276,39 @@ def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[
     probing_nodes = [
         member.node
         for member in others
-        if isinstance(installation := draft.installations.get(member.node), EtcdInstallation) and installation.has_perl
+        if isinstance(installation := draft.installation_or_error_by_node.get(member.node), EtcdInstallation)
+        and installation.has_perl
     ]
     # A leftover etcd either answers the members itself or, like the package's default, listens only on localhost.
-    if draft.host and (ports_are_free or draft.installation.running):
-        tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(probing_nodes)))
-        node_targets = [Endpoint(draft.host, port, tls=False).target for port in ports]
+    if draft.listen_host and (ports_are_free or draft.installation.running):
+        tasks["listen"] = _command_task(
+            store, draft.node, probe.listen_command(draft.listen_host, ports, len(probing_nodes))
+        )
+        node_targets = [Endpoint(draft.listen_host, port, tls=False).host_port for port in ports]
         tasks |= {
             f"from {source}": _command_task(store, source, probe.connect_command(node_targets))
             for source in probing_nodes
         }
     if targets := [
-        parse_endpoint(url).target for member in others for url in (*member.peer_urls[:1], *member.client_urls[:1])
+        parse_endpoint(url).host_port for member in others for url in (*member.peer_urls[:1], *member.client_urls[:1])
     ]:
-        tasks[f"from {draft.node}"] = _command_task(store, draft.node, probe.connect_command(targets, seconds=1.0))
+        tasks[f"from {draft.node}"] = _command_task(
+            store, draft.node, probe.connect_command(targets, retry_seconds=1.0)
+        )
     return tasks
 
 
-def _command_task(store: Store, node: str, command: Command) -> Callable[[Job], Result]:
+def _command_task(store: EtcdStore, node: str, command: Command) -> Callable[[Job], Result]:
     return lambda job: store.nodes[node].run(command, job)
 
 
-def read_demotion_candidate(store: Store, node: str, job: Job) -> DemotionCandidate:
+def read_demotion_candidate(store: EtcdStore, node: str, job: Job) -> DemotionCandidate:
     """Inspect a node that is to be demoted, which may be unreachable. Raises StoreError or InvalidInput."""
     if node not in list(store.nodes):
         raise NotFound(_("The profile has no node “{node}”.").format(node=node), field="node")
-    job.report(_("Reading the etcd members"))
-    state = store.read(job)
-    answer = gather({node: partial(read_installation, store, node)}, job)[node]
+    job.report_progress(_("Reading the etcd members"))
+    state = store.read_state(job)
+    answer = gather_outcomes({node: partial(read_installation, store, node)}, job)[node]
     installation, error = (None, str(answer)) if isinstance(answer, NasError) else (answer, "")
     member = _member_running_on(node, installation, state)
     dependent = _dependent_nodes(store, state, member, job) if member is not None else ()
@@ -310,11 +318,13 @@ def read_demotion_candidate(store: Store, node: str, job: Job) -> DemotionCandid
         member=member,
         installation=installation,
         error=error,
-        registered_role=read_role(store, node, job),
-        dependent_nodes=dependent,
+        registered_role=read_registered_role(store, node, job),
+        heartbeat_dependent_nodes=dependent,
     )
-    if state.members_hidden and (installation is None or candidate.has_leftovers):  # It may be a voting member.
-        raise root_required_error(hidden_info_text(state))
+    if state.members_require_root and (
+        installation is None or candidate.has_leftover_etcd
+    ):  # It may be a voting member.
+        raise root_required_error(root_only_info_text(state))
     return candidate
 
 
@@ -330,10 +340,10 @@ def _member_running_on(node: str, installation: EtcdInstallation | None, state: 
     return member_of_node(state, node) or next(by_url, None)
 
 
-def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
+def _dependent_nodes(store: EtcdStore, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
     """Return the nodes whose heartbeat would have no working endpoint after the member's removal."""
     remaining_urls = {
-        url for member in state.members if member is not leaving and not member.learner for url in member.client_urls
+        url for member in state.members if member is not leaving and not member.is_learner for url in member.client_urls
     }
     statuses = read_heartbeats(store.nodes, store.nodes.online_names(), job)
     heartbeats = {
@@ -345,11 +355,11 @@ def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) 
     return tuple(node for node, urls in endpoints.items() if urls and not remaining_urls & set(urls.split(",")))
 
 
-def read_demotion_candidates(store: Store, nodes: Sequence[str], job: Job) -> dict[str, DemotionCandidate]:
+def read_demotion_candidates(store: EtcdStore, nodes: Sequence[str], job: Job) -> dict[str, DemotionCandidate]:
     """Inspect several nodes for a leftover etcd service or data. Roles are not read; unreachable nodes are omitted."""
-    installations = gather({node: partial(read_installation, store, node) for node in nodes}, job)
-    state = store.read(job)
-    if state.members_hidden:
+    installations = gather_outcomes({node: partial(read_installation, store, node) for node in nodes}, job)
+    state = store.read_state(job)
+    if state.members_require_root:
         return {}
     return {
         node: DemotionCandidate(node, state, _member_running_on(node, installation, state), installation)
@@ -358,7 +368,7 @@ def read_demotion_candidates(store: Store, nodes: Sequence[str], job: Job) -> di
     }
 
 
-def read_role(store: Store, node: str, job: Job) -> str:
+def read_registered_role(store: EtcdStore, node: str, job: Job) -> str:
     """Read the node's "role" key, or return "" if it does not exist. Raises StoreError."""
     kv = store.client.get(f"/cluster/nodes/{node}/role", job=job)
     return kv.text if kv is not None else ""

@@ -75,7 +75,7 @@ def _quoted(value: str) -> str:
     return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def quota_of(settings: EtcdSettings) -> int:
+def backend_quota_bytes(settings: EtcdSettings) -> int:
     """Return the database quota in bytes."""
     text = settings.get("ETCD_QUOTA_BACKEND_BYTES", "")
     return int(text) if text.isdigit() and int(text) else DEFAULT_QUOTA_BYTES
@@ -196,7 +196,7 @@ def ca_file_for(settings: EtcdSettings, use: str) -> str:
     return next((settings[name] for name in preference if settings.get(name)), "")
 
 
-def other_files(settings: EtcdSettings) -> tuple[str, ...]:
+def jwt_and_crl_files(settings: EtcdSettings) -> tuple[str, ...]:
     """Return the files other than certificates that etcd needs: JWT keys and revocation lists."""
     keys = re.findall(r"(?:pub|priv)-key=([^,]+)", settings.get("ETCD_AUTH_TOKEN", ""))
     lists = [settings[name] for name in ("ETCD_CLIENT_CRL_FILE", "ETCD_PEER_CRL_FILE") if settings.get(name)]

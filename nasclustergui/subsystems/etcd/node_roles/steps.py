@@ -1,7 +1,7 @@
 """The steps that make a node an etcd member (promotion) or remove it (demotion): on the node, in etcd, in the profile.
 
-A step's `check` names the preconditions that are tested just before it runs, and its `follow` the function that then
-waits for its work to finish. Both read the step's `args`.
+A step's `precondition` names what is checked just before it runs, and its `background_task` the function that then
+waits for its work to finish. Both read the step's `driver_args`.
 """
 
 from __future__ import annotations
@@ -13,14 +13,14 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
-from nasclustergui.core.postcondition import command_succeeds, observed_by_follow, unit_is_enabled
+from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled, verified_by_task_waiter
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
 from nasclustergui.machines.heartbeat.files import UNIT as HEARTBEAT_UNIT
 from nasclustergui.machines.packages import install_step
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystems.etcd.commands import members, on_node
-from nasclustergui.subsystems.etcd.members.plans import member_ids
+from nasclustergui.subsystems.etcd.members.plans import member_ids_text
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.node_roles.model import FileUpload, PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, EtcdSettings, format_environment_file
@@ -61,12 +61,18 @@ def stop_etcd(node: str) -> Step:
     """Stop and disable etcd. A removed member has already exited, which systemd records as a failure."""
     title = _("Stop and disable etcd")
     command = _shell(_DISABLE_SCRIPT, ETCD_UNIT, timeout=_STOP_TIMEOUT)
-    check = "roles.no_voter"
+    precondition = "roles.no_voter"
     args = {"node": node}
     stop_step = etcd_step(
-        title, command, undo_text=_("Reversible"), risk=Risk.CAUTION, check=check, args=args, node=node
+        title,
+        command,
+        undo_text=_("Reversible"),
+        risk=Risk.CAUTION,
+        precondition=precondition,
+        driver_args=args,
+        node=node,
     )
-    return stop_step.verified_by(
+    return stop_step.with_postconditions(
         command_succeeds(_("etcd is stopped and does not start at boot"), _shell(_IS_DISABLED_SCRIPT, ETCD_UNIT))
     )
 
@@ -75,21 +81,23 @@ def move_data_aside(node: str, data_dir: str, user: str, timestamp: float) -> St
     """Rename the data directory and create an empty one. The given Unix time becomes part of the new name."""
     backup_dir = f"{data_dir}{BACKUP_SUFFIX}-{time.strftime('%Y%m%d-%H%M%S', time.localtime(timestamp))}"
     command = on_node.move_data_aside(data_dir, backup_dir, user)
-    undo = on_node.restore_data(data_dir, backup_dir)
-    check = "roles.no_voter"
+    undo_command = on_node.restore_data(data_dir, backup_dir)
+    precondition = "roles.no_voter"
     args = {"node": node}
     rename = etcd_step(
         title=_("Rename the etcd data directory"),
         command=command,
         undo_text=_("Reversible"),
-        undo=undo,
+        undo_command=undo_command,
         risk=Risk.CAUTION,
-        check=check,
-        args=args,
+        precondition=precondition,
+        driver_args=args,
         node=node,
     )
     no_data = Command(("test", "!", "-e", f"{data_dir}/member"))
-    return rename.verified_by(command_succeeds(_("{path} contains no member data").format(path=data_dir), no_data))
+    return rename.with_postconditions(
+        command_succeeds(_("{path} contains no member data").format(path=data_dir), no_data)
+    )
 
 
 def create_data_dir(node: str, data_dir: str, user: str) -> Step:
@@ -99,7 +107,7 @@ def create_data_dir(node: str, data_dir: str, user: str) -> Step:
 
 def upload_file(node: str, upload: FileUpload, user: str) -> Step:
     """Upload a file. A key is readable only by etcd, and its contents are never shown or logged."""
-    mode = "0600" if upload.secret else "0644"
+    mode = "0600" if upload.is_secret else "0644"
     arguments = ("install", "-D", "-b", "-S", BACKUP_SUFFIX, "-m", mode, "-o", user, "--", "/dev/stdin", upload.path)
     command = Command(arguments, stdin=upload.content)
     return etcd_step(upload.title, command, _("An existing file is kept as a backup"), node=node)
@@ -108,7 +116,9 @@ def upload_file(node: str, upload: FileUpload, user: str) -> Step:
 def grant_file_access(node: str, paths: Sequence[str], user: str) -> Iterator[Step]:
     """Give etcd's group access to files and directories that belong to root's group."""
     yield etcd_step(_("Assign the certificates to etcd's group"), Command(("chgrp", "--", user, *paths)), node=node)
-    yield etcd_step(_("Make them readable by that group"), Command(("chmod", "g+rX", "--", *paths)), node=node)
+    yield etcd_step(
+        _("Make the certificates readable by etcd's group"), Command(("chmod", "g+rX", "--", *paths)), node=node
+    )
 
 
 def write_settings(node: str, settings: EtcdSettings) -> Step:
@@ -130,9 +140,11 @@ def start_etcd(node: str, peer_url: str) -> Step:
     undo = Command(("systemctl", "disable", "--now", ETCD_UNIT), timeout=_STOP_TIMEOUT)
     title = _("Start etcd and wait until it has caught up")
     args = {"node": node, "peer_url": peer_url}
-    start_step = etcd_step(title, command, _("Reversible"), undo, args=args, follow="roles.joined", node=node)
-    caught_up = observed_by_follow(_("etcd on {node} has caught up with the leader").format(node=node))
-    return start_step.verified_by(caught_up, unit_is_enabled(ETCD_UNIT))
+    start_step = etcd_step(
+        title, command, _("Reversible"), undo, driver_args=args, background_task="roles.joined", node=node
+    )
+    caught_up = verified_by_task_waiter(_("etcd on {node} has caught up with the leader").format(node=node))
+    return start_step.with_postconditions(caught_up, unit_is_enabled(ETCD_UNIT))
 
 
 # ---- Steps in etcd
@@ -142,17 +154,17 @@ def add_learner(candidate: PromotionCandidate) -> Step:
     urls = candidate.settings["ETCD_INITIAL_ADVERTISE_PEER_URLS"].split(",")
     title = _("Add {node} as a learner")
     command = members.member_add(candidate.node, urls, learner=True)
-    check = "members.same members.quorate"
-    args = {"members": member_ids(candidate.state)}
-    undo = members.member_remove_by_url(candidate.peer_url)
+    precondition = "members.same members.quorate"
+    args = {"members": member_ids_text(candidate.state)}
+    undo_command = members.member_remove_by_url(candidate.peer_url)
     return etcd_step(
         title=title.format(node=candidate.node),
         command=command,
         undo_text=_("Reversible"),
-        undo=undo,
+        undo_command=undo_command,
         risk=Risk.CAUTION,
-        check=check,
-        args=args,
+        precondition=precondition,
+        driver_args=args,
     )
 
 
@@ -163,7 +175,7 @@ def promote_learner(candidate: PromotionCandidate) -> Step:
     title = _("Promote {node} to voting member").format(node=candidate.node)
     undo_text = _("Undo: demote the node")
     args = {"node": candidate.node, "peer_url": url}
-    return etcd_step(title, command, undo_text, risk=Risk.CAUTION, args=args, follow="roles.voting")
+    return etcd_step(title, command, undo_text, risk=Risk.CAUTION, driver_args=args, background_task="roles.voting")
 
 
 def transfer_leadership(leader: Member, successor: Member) -> Step:
@@ -175,16 +187,16 @@ def remove_member(member: Member, state: EtcdState, risk: Risk) -> Step:
     """Remove the member, provided that quorum remains."""
     title = _("Remove {node} from etcd")
     undo_text = _("Undo: promote the node again")
-    check = "members.same roles.majority_stays"
-    args = {"members": member_ids(state), "member": f"{member.id:x}"}
+    precondition = "members.same roles.majority_stays"
+    args = {"members": member_ids_text(state), "member": f"{member.id:x}"}
     command = members.member_remove(member.id)
     return etcd_step(
         title=title.format(node=member.label),
         command=command,
         undo_text=undo_text,
         risk=risk,
-        check=check,
-        args=args,
+        precondition=precondition,
+        driver_args=args,
     )
 
 
@@ -196,8 +208,10 @@ def set_heartbeat_role(node: str, role: str) -> Step:
     title = _("Set the role in the heartbeat of {node} to {role}").format(node=node, role=role)
     command = _shell(_SET_ROLE_SCRIPT, role, SETTINGS_PATH, HEARTBEAT_UNIT)
     args = {"node": node, "role": role}
-    change = etcd_step(title, command, _("Reversible"), args=args, follow="roles.registered", node=node)
-    return change.verified_by(observed_by_follow(_("{node} is registered as {role}").format(node=node, role=role)))
+    change = etcd_step(title, command, _("Reversible"), driver_args=args, background_task="roles.registered", node=node)
+    return change.with_postconditions(
+        verified_by_task_waiter(_("{node} is registered as {role}").format(node=node, role=role))
+    )
 
 
 def set_heartbeat_endpoints(node: str, urls: Sequence[str]) -> Step:
@@ -207,7 +221,7 @@ def set_heartbeat_endpoints(node: str, urls: Sequence[str]) -> Step:
 
 def put_role_key(node: str, role: str) -> Step:
     """Write the role key directly, keeping its lease, for a node without the application's heartbeat service."""
-    command = Command(("etcdctl", "put", "--ignore-lease", "--", f"{NODES_PREFIX}{node}/role", role), root=False)
+    command = Command(("etcdctl", "put", "--ignore-lease", "--", f"{NODES_PREFIX}{node}/role", role), needs_root=False)
     return etcd_step(_("Register {node} as {role}").format(node=node, role=role), command, _("Reversible"))
 
 
@@ -224,7 +238,7 @@ def set_profile_role(node: str, role: str) -> Step:
 
 
 def _profile_step(title: str, *arguments: str) -> Step:
-    command = Command(("nasclustergui", "profile", *arguments), root=False)
-    return verified_in_profile(
+    command = Command(("nasclustergui", "profile", *arguments), needs_root=False)
+    return with_profile_postconditions(
         Step(title=title, node="", command=command, driver="profile", risk=Risk.SAFE, undo_text=_("Reversible"))
     )

@@ -15,21 +15,25 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.node_roles.certificates import CertificateChoice, default_choice, with_passphrase
+from nasclustergui.subsystems.etcd.node_roles.certificates import (
+    CertificateChoice,
+    default_certificate_choice,
+    with_resolved_passphrase,
+)
 from nasclustergui.subsystems.etcd.node_roles.dialogs import DemoteDialog, OnDone, OnFailed, PromoteDialog
 from nasclustergui.subsystems.etcd.node_roles.model import PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote
 from nasclustergui.subsystems.etcd.node_roles.read import (
-    read_candidate,
     read_demotion_candidate,
     read_demotion_candidates,
-    read_role,
+    read_promotion_candidate,
+    read_registered_role,
 )
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 
 PROMOTE_ACTION = "roles.promote"
@@ -39,11 +43,13 @@ DEMOTE_ACTION = "roles.demote"
 class NodeRolesFlow(Flow):
     """Handles the window's promote and demote actions, and keeps `nodes_with_leftovers` up to date."""
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._window = window
-        self._reader: BackgroundReader[Store] = BackgroundReader(jobs, lambda: session.require_manager(ETCD).store())
+        self._reader: BackgroundReader[EtcdStore] = BackgroundReader(
+            jobs, lambda: session.require_manager(ETCD).store()
+        )
         self.nodes_with_leftovers: frozenset[str] = frozenset()
         self._inspected: frozenset[str] = frozenset()
         self._is_inspecting = False
@@ -59,13 +65,13 @@ class NodeRolesFlow(Flow):
 
     def promote(self, node: str) -> PromoteDialog:
         roles: dict[str, str] = {}
-        default = default_choice(self._session.profile)
+        default = default_certificate_choice(self._session.profile)
 
-        def work(choice: CertificateChoice, store: Store, job: Job) -> PromotionCandidate:
+        def work(choice: CertificateChoice, store: EtcdStore, job: Job) -> PromotionCandidate:
             if choice == default:
-                choice = with_passphrase(choice, self._session.credentials)
-            candidate = read_candidate(store, node, job, choice)
-            roles[node] = read_role(store, node, job)
+                choice = with_resolved_passphrase(choice, self._session.credentials)
+            candidate = read_promotion_candidate(store, node, job, choice)
+            roles[node] = read_registered_role(store, node, job)
             return candidate
 
         def inspect(choice: CertificateChoice, done: OnDone, failed: OnFailed) -> Job:
@@ -75,11 +81,11 @@ class NodeRolesFlow(Flow):
             return plan_promote(candidate, roles[node], self._session.profile)
 
         dialog = PromoteDialog(
-            node=node, inspect=inspect, plan=plan, profile=self._session.profile, parent=self._window
+            node=node, start_inspection=inspect, plan_factory=plan, profile=self._session.profile, parent=self._window
         )
         dialog.form.preselect(default)
         dialog.undo_requested.connect(lambda: self.demote(node))
-        self._open(dialog)
+        self._open_plan_dialog(dialog)
         return dialog
 
     def demote(self, node: str) -> DemoteDialog:
@@ -91,13 +97,15 @@ class NodeRolesFlow(Flow):
         def plan(candidate: DemotionCandidate) -> Plan:
             return plan_demote(candidate, self._session.profile)
 
-        dialog = DemoteDialog(node=node, inspect=inspect, plan=plan, profile=self._session.profile, parent=self._window)
-        self._open(dialog)
+        dialog = DemoteDialog(
+            node=node, start_inspection=inspect, plan_factory=plan, profile=self._session.profile, parent=self._window
+        )
+        self._open_plan_dialog(dialog)
         return dialog
 
-    def _open(self, dialog: PromoteDialog | DemoteDialog) -> None:
+    def _open_plan_dialog(self, dialog: PromoteDialog | DemoteDialog) -> None:
         dialog.refused.connect(lambda error: show_error(dialog, error))
-        super()._open(dialog)
+        super()._open_plan_dialog(dialog)
 
     # ---- etcd leftovers on nodes that are not members
 
@@ -125,7 +133,7 @@ class NodeRolesFlow(Flow):
 
     def _on_inspected(self, candidates: Mapping[str, DemotionCandidate]) -> None:
         self._is_inspecting = False
-        with_leftovers = {node for node, candidate in candidates.items() if candidate.has_leftovers}
+        with_leftovers = {node for node, candidate in candidates.items() if candidate.has_leftover_etcd}
         self._set_leftovers((self.nodes_with_leftovers - candidates.keys()) | with_leftovers)
 
     def _on_inspection_failed(self, _error: NasError) -> None:

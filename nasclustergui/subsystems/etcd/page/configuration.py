@@ -13,8 +13,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.keyvalue.section import KeySection
-from nasclustergui.subsystems.etcd.model import EtcdState, hidden_info_text
-from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection, EtcdView
+from nasclustergui.subsystems.etcd.model import EtcdState, root_only_info_text
+from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.sections import tab_titles
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
@@ -40,7 +40,7 @@ class ConfigurationPage(ServicePage):
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self.reader = reader
-        self._view = EtcdView()
+        self._view = EtcdPollResult()
         tabs = [Tab(tab_id, title, partial(self._create_section, tab_id)) for tab_id, title in tab_titles().items()]
         self.set_page_layout(PageLayout(_("etcd views"), tabs))
         self.tabs = self.page_layout.tabs
@@ -64,10 +64,10 @@ class ConfigurationPage(ServicePage):
         else:
             section = self.change_views.by_tab[tab_id]
         section.plan_proposed.connect(self.plan_proposed)
-        section.notice.connect(self.notice)
-        section.command.connect(self.command)
+        section.toast_requested.connect(self.toast_requested)
+        section.command_requested.connect(self.command_requested)
         if isinstance(section, EtcdSection):
-            section.set_view(self._view)
+            section.set_poll_result(self._view)
         return section
 
     def section(self, tab_id: str) -> KeySection:
@@ -78,30 +78,30 @@ class ConfigurationPage(ServicePage):
         return self.section(self.tabs.current_id)
 
     def _created_sections(self) -> list[KeySection]:
-        return [self.section(tab_id) for tab_id in self.tabs.created]
+        return [self.section(tab_id) for tab_id in self.tabs.created_widgets]
 
     def set_state(self, state: EtcdState | None, error: NasError | None = None) -> None:
         """Show the last state that was read. `error` is why it could not be refreshed since."""
-        self._view = EtcdView(state, error)
+        self._view = EtcdPollResult(state, error)
         for section in self._created_sections():
             if isinstance(section, EtcdSection):
-                section.set_view(self._view)
+                section.set_poll_result(self._view)
         if state is not None and error is not None:
             text = ngettext("{n} member, as of {time}", "{n} members, as of {time}", len(state.members))
             self.set_subtitle(text.format(n=len(state.members), time=short_time(state.read_at)))
-        elif state is not None and state.members_hidden:
-            self.set_subtitle(hidden_info_text(state))
+        elif state is not None and state.members_require_root:
+            self.set_subtitle(root_only_info_text(state))
         elif state is not None:
             count = len(state.members)
             healthy = sum(member.healthy for member in state.members)
             text = ngettext("{n} member, {healthy} online", "{n} members, {healthy} online", count)
             self.set_subtitle(text.format(n=count, healthy=healthy))
 
-    def set_lock(self, view: LockStatus) -> None:
-        self.reader.set_lock(view)
+    def set_lock_status(self, view: LockStatus) -> None:
+        self.reader.set_lock_status(view)
 
     def reload_data(self) -> None:
-        self.reader.changed.emit()
+        self.reader.invalidated.emit()
 
     def shut_down(self) -> None:
         for section in self._created_sections():
@@ -122,7 +122,7 @@ class ConfigurationPage(ServicePage):
             return True
         self.tabs.show_tab(tab_id)
         if item:
-            self.tabs.filter.clear()
+            self.tabs.filter_field.clear()
             self.current().select(item)
         if verb != tab_id:
             self.create_new()

@@ -12,17 +12,17 @@ from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.keyvalue.location import IN_ETCD
+from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.keyvalue.section import KeyReader, KeySection
 from nasclustergui.subsystems.etcd.model import EtcdState
-from nasclustergui.subsystems.etcd.store import Store
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.subsystems.etcd.store import EtcdStore
+from nasclustergui.ui.jobs.runner import JobRunner
 
-StoreFactory = Callable[[], Store]
+StoreFactory = Callable[[], EtcdStore]
 
 
 @dataclass(frozen=True)
-class EtcdView:
+class EtcdPollResult:
     """The last etcd state given to the page. If `error` is set, it could not be refreshed and the state is stale."""
 
     state: EtcdState | None = None
@@ -37,28 +37,28 @@ class EtcdSection(KeySection):
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.reader = reader
-        self.view = EtcdView()
+        self.poll_result = EtcdPollResult()
 
-    def set_view(self, view: EtcdView) -> None:
+    def set_poll_result(self, view: EtcdPollResult) -> None:
         """Update the section with a newer state. Called at every poll, so it must be cheap if nothing changed."""
-        self.view = view
+        self.poll_result = view
 
-    def propose_from_state(self, make_plan: Callable[..., Plan], *args: object) -> None:
-        """Build the plan `make_plan(latest state, cluster name, *args)` and show it to the user for review."""
-        if (state := self.view.state) is not None:
-            self.propose(lambda: make_plan(state, self.reader.cluster, *args))
+    def propose_from_state(self, plan_factory: Callable[..., Plan], *args: object) -> None:
+        """Build the plan `plan_factory(latest state, cluster name, *args)` and show it to the user for review."""
+        if (state := self.poll_result.state) is not None:
+            self.propose(lambda: plan_factory(state, self.reader.cluster_name, *args))
 
 
-class EtcdReader(KeyReader[Store]):
+class EtcdReader(KeyReader[EtcdStore]):
     """The background reader of the etcd sections. `lock_status` is the state of the cluster lock."""
 
     lock_changed = Signal()
 
-    def __init__(self, profile: Profile, jobs: Jobs | None = None, store: StoreFactory | None = None) -> None:
+    def __init__(self, profile: Profile, jobs: JobRunner | None = None, store: StoreFactory | None = None) -> None:
         """`store` returns the handle for etcd access. It may prompt for a password, so only workers call it."""
-        super().__init__(profile, jobs, store, location=IN_ETCD, page_id="config")
+        super().__init__(profile, jobs, store, location=ETCD_LOCATION, page_id="config")
         self.lock_status = LockStatus()
 
-    def set_lock(self, status: LockStatus) -> None:
+    def set_lock_status(self, status: LockStatus) -> None:
         self.lock_status = status
         self.lock_changed.emit()

@@ -13,7 +13,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Row,
     Tree,
-    box,
+    as_widget,
     col,
     row,
     stretched,
@@ -26,19 +26,19 @@ class TablePane(EtcdSection):
     selection_changed = Signal()
 
     def __init__(
-        self, reader: EtcdReader, tree: Tree, empty: tuple[str, str, str], row_buttons: Sequence[Button] = ()
+        self, reader: EtcdReader, tree: Tree, empty_message: tuple[str, str, str], row_buttons: Sequence[Button] = ()
     ) -> None:
-        """`empty` is the (icon, title, text) shown when there are no rows. `row_buttons` fill the context menu."""
+        """`empty_message` is the (icon, title, text) shown without rows. `row_buttons` fill the context menu."""
         super().__init__(reader)
         self.tree = tree
         self.note = Label("", "caption", "text_secondary", wrap=True)
-        self._empty = EmptyPlaceholder(*empty)
-        self._note_row = box(row(stretched(self.note), margins=(12, 6, 12, 6)))
+        self._empty = EmptyPlaceholder(*empty_message)
+        self._note_row = as_widget(row(stretched(self.note), margins=(12, 6, 12, 6)))
         self._note_row.hide()
         self.setLayout(col(self._note_row, stretched(tree), stretched(self._empty), gap=0))
         self.setFocusProxy(tree)
-        tree.row_changed.connect(lambda _key: self.selection_changed.emit())
-        tree.set_menu(lambda _row: self.row_menu(row_buttons))
+        tree.current_row_changed.connect(lambda _key: self.selection_changed.emit())
+        tree.set_context_menu_factory(lambda _row: self.row_menu(row_buttons))
 
     def show_rows(self, rows: Sequence[Row], note: str = "") -> None:
         """Show the rows. `note` explains why they may be incomplete."""
@@ -50,5 +50,5 @@ class TablePane(EtcdSection):
         self.selection_changed.emit()
 
     def set_empty_message(self, icon: str, title: str, text: str) -> None:
-        """Set the message that is shown when there are no rows."""
+        """Set the message that is shown without rows."""
         self._empty.set_message(icon, "text_muted", title, text)

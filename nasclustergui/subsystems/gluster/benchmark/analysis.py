@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkRun, Link, Measurement, Workload
+from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkRun, LinkMeasurement, Measurement, Workload
 from nasclustergui.subsystems.gluster.options.value_types import is_on
 
 LIMITING_SHARE = 0.5  # A resource is the bottleneck if the volume reaches this share of what the resource allows.
@@ -26,13 +27,14 @@ class Bottleneck(StrEnum):
     UNKNOWN = "unknown"
 
 
+@stored_as(bottleneck_location="location")
 @dataclass(frozen=True)
-class Finding:
+class WorkloadResult:
     """One workload from one client node. The limits are in the unit of `rate`.
 
     Attributes:
         network_limit: None if the workload needs no network, or the network could not be measured.
-        location: The node with the limiting disk or interface, or a link such as "node1 → node2".
+        bottleneck_location: The node with the limiting disk or interface, or a link such as "node1 → node2".
         earlier_rate: The rate in the run with which this one is compared.
     """
 
@@ -42,7 +44,7 @@ class Finding:
     disk_limit: float
     network_limit: float | None
     bottleneck: Bottleneck
-    location: str
+    bottleneck_location: str
     earlier_rate: float | None
 
 
@@ -53,24 +55,24 @@ class _Limit:
     location: str
 
 
-def findings(run: BenchmarkRun, earlier: BenchmarkRun | None = None) -> list[Finding]:
-    earlier_rates = {client.node: client.rates for client in earlier.clients} if earlier else {}
+def workload_results(run: BenchmarkRun, earlier: BenchmarkRun | None = None) -> list[WorkloadResult]:
+    earlier_rates = {client.node: client.rates for client in earlier.client_measurements} if earlier else {}
     return [
         _finding(run, client, workload, earlier_rate=earlier_rates.get(client.node, {}).get(workload))
-        for client in run.clients
+        for client in run.client_measurements
         for workload in Workload
     ]
 
 
-def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier_rate: float | None) -> Finding:
-    disks = run.disks
-    links = [link for link in run.links if link.node == client.node]
+def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier_rate: float | None) -> WorkloadResult:
+    disks = run.disk_measurements
+    links = [link for link in run.link_measurements if link.node == client.node]
     local_disks = tuple(disk for disk in disks if disk.node == client.node)
     if workload.is_read and local_disks and _prefers_local_replica(run):
         disks = local_disks
         links = []
     slowest_disk = min(disks, key=lambda disk: disk.rates[workload])
-    disk_limit = slowest_disk.rates[workload] * (run.fragments if workload.is_sequential else 1)
+    disk_limit = slowest_disk.rates[workload] * (run.data_fragment_count if workload.is_sequential else 1)
     network_failed = any(link.error for link in links)
     network = None if network_failed else min(_network_limits(run, links, workload), default=None)
 
@@ -86,33 +88,33 @@ def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier
         location = slowest_disk.node
     else:
         bottleneck = Bottleneck.UNKNOWN if network_failed else Bottleneck.GLUSTER
-    return Finding(
+    return WorkloadResult(
         node=client.node,
         workload=workload,
         rate=rate,
         disk_limit=disk_limit,
         network_limit=network.rate if network else None,
         bottleneck=bottleneck,
-        location=location,
+        bottleneck_location=location,
         earlier_rate=earlier_rate,
     )
 
 
 def _prefers_local_replica(run: BenchmarkRun) -> bool:
-    return run.fragments == 1 and run.set_count == 1 and is_on(run.options.get("cluster.choose-local", "on"))
+    return run.data_fragment_count == 1 and run.set_count == 1 and is_on(run.options.get("cluster.choose-local", "on"))
 
 
-def _network_limits(run: BenchmarkRun, links: Sequence[Link], workload: Workload) -> Iterator[_Limit]:
+def _network_limits(run: BenchmarkRun, links: Sequence[LinkMeasurement], workload: Workload) -> Iterator[_Limit]:
     """Yield the rates that the client's own interface and each of its links allow."""
-    bytes_per_brick = BYTES_PER_OPERATION.get(workload, 1) / run.fragments
-    round_trips = ROUND_TRIPS_WITH_REDUNDANCY if len(run.disks) > 1 else ROUND_TRIPS_WITH_ONE_BRICK
+    bytes_per_brick = BYTES_PER_OPERATION.get(workload, 1) / run.data_fragment_count
+    round_trips = ROUND_TRIPS_WITH_REDUNDANCY if len(run.disk_measurements) > 1 else ROUND_TRIPS_WITH_ONE_BRICK
     for link in links:
         route = f"{link.node} → {link.host}"
         yield _Limit(link.bytes_per_second / bytes_per_brick, Bottleneck.NETWORK_THROUGHPUT, route)
         if not workload.is_sequential:
             yield _Limit(1 / (link.round_trip_seconds * round_trips[workload]), Bottleneck.NETWORK_LATENCY, route)
     # The client sends every replica or fragment itself. Its fastest link shows what its own interface can carry.
-    streams = min(len(links), run.fragments) if workload.is_read else len(links)
+    streams = min(len(links), run.data_fragment_count) if workload.is_read else len(links)
     if streams > 1:
         fastest = max(link.bytes_per_second for link in links)
         yield _Limit(fastest / (streams * bytes_per_brick), Bottleneck.NETWORK_THROUGHPUT, links[0].node)
@@ -121,9 +123,11 @@ def _network_limits(run: BenchmarkRun, links: Sequence[Link], workload: Workload
 def is_comparable(run: BenchmarkRun, other: BenchmarkRun) -> bool:
     """Return whether both runs have the same file size and duration, and a client node in common."""
     return (
-        run.settings.mebibytes == other.settings.mebibytes
-        and run.settings.seconds == other.settings.seconds
-        and not {client.node for client in run.clients}.isdisjoint(client.node for client in other.clients)
+        run.settings.file_size_mib == other.settings.file_size_mib
+        and run.settings.workload_seconds == other.settings.workload_seconds
+        and not {client.node for client in run.client_measurements}.isdisjoint(
+            client.node for client in other.client_measurements
+        )
     )
 
 

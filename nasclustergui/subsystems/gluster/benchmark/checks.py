@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.benchmark.model import (
-    MEBIBYTES_RANGE,
+    FILE_SIZE_MIB_RANGE,
     PORT_RANGE,
-    SECONDS_RANGE,
+    WORKLOAD_SECONDS_RANGE,
     BenchmarkSettings,
 )
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
@@ -26,7 +26,7 @@ _OPTIONS_THAT_PREVENT_DELETION = ("features.read-only", "features.worm", "featur
 
 def measured_bricks(volume: Volume, settings: BenchmarkSettings) -> tuple[Brick, ...]:
     """Return the data bricks of the chosen set that are on nodes of the profile."""
-    brick_set = volume.set_of(settings.brick) if settings.brick else volume.sets[0]
+    brick_set = volume.brick_set_of(settings.brick) if settings.brick else volume.brick_sets[0]
     bricks = tuple(brick for brick in brick_set if brick.node and not brick.arbiter)
     if not bricks:
         text = _("{brick} is not a brick of {volume} on one of the profile's nodes.")
@@ -51,13 +51,23 @@ def participating_nodes(volume: Volume, settings: BenchmarkSettings, state: Glus
 
 
 def needed_bytes(settings: BenchmarkSettings) -> int:
-    return (settings.mebibytes + SMALL_FILES_MEBIBYTES) * 2**20
+    return (settings.file_size_mib + SMALL_FILES_MEBIBYTES) * 2**20
 
 
 def _check_settings(settings: BenchmarkSettings, state: GlusterState) -> None:
     limits = (
-        ("size", settings.mebibytes, MEBIBYTES_RANGE, _("The file size must be from {lowest} to {highest} MiB.")),
-        ("seconds", settings.seconds, SECONDS_RANGE, _("The duration must be from {lowest} to {highest} seconds.")),
+        (
+            "size",
+            settings.file_size_mib,
+            FILE_SIZE_MIB_RANGE,
+            _("The file size must be from {lowest} to {highest} MiB."),
+        ),
+        (
+            "seconds",
+            settings.workload_seconds,
+            WORKLOAD_SECONDS_RANGE,
+            _("The duration must be from {lowest} to {highest} seconds."),
+        ),
         ("port", settings.port, PORT_RANGE, _("The port must be from {lowest} to {highest}.")),
     )
     for field, value, allowed, message in limits:
@@ -74,7 +84,7 @@ def _check_volume(volume: Volume, settings: BenchmarkSettings) -> None:
     require_no_task(volume)
     for option in _OPTIONS_THAT_PREVENT_DELETION:
         if is_on(volume.options.get(option, "")):
-            text = _("With {option}, the test files could not be written and removed.")
+            text = _("The volume option {option} would prevent writing or removing the test files.")
             raise InvalidInput(text.format(option=option))
     for brick in volume.bricks:
         if not brick.online:
@@ -83,7 +93,7 @@ def _check_volume(volume: Volume, settings: BenchmarkSettings) -> None:
         if brick.inodes and (brick.inodes_free or 0) < NEEDED_INODES:
             raise InvalidInput(_("Brick {brick} has too few free inodes.").format(brick=brick.name))
         if not brick.arbiter:
-            copies = sum(other.file_system_id == brick.file_system_id for other in volume.set_of(brick.name))
+            copies = sum(other.file_system_id == brick.file_system_id for other in volume.brick_set_of(brick.name))
             _check_space(brick, needed_bytes(settings) * (copies if brick.file_system_id else 1))
 
 
@@ -92,7 +102,7 @@ def _check_space(brick: Brick, needed: int) -> None:
         raise InvalidInput(_("The free space of brick {brick} is unknown.").format(brick=brick.name))
     if brick.free - needed < RESERVED_SHARE * brick.size:
         text = _("Brick {brick} has {free} free. The test needs {needed}, and a tenth of the disk must remain free.")
-        message = text.format(brick=brick.name, free=size(brick.free), needed=size(needed))
+        message = text.format(brick=brick.name, free=format_size(brick.free), needed=format_size(needed))
         raise InvalidInput(message, field="size", hint=_("Choose a smaller file size."))
 
 

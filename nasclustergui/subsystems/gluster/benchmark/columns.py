@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.core.units import percent
-from nasclustergui.subsystems.gluster.benchmark.analysis import Finding
+from nasclustergui.core.units import format_percent
+from nasclustergui.subsystems.gluster.benchmark.analysis import WorkloadResult
 from nasclustergui.subsystems.gluster.benchmark.text import bottleneck_text, rate_text, workload_label
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 
-def finding_columns() -> list[Column[Finding]]:
+def workload_result_columns() -> list[Column[WorkloadResult]]:
     return [
         Column(_("Client"), lambda finding: finding.node),
         Column(pgettext("benchmark", "Workload"), lambda finding: workload_label(finding.workload), width=170),
@@ -23,19 +23,19 @@ def finding_columns() -> list[Column[Finding]]:
     ]
 
 
-def _rate_column(title: str, rate_of: Callable[[Finding], float | None]) -> Column[Finding]:
-    def text(finding: Finding) -> str | None:
+def _rate_column(title: str, rate_of: Callable[[WorkloadResult], float | None]) -> Column[WorkloadResult]:
+    def text(finding: WorkloadResult) -> str | None:
         return rate_text(finding.workload, rate_of(finding))
 
     return Column(title, text, ColumnKind.NUMBER, width=130, sort_by=rate_of)
 
 
-def _difference_percent(finding: Finding) -> float | None:
+def _difference_percent(finding: WorkloadResult) -> float | None:
     return 100 * (finding.rate / finding.earlier_rate - 1) if finding.earlier_rate else None
 
 
-def _difference_text(finding: Finding) -> str | None:
+def _difference_text(finding: WorkloadResult) -> str | None:
     difference = _difference_percent(finding)
     if difference is None:
         return None
-    return ("+" if difference >= 0 else "-") + percent(abs(difference))
+    return ("+" if difference >= 0 else "-") + format_percent(abs(difference))

@@ -14,10 +14,10 @@ TEST_UNIT = "nascluster-benchmark"
 LISTENER_UNIT = "nascluster-benchmark-listener"
 STOP_SECONDS = 180  # The time that a stopped test gets to remove its files.
 
-READ_RESULTS = Command(("cat", f"{FOLDER}/results.jsonl"), recorded=False)
-IS_INSTALLED = Command(("test", "-s", f"{FOLDER}/benchmark.py"))
-IS_REMOVED = Command(("test", "!", "-e", FOLDER))
-STOP = Command(("systemctl", "stop", f"{TEST_UNIT}*"), timeout=STOP_SECONDS + 30)
+READ_RESULTS = Command(("cat", f"{FOLDER}/results.jsonl"), include_in_recording=False)
+CHECK_INSTALLED = Command(("test", "-s", f"{FOLDER}/benchmark.py"))
+CHECK_REMOVED = Command(("test", "!", "-e", FOLDER))
+STOP_TEST_UNITS = Command(("systemctl", "stop", f"{TEST_UNIT}*"), timeout=STOP_SECONDS + 30)
 
 _REMOVE = 'systemctl stop "$2*" && rm -rf --one-file-system -- "$1"'
 
@@ -25,11 +25,11 @@ _REMOVE = 'systemctl stop "$2*" && rm -rf --one-file-system -- "$1"'
 def install() -> Command:
     script = f'{_REMOVE} && mkdir -m 700 -- "$1" && cat >"$1/benchmark.py"'
     program = resource_text("gluster", "benchmark.py").encode()
-    return shell_command(script, FOLDER, TEST_UNIT, timeout=STOP.timeout, stdin=program)
+    return shell_command(script, FOLDER, TEST_UNIT, timeout=STOP_TEST_UNITS.timeout, stdin=program)
 
 
 def remove() -> Command:
-    return shell_command(_REMOVE, FOLDER, TEST_UNIT, timeout=STOP.timeout)
+    return shell_command(_REMOVE, FOLDER, TEST_UNIT, timeout=STOP_TEST_UNITS.timeout)
 
 
 def run_test(*arguments: str | int, time_limit: int) -> Command:

@@ -10,9 +10,9 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.benchmark.checks import participating_nodes, possible_clients
 from nasclustergui.subsystems.gluster.benchmark.model import (
-    MEBIBYTES_RANGE,
+    FILE_SIZE_MIB_RANGE,
     PORT_RANGE,
-    SECONDS_RANGE,
+    WORKLOAD_SECONDS_RANGE,
     BenchmarkSettings,
     FioStatus,
 )
@@ -33,14 +33,16 @@ class BenchmarkDialog(CompactPlanDialog):
         for node, check_box in self.nodes.items():
             check_box.setChecked(node in settings.nodes if settings.nodes else node == volume.bricks[0].node)
         node_grid = check_box_grid(self.nodes.values())
-        self.brick = combo((bricks[0].name, bricks[0].name) for bricks in volume.sets)
+        self.brick = combo((bricks[0].name, bricks[0].name) for bricks in volume.brick_sets)
         self.brick.setCurrentIndex(max(0, self.brick.findData(settings.brick)))
-        self.mebibytes = _spin_box(MEBIBYTES_RANGE, settings.mebibytes, suffix=" MiB")
-        self.seconds = _spin_box(SECONDS_RANGE, settings.seconds, suffix=_(" seconds"))
+        self.mebibytes = _spin_box(FILE_SIZE_MIB_RANGE, settings.file_size_mib, suffix=" MiB")
+        self.seconds = _spin_box(WORKLOAD_SECONDS_RANGE, settings.workload_seconds, suffix=_(" seconds"))
         self.port = _spin_box(PORT_RANGE, settings.port)
         self.fields = {
-            "nodes": Field(_("Client nodes"), node_grid, _("They are tested one after the other.")),
-            "brick": Field(_("Brick"), self.brick, _("The disks of its replica or disperse set are measured.")),
+            "nodes": Field(_("Client nodes"), node_grid, _("The client nodes are tested one after the other.")),
+            "brick": Field(
+                _("Brick"), self.brick, _("The disks of this brick's replica or disperse set are measured.")
+            ),
             "size": Field(_("Size of the test file"), self.mebibytes),
             "seconds": Field(_("Duration of each workload"), self.seconds),
             "port": Field(_("Port for the network test"), self.port),
@@ -51,8 +53,8 @@ class BenchmarkDialog(CompactPlanDialog):
         settings = BenchmarkSettings(
             nodes=tuple(node for node, check_box in self.nodes.items() if check_box.isChecked()),
             brick=self.brick.currentData(),
-            mebibytes=self.mebibytes.value(),
-            seconds=self.seconds.value(),
+            file_size_mib=self.mebibytes.value(),
+            workload_seconds=self.seconds.value(),
             port=self.port.value(),
         )
         if not settings.nodes:

@@ -6,11 +6,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-DEFAULT_MEBIBYTES = 1024
-DEFAULT_SECONDS = 10
+from nasclustergui.core.stored import stored_as
+
+DEFAULT_FILE_SIZE_MIB = 1024
+DEFAULT_WORKLOAD_SECONDS = 10
 DEFAULT_PORT = 60999  # In the range of brick ports, which firewalls between the nodes allow.
-MEBIBYTES_RANGE = range(8, 65537)
-SECONDS_RANGE = range(1, 301)
+FILE_SIZE_MIB_RANGE = range(8, 65537)
+WORKLOAD_SECONDS_RANGE = range(1, 301)
 PORT_RANGE = range(1024, 65536)
 
 
@@ -31,6 +33,7 @@ class Workload(StrEnum):
         return self in (Workload.SEQUENTIAL_READ, Workload.RANDOM_READ)
 
 
+@stored_as(workload_seconds="seconds", file_size_mib="mebibytes")
 @dataclass(frozen=True)
 class BenchmarkSettings:
     """What to measure.
@@ -38,15 +41,15 @@ class BenchmarkSettings:
     Attributes:
         nodes: The nodes that act as clients, one after the other. By default, the node of the first brick.
         brick: The brick whose replica or disperse set is measured for comparison. By default, the first one.
-        mebibytes: The size of the large test file.
-        seconds: The duration of each workload.
+        file_size_mib: The size of the large test file.
+        workload_seconds: The duration of each workload.
         port: The TCP port of the network test.
     """
 
     nodes: tuple[str, ...] = ()
     brick: str = ""
-    mebibytes: int = DEFAULT_MEBIBYTES
-    seconds: int = DEFAULT_SECONDS
+    file_size_mib: int = DEFAULT_FILE_SIZE_MIB
+    workload_seconds: int = DEFAULT_WORKLOAD_SECONDS
     port: int = DEFAULT_PORT
 
 
@@ -55,7 +58,7 @@ class FioStatus:
     """The nodes that take part in a benchmark, and those of them that do not have fio."""
 
     nodes: tuple[str, ...]
-    missing: tuple[str, ...] = ()
+    nodes_without_fio: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -68,7 +71,7 @@ class Measurement:
 
 
 @dataclass(frozen=True)
-class Link:
+class LinkMeasurement:
     """The network from a client node to a brick's host. If `error` is set, it could not be measured."""
 
     node: str
@@ -78,20 +81,23 @@ class Link:
     error: str = ""
 
 
+@stored_as(
+    data_fragment_count="fragments", link_measurements="links", disk_measurements="disks", client_measurements="clients"
+)
 @dataclass(frozen=True)
 class BenchmarkRun:
     """A finished benchmark, with the volume's layout and options at that time.
 
     Attributes:
-        fragments: The number of data fragments of a dispersed volume's files; 1 for other volumes.
+        data_fragment_count: The number of data fragments of a dispersed volume's files; 1 for other volumes.
         set_count: The number of replica or disperse sets, of which one was measured.
     """
 
     finished_at: float
     settings: BenchmarkSettings
     options: Mapping[str, str]
-    clients: tuple[Measurement, ...]
-    disks: tuple[Measurement, ...]
-    links: tuple[Link, ...]
-    fragments: int = 1
+    client_measurements: tuple[Measurement, ...]
+    disk_measurements: tuple[Measurement, ...]
+    link_measurements: tuple[LinkMeasurement, ...]
+    data_fragment_count: int = 1
     set_count: int = 1

@@ -7,22 +7,23 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import quote
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import command_succeeds, observed_by_follow, unit_is_active
+from nasclustergui.core.postcondition import command_succeeds, unit_is_active, verified_by_task_waiter
 from nasclustergui.core.profile import Environment, Profile
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS, cleanup_steps
-from nasclustergui.core.units import size
+from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING, cleanup_steps
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.gluster.benchmark import checks, commands
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings, FioStatus, Workload
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER, volume_resources
+from nasclustergui.subsystems.gluster.step_conditions import WaitFor
 
 MAX_NETWORK_SECONDS = 3
 LINK_TIME_LIMIT = 60  # Seconds
@@ -38,21 +39,29 @@ def plan_benchmark(
     bricks = checks.measured_bricks(volume, settings)
     preparation = [_copy_program_step(node) for node in nodes]
     *tests, last_test = (*_network_steps(clients, bricks, settings), *_fio_steps(volume, clients, bricks, settings))
-    result_args = {"volume": volume.name, "nodes": "\n".join(nodes), "settings": json.dumps(to_plain(settings))}
-    last_test = replace(last_test, follow="benchmark_results", args={**last_test.args, **result_args})
-    last_test = last_test.verified_by(observed_by_follow(_("The results are saved on this workstation")))
-    cleanup = [replace(step, title=_("Remove the test program"), args={}) for step in cleanup_steps(preparation)]
-    fio_seconds = (len(clients) + len(bricks)) * len(Workload) * (settings.seconds + 1)
+    result_args = {"volume": volume.name, "nodes": "\n".join(nodes), "settings": json.dumps(to_json_data(settings))}
+    last_test = replace(
+        last_test, background_task=WaitFor.BENCHMARK_RESULTS, driver_args={**last_test.driver_args, **result_args}
+    )
+    last_test = last_test.with_postconditions(verified_by_task_waiter(_("The results are saved on this workstation")))
+    cleanup = [replace(step, title=_("Remove the test program"), driver_args={}) for step in cleanup_steps(preparation)]
+    fio_seconds = (len(clients) + len(bricks)) * len(Workload) * (settings.workload_seconds + 1)
     return Plan(
         title=_("Benchmark volume {volume}").format(volume=volume.name),
         cluster=profile.name,
-        steps=(*(install_step(node, ["fio"]) for node in fio.missing), *preparation, *tests, last_test, *cleanup),
+        steps=(
+            *(install_step(node, ["fio"]) for node in fio.nodes_without_fio),
+            *preparation,
+            *tests,
+            last_test,
+            *cleanup,
+        ),
         consequences=tuple(_consequences(volume, settings, profile)),
-        undo=_("Nothing to undo: the test files are removed."),
+        undo_text=_("Nothing to undo: the test files are removed."),
         confirmation_name=volume.name,
-        touches=(*volume_resources(volume.name, "settings", "bricks"), "benchmark"),
-        seconds=fio_seconds + len(clients) * len(bricks) * MAX_NETWORK_SECONDS,
-        cancel_effect=_("The running test stops and removes its files. No results are saved."),
+        affected_resources=(*volume_resources(volume.name, "settings", "bricks"), "benchmark"),
+        estimated_seconds=fio_seconds + len(clients) * len(bricks) * MAX_NETWORK_SECONDS,
+        cancel_effect_text=_("The running test stops and removes its files. No results are saved."),
         icon="gauge",
     )
 
@@ -63,11 +72,11 @@ def _copy_program_step(node: str) -> Step:
         node=node,
         command=commands.install(),
         driver="nodes",
-        undo=commands.remove(),
-        args=SHOW_STDIN,
-        postconditions=(command_succeeds(_("The test program is on the node"), commands.IS_INSTALLED),),
-        undo_postconditions=(command_succeeds(_("The test program is removed"), commands.IS_REMOVED),),
-        bookkeeping=True,
+        undo_command=commands.remove(),
+        driver_args=SHOW_STDIN,
+        postconditions=(command_succeeds(_("The test program is on the node"), commands.CHECK_INSTALLED),),
+        undo_postconditions=(command_succeeds(_("The test program is removed"), commands.CHECK_REMOVED),),
+        is_bookkeeping=True,
     )
 
 
@@ -83,7 +92,7 @@ def _network_steps(clients: Sequence[str], bricks: Sequence[Brick], settings: Be
                 driver="nodes",
                 postconditions=(unit_is_active(commands.LISTENER_UNIT),),
             )
-    seconds = min(settings.seconds, MAX_NETWORK_SECONDS)
+    seconds = min(settings.workload_seconds, MAX_NETWORK_SECONDS)
     for client in clients:
         if targets := [host for node, host in hosts.items() if node != client]:
             command = commands.run_test("network", settings.port, seconds, *targets, time_limit=time_limit)
@@ -93,8 +102,8 @@ def _network_steps(clients: Sequence[str], bricks: Sequence[Brick], settings: Be
 def _fio_steps(
     volume: Volume, clients: Sequence[str], bricks: Sequence[Brick], settings: BenchmarkSettings
 ) -> Iterator[Step]:
-    time_limit = len(Workload) * settings.seconds + EXTRA_SECONDS
-    bounds = (settings.mebibytes, settings.seconds)
+    time_limit = len(Workload) * settings.workload_seconds + EXTRA_SECONDS
+    bounds = (settings.file_size_mib, settings.workload_seconds)
     for brick in bricks:
         command = commands.run_test("disk", brick.path, *bounds, time_limit=time_limit)
         yield _test_step(_("Run fio on the disk of {brick}").format(brick=brick.name), brick.node, command)
@@ -111,8 +120,8 @@ def _test_step(title: str, node: str, command: Command) -> Step:
         driver=DRIVER,
         risk=Risk.CAUTION,
         undo_text=_("Can be stopped at any time"),
-        undo=commands.STOP,
-        args={"undo": ONLY_WHILE_IT_RUNS},
+        undo_command=commands.STOP_TEST_UNITS,
+        driver_args={"undo": UNDO_ONLY_WHILE_RUNNING},
     )
 
 
@@ -123,10 +132,12 @@ def _consequences(volume: Volume, settings: BenchmarkSettings, profile: Profile)
     else:
         yield Consequence(Severity.BUSY, _("Clients are slowed down while the test runs"), load)
     if volume.heal_pending:
-        yield Consequence(Severity.WARN, _("Self-heal is pending: it is delayed, and it lowers the results"))
+        yield Consequence(
+            Severity.WARN, _("Heals are pending: the benchmark delays them, and they lower the measured speed")
+        )
     if is_on(volume.options.get("features.trash", "")):
         yield Consequence(Severity.WARN, _("The volume's trash directory keeps the removed test files"))
     if is_on(volume.options.get("geo-replication.indexing", "")):
         yield Consequence(Severity.INFO, _("Geo-replication also transfers the test files"))
     title = _("Up to {size} of test files are written per brick and removed again")
-    yield Consequence(Severity.INFO, title.format(size=size(checks.needed_bytes(settings))))
+    yield Consequence(Severity.INFO, title.format(size=format_size(checks.needed_bytes(settings))))

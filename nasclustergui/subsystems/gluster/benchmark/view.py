@@ -7,28 +7,28 @@ from PySide6.QtWidgets import QComboBox, QPlainTextEdit
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.benchmark import text
-from nasclustergui.subsystems.gluster.benchmark.analysis import findings, previous_run
-from nasclustergui.subsystems.gluster.benchmark.columns import finding_columns
+from nasclustergui.subsystems.gluster.benchmark.analysis import previous_run, workload_results
+from nasclustergui.subsystems.gluster.benchmark.columns import workload_result_columns
 from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
-from nasclustergui.subsystems.gluster.benchmark.history import History, load_history
+from nasclustergui.subsystems.gluster.benchmark.history import BenchmarkHistory, load_history
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
-from nasclustergui.ui.widgets.parts import ContentStack, Label, box, button, col, combo, row
+from nasclustergui.ui.widgets.parts import ContentStack, Label, as_widget, button, col, combo, row
 
 
 class BenchmarkSection(StorageSection):
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
-        self._history = History()
+        self._history = BenchmarkHistory()
         self.run_choice = combo(())
         self.earlier_choice = combo(())
         self.run_button = tool_button(_("Run benchmark…"), "play", self.create_new)
         self.first_run_button = button(_("Run benchmark…"), "primary", "play", on_click=self.create_new)
-        self.tree = build_table(_("Benchmark results"), finding_columns(), flat=True, severity_first=False)
+        self.tree = build_table(_("Benchmark results"), workload_result_columns(), flat=True, sort_by_severity=False)
         self.notes = QPlainTextEdit(readOnly=True)
         self.notes.setAccessibleName(_("Details"))
         self.notes.document().setDocumentMargin(12)
@@ -41,20 +41,20 @@ class BenchmarkSection(StorageSection):
         toolbar.addWidget(self.run_button)
         content = col(toolbar, gap=0)
         content.addWidget(build_splitter({self.tree: 2, self.notes: 1}), stretch=1)
-        self.stack = ContentStack(box(content), loading="")
+        self.stack = ContentStack(as_widget(content), loading_text="")
         self.setLayout(col(self.stack, gap=0))
         self.run_choice.activated.connect(self._show_run)
         self.earlier_choice.activated.connect(self._show_comparison)
-        self.history_query = self.add_query(self._load_history, self._show_history, self.stack)
+        self.history_query = self.add_polled_query(self._load_history, self._show_history, self.stack)
         self.setFocusProxy(self.tree)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         previous = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if view.volume is not None and (previous is None or previous.uuid != view.volume.uuid):
             self.history_query.refresh()
         for run_button in (self.run_button, self.first_run_button):
-            run_button.set_enabled(not view.unreadable, view.unreadable)
+            run_button.set_enabled(not view.read_only_reason, view.read_only_reason)
 
     def create_new(self) -> None:
         """Open the dialog with the settings of the last run, so that the next one is comparable."""
@@ -63,12 +63,12 @@ class BenchmarkSection(StorageSection):
         settings = self._history.runs[-1].settings if self._history.runs else BenchmarkSettings()
         self.open_plan_dialog(BenchmarkDialog(self.volume, self.state, settings, self.reader.profile, self.window()))
 
-    def _load_history(self, _pool: Pool, _job: Job) -> History:
+    def _load_history(self, _pool: Pool, _job: Job) -> BenchmarkHistory:
         volume = self.volume
-        return load_history(volume.uuid) if volume is not None else History()
+        return load_history(volume.uuid) if volume is not None else BenchmarkHistory()
 
     def _show_history(self) -> None:
-        history = self.history_query.value or History()
+        history = self.history_query.value or BenchmarkHistory()
         has_changed = history != self._history
         self._history = history
         if not history.runs:
@@ -95,6 +95,8 @@ class BenchmarkSection(StorageSection):
         runs = self._history.runs
         run = runs[self.run_choice.currentIndex()]
         earlier = (*runs, None)[self.earlier_choice.currentIndex()]
-        rows = build_rows(finding_columns(), findings(run, earlier), key=lambda item: f"{item.node}/{item.workload}")
+        rows = build_rows(
+            workload_result_columns(), workload_results(run, earlier), key=lambda item: f"{item.node}/{item.workload}"
+        )
         self.tree.update_rows(rows)
         self.notes.setPlainText("\n".join((*text.notes(run, earlier), *text.unreadable_file_notes(self._history))))

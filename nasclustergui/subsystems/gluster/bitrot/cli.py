@@ -13,20 +13,20 @@ from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.bitrot import plans
 from nasclustergui.subsystems.gluster.bitrot.heal import plan_heal_corrupted, read_copies
-from nasclustergui.subsystems.gluster.bitrot.model import SETTINGS, ScrubStatus
-from nasclustergui.subsystems.gluster.bitrot.read import current_settings, is_paused, read_scrub
-from nasclustergui.subsystems.gluster.cli.pool import read_volume, run_query
+from nasclustergui.subsystems.gluster.bitrot.model import OPTION_AND_DEFAULT_BY_SETTING, ScrubStatus
+from nasclustergui.subsystems.gluster.bitrot.read import current_settings, is_paused, read_scrub_status
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 
 
 def run(session: Session, options: Namespace) -> Exit:
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     if options.words == ["scrub", "status"]:
-        return _print_status(run_query(session, read_scrub, volume), volume, options)
+        return _print_status(run_query(session, read_scrub_status, volume), volume, options)
     return run_plan_command(
         session, _build_plan(session, volume, state, words=options.words, ensure=options.ensure), options
     )
@@ -47,7 +47,7 @@ def _build_plan(session: Session, volume: Volume, state: GlusterState, words: Se
             raise AlreadyInEffect(message.format(volume=volume.name))
         case ["scrub", action]:
             return plans.plan_scrub(volume, action, state, cluster)
-        case [option, value] if option in SETTINGS:
+        case [option, value] if option in OPTION_AND_DEFAULT_BY_SETTING:
             # Without --ensure, an unchanged value is set again: an empty `current` makes it look like a change.
             current = current_settings(volume) if ensure or current_settings(volume)[option] != value else {}
             return plans.plan_settings(volume, {option: value}, current, state, cluster)
@@ -58,8 +58,8 @@ def _build_plan(session: Session, volume: Volume, state: GlusterState, words: Se
 
 
 def _plan_heal(session: Session, volume: Volume, state: GlusterState, paths: Sequence[str]) -> Plan:
-    scrub = run_query(session, read_scrub, volume)
-    files = [file for file in (scrub.corrupted if scrub is not None else ()) if not paths or file.path in paths]
+    scrub = run_query(session, read_scrub_status, volume)
+    files = [file for file in (scrub.corrupted_files if scrub is not None else ()) if not paths or file.path in paths]
     if unknown := set(paths) - {file.path for file in files}:
         text = _("Not marked as corrupted: {paths}.").format(paths=", ".join(sorted(unknown)))
         hint = _("See: gluster volume bitrot {volume} scrub status").format(volume=volume.name)
@@ -85,11 +85,17 @@ def _print_status(scrub: ScrubStatus | None, volume: Volume, options: Namespace)
     )
     headers = (_("Node"), _("Scrubbed"), _("Skipped"), _("Corrupted"), _("Last run ended"))
     rows = [
-        (node.node, count(node.scrubbed), count(node.skipped), count(node.errors), short_time(node.last_run_at))
+        (
+            node.node,
+            format_count(node.scrubbed_count),
+            format_count(node.skipped_count),
+            format_count(node.error_count),
+            short_time(node.last_run_at),
+        )
         for node in scrub.nodes
     ]
     print_table([headers, *rows])
-    for file in scrub.corrupted:
+    for file in scrub.corrupted_files:
         print_line(_("Corrupted: {file} on {brick}").format(file=file.display_name, brick=file.brick))
     return Exit.OK
 
@@ -103,5 +109,5 @@ def _status_json(scrub: ScrubStatus | None) -> dict[str, Any]:
         "nodes": [
             pick_fields(node, "node scrubbed skipped errors") | {"last": node.last_run_at} for node in scrub.nodes
         ],
-        "corrupted": [pick_fields(file, "path gfid brick") for file in scrub.corrupted],
+        "corrupted": [pick_fields(file, "path gfid brick") for file in scrub.corrupted_files],
     }

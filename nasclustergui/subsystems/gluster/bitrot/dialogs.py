@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QComboBox, QSpinBox, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.bitrot.model import DEFAULT_SIGNING_SECONDS, FREQUENCIES, THROTTLES
-from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog, PlanBuilder
+from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog, PlanFactory
 from nasclustergui.ui.widgets.parts import Field, combo
 
 
@@ -28,17 +28,22 @@ class BitrotSettingsDialog(CompactPlanDialog):
     """Edits the bitrot settings and plans the values that changed."""
 
     def __init__(
-        self, volume: str, present: Mapping[str, str], plan: PlanBuilder, profile: Profile | None, parent: QWidget
+        self,
+        volume: str,
+        current_settings: Mapping[str, str],
+        plan_factory: PlanFactory,
+        profile: Profile | None,
+        parent: QWidget,
     ) -> None:
-        """`present` maps "scrub-frequency", "scrub-throttle" and "signing-time" to values.
+        """`current_settings` maps "scrub-frequency", "scrub-throttle" and "signing-time" to values.
 
-        `plan` receives the same keys.
+        `plan_factory` receives the same keys.
         """
         subtitle = _("How often all files are checked against their signatures.")
         super().__init__(_("Change bitrot settings of {volume}").format(volume=volume), subtitle, profile, parent)
-        self.frequency = _combo_box(frequency_labels(), present.get("scrub-frequency", "biweekly"))
-        self.throttle = _combo_box(throttle_labels(), present.get("scrub-throttle", "lazy"))
-        seconds = int(present.get("signing-time", str(DEFAULT_SIGNING_SECONDS)))
+        self.frequency = _combo_box(frequency_labels(), current_settings.get("scrub-frequency", "biweekly"))
+        self.throttle = _combo_box(throttle_labels(), current_settings.get("scrub-throttle", "lazy"))
+        seconds = int(current_settings.get("signing-time", str(DEFAULT_SIGNING_SECONDS)))
         self.signing_delay = QSpinBox(minimum=1, maximum=86_400, suffix=_(" seconds"), value=seconds)
         hint = _("The default is 120. A file is not signed while it is open.")
         self.fields = {
@@ -46,7 +51,7 @@ class BitrotSettingsDialog(CompactPlanDialog):
             "scrub-throttle": Field(_("Scrub throttle"), self.throttle),
             "signing-time": Field(_("Signing delay after the last write"), self.signing_delay, hint),
         }
-        self.set_form(list(self.fields.values()), lambda: plan(self.values()))
+        self.set_form(list(self.fields.values()), lambda: plan_factory(self.values()))
 
     def values(self) -> dict[str, str]:
         return {

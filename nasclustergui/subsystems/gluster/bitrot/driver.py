@@ -11,13 +11,13 @@ from nasclustergui.core.errors import OutcomeUnknown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.subsystems.gluster.bitrot.heal import heal_blocker, read_copies
+from nasclustergui.subsystems.gluster.bitrot.heal import heal_blocking_reason, read_copies
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
 from nasclustergui.subsystems.gluster.commands import volume_status
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool
+from nasclustergui.subsystems.gluster.pool import Pool, PreconditionCheck, TaskWaiter
 
 SCRUBBER = "Scrubber Daemon"
 POLL_INTERVAL = 2.0  # seconds
@@ -26,19 +26,21 @@ STALL_TIMEOUT = 900.0  # seconds without any further copy being rebuilt
 
 def bitrot_on(pool: Pool, step: Step, job: Job) -> str:
     """Check that bitrot detection is still enabled."""
-    text = _("Bitrot detection on {volume} has been disabled in the meantime.").format(volume=step.args["volume"])
-    return "" if is_enabled(pool.volume(step.args["volume"], job)) else text
+    text = _("Bitrot detection on {volume} has been disabled in the meantime.").format(
+        volume=step.driver_args["volume"]
+    )
+    return "" if is_enabled(pool.read_volume(step.driver_args["volume"], job)) else text
 
 
 def bitrot_off(pool: Pool, step: Step, job: Job) -> str:
     """Check that bitrot detection is still disabled."""
-    text = _("Bitrot detection on {volume} has been enabled in the meantime.").format(volume=step.args["volume"])
-    return text if is_enabled(pool.volume(step.args["volume"], job)) else ""
+    text = _("Bitrot detection on {volume} has been enabled in the meantime.").format(volume=step.driver_args["volume"])
+    return text if is_enabled(pool.read_volume(step.driver_args["volume"], job)) else ""
 
 
 def bitrot_scrubbers_run(pool: Pool, step: Step, job: Job) -> str:
     """Check that all scrubbers run: gluster silently skips a node whose scrubber is disconnected (seen with 10.3)."""
-    reports = pool.query(volume_status(step.args["volume"]), parse_status, job)
+    reports = pool.query(volume_status(step.driver_args["volume"]), parse_status, job)
     # nodes without a brick have nothing to scrub
     brick_hosts = {brick.host_uuid for report in reports for brick in report.bricks}
     daemons = [
@@ -51,30 +53,30 @@ def bitrot_scrubbers_run(pool: Pool, step: Step, job: Job) -> str:
     if daemons and not missing:
         return ""
     if not daemons:
-        return _("No scrubber is running for {volume}.").format(volume=step.args["volume"])
+        return _("No scrubber is running for {volume}.").format(volume=step.driver_args["volume"])
     return _(
         "The scrubber is not running on {nodes}, so gluster would silently skip the bricks there. "
         "After a change it takes a few seconds to start; otherwise start it with `gluster volume start "
         "{volume} force`."
-    ).format(nodes=", ".join(missing), volume=step.args["volume"])
+    ).format(nodes=", ".join(missing), volume=step.driver_args["volume"])
 
 
 def bitrot_good_copies(pool: Pool, step: Step, job: Job) -> str:
     """Verify all copies again immediately before one is removed."""
-    volume = pool.volume(step.args["volume"], job)
-    brick = step.args["brick"]
-    return heal_blocker(volume, brick, read_copies(pool, volume, brick, gfid=step.args["gfid"], job=job))
+    volume = pool.read_volume(step.driver_args["volume"], job)
+    brick = step.driver_args["brick"]
+    return heal_blocking_reason(volume, brick, read_copies(pool, volume, brick, gfid=step.driver_args["gfid"], job=job))
 
 
 def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
     """Wait until every removed copy is rebuilt and matches the others. Raises OutcomeUnknown if progress stalls."""
-    copies = (line.split("@", 1) for line in step.args["files"].splitlines())
+    copies = (line.split("@", 1) for line in step.driver_args["files"].splitlines())
     waiting = [(gfid, brick) for gfid, brick in copies]
     total = len(waiting)
     seconds_left = STALL_TIMEOUT
     while waiting:
-        job.report(_("Rebuilding copies"), 1 - len(waiting) / total)
-        volume = pool.read_info(job).volume(step.args["volume"])
+        job.report_progress(_("Rebuilding copies"), 1 - len(waiting) / total)
+        volume = pool.read_volumes_and_peers(job).volume(step.driver_args["volume"])
         started_at = time.monotonic()
         still_waiting = [
             (gfid, brick)
@@ -90,7 +92,7 @@ def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
             raise OutcomeUnknown(text.format(files=", ".join(brick for _gfid, brick in waiting)), hint=hint)
         if waiting:
             job.sleep(pause)
-    job.report(_("All copies match"), 1.0)
+    job.report_progress(_("All copies match"), 1.0)
 
 
 def _is_rebuilt(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> bool:
@@ -110,7 +112,7 @@ def _is_rebuilt(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (bitrot_on, bitrot_off, bitrot_scrubbers_run, bitrot_good_copies)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (follow_bitrot_healed,)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (bitrot_on, bitrot_off, bitrot_scrubbers_run, bitrot_good_copies)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (follow_bitrot_healed,)

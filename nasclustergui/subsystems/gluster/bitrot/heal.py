@@ -19,8 +19,9 @@ from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, volume_resources
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 READ_TIMEOUT = 1800.0  # seconds; the entire file is read
 MAX_LISTED_FILES = 6  # files that a plan describes individually
@@ -69,13 +70,13 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
 
     Arbiters hold no content and are skipped.
     """
-    data_bricks = [other for other in volume.set_of(brick) if not other.arbiter]
+    data_bricks = [other for other in volume.brick_set_of(brick) if not other.arbiter]
 
     def inspect_copy(member: Brick) -> FileCopy:
         command = shell_command(INSPECT_SCRIPT, member.path, gfid, timeout=READ_TIMEOUT)
         return parse_copy(member.name, pool.run_on_node(member.node, command, job))
 
-    copies, errors = query_each([brick for brick in data_bricks if brick.node], inspect_copy)
+    copies, errors = query_in_parallel([brick for brick in data_bricks if brick.node], inspect_copy)
     not_in_profile = _("its node is not in the profile")
     return tuple(
         copies.get(brick) or FileCopy(brick.name, CopyIntegrity.UNKNOWN, error=errors.get(brick, not_in_profile))
@@ -83,7 +84,7 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
     )
 
 
-def heal_blocker(volume: Volume, brick: str, copies: Sequence[FileCopy]) -> str:
+def heal_blocking_reason(volume: Volume, brick: str, copies: Sequence[FileCopy]) -> str:
     """Return why the copy on this brick must not be removed, or "" if it can be healed from the other copies."""
     corrupted_copy = next((copy for copy in copies if copy.brick == brick), None)
     others = [copy for copy in copies if copy.brick != brick]
@@ -179,7 +180,7 @@ def plan_heal_corrupted(
     n = len(corrupted_files)
     if volume.status is not VolumeStatus.STARTED:
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=name))
-    names = {brick.name for file in corrupted_files for brick in volume.set_of(file.brick)}
+    names = {brick.name for file in corrupted_files for brick in volume.brick_set_of(file.brick)}
     if down := [brick.name for brick in volume.bricks if brick.name in names and brick.online is False]:
         text = _("Bricks in the set are offline: {bricks}.").format(bricks=", ".join(down))
         raise InvalidInput(
@@ -198,11 +199,11 @@ def plan_heal_corrupted(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name=name,
-        touches=touches,
-        seconds=10.0 + 2.0 * n,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=10.0 + 2.0 * n,
+        cancel_effect_text=cancel,
         icon="heart-pulse",
     )
 
@@ -217,16 +218,23 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
     if not file.path:
         text = _("The path of {file} on {brick} is unknown.").format(**placeholders)
         raise InvalidInput(text, hint=_("Without the path, the heal cannot be verified."))
-    if reason := heal_blocker(volume, file.brick, copies):
+    if reason := heal_blocking_reason(volume, file.brick, copies):
         text = _("Cannot remove {file} from {brick}. {reason}").format(reason=reason, **placeholders)
         raise InvalidInput(text, hint=_("Nothing has been changed."))
     title = _("Remove the corrupted copy of {file} from {brick}").format(**placeholders)
     risk = Risk.DESTRUCTIVE
     command = shell_command(REMOVE_SCRIPT, brick.path, file.gfid, file.path)
-    check = "volume_started same_volume bitrot_good_copies"
+    precondition = all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED, Require.GOOD_COPIES_VERIFIED)
     args = {"volume": volume.name, "id": volume.uuid, "brick": file.brick, "gfid": file.gfid, "path": file.path}
     yield gluster_step(
-        title, brick.node, command, check, args=args, undo_text=_("Cannot be undone"), risk=risk, expect=""
+        title,
+        brick.node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=_("Cannot be undone"),
+        risk=risk,
+        expected_output="",
     )
     good_copies = {copy.brick for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
     brick = next(brick for brick in volume.bricks if brick.name in good_copies and brick.node)
@@ -234,7 +242,13 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
     args = {"volume": volume.name}
     command = shell_command(LOOKUP_SCRIPT, volume.name, brick.path, file.gfid, file.path, timeout=600.0)
     yield gluster_step(
-        title, brick.node, command, check="volume_started", args=args, undo_text=_("Nothing to undo"), expect=""
+        title,
+        brick.node,
+        command,
+        precondition=Require.VOLUME_STARTED,
+        driver_args=args,
+        undo_text=_("Nothing to undo"),
+        expected_output="",
     )
 
 
@@ -242,11 +256,18 @@ def _heal_step(volume: Volume, corrupted_files: Sequence[CorruptedFile], state: 
     title = _("Heal {volume}").format(volume=volume.name)
     command = commands.volume_heal(volume.name)
     args = {"volume": volume.name, "files": "\n".join(file.key for file in corrupted_files)}
-    node = command_node(state)
+    node = pick_command_node(state)
     text = _("Nothing to undo")
-    follow = "bitrot_healed"
+    background_task = WaitFor.BITROT_HEALED
     return gluster_step(
-        title, node, command, check="volume_started", args=args, undo_text=text, follow=follow, expect=""
+        title,
+        node,
+        command,
+        precondition=Require.VOLUME_STARTED,
+        driver_args=args,
+        undo_text=text,
+        background_task=background_task,
+        expected_output="",
     )
 
 

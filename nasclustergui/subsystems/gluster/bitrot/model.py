@@ -5,10 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from nasclustergui.core.stored import stored_as
+
 FREQUENCIES = ("hourly", "daily", "weekly", "biweekly", "monthly")
 THROTTLES = ("lazy", "normal", "aggressive")
 DEFAULT_SIGNING_SECONDS = 120  # seconds between the last write to a file and its signing
-SETTINGS = {  # subcommand of `volume bitrot VOLUME` → (volume option, default value)
+OPTION_AND_DEFAULT_BY_SETTING = {  # subcommand of `volume bitrot VOLUME` → (volume option, default value)
     "scrub-frequency": ("features.scrub-freq", "biweekly"),
     "scrub-throttle": ("features.scrub-throttle", "lazy"),
     "signing-time": ("features.expiry-time", str(DEFAULT_SIGNING_SECONDS)),
@@ -32,26 +34,33 @@ class CorruptedFile:
         return self.path or f"gfid:{self.gfid}"
 
 
+@stored_as(
+    corrupted_files="corrupted",
+    last_run_seconds="seconds",
+    error_count="errors",
+    skipped_count="skipped",
+    scrubbed_count="scrubbed",
+)
 @dataclass(frozen=True)
 class NodeScrubStatus:
     """The scrub status of one node.
 
     Attributes:
         node: The name in the profile, or else gluster's name for the node.
-        scrubbed: Number of files checked in the last run.
-        skipped: Number of files skipped in the last run because they were open or not signed yet.
-        errors: Number of corrupted files, which gluster calls the error count.
+        scrubbed_count: Number of files checked in the last run.
+        skipped_count: Number of files skipped in the last run because they were open or not signed yet.
+        error_count: Number of corrupted files, which gluster calls the error count.
         last_run_at: Unix time at which the last run ended, None before the first run.
-        seconds: Duration of the last run.
+        last_run_seconds: Duration of the last run.
     """
 
     node: str
-    scrubbed: int
-    skipped: int
-    errors: int
+    scrubbed_count: int
+    skipped_count: int
+    error_count: int
     last_run_at: float | None = None
-    seconds: float = 0.0
-    corrupted: tuple[CorruptedFile, ...] = ()
+    last_run_seconds: float = 0.0
+    corrupted_files: tuple[CorruptedFile, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -65,8 +74,8 @@ class ScrubStatus:
     nodes: tuple[NodeScrubStatus, ...] = ()
 
     @property
-    def corrupted(self) -> tuple[CorruptedFile, ...]:
-        return tuple(entry for node in self.nodes for entry in node.corrupted)
+    def corrupted_files(self) -> tuple[CorruptedFile, ...]:
+        return tuple(entry for node in self.nodes for entry in node.corrupted_files)
 
 
 class CopyIntegrity(StrEnum):

@@ -16,11 +16,22 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.bitrot import read
-from nasclustergui.subsystems.gluster.bitrot.model import DEFAULT_SIGNING_SECONDS, FREQUENCIES, SETTINGS, THROTTLES
+from nasclustergui.subsystems.gluster.bitrot.model import (
+    DEFAULT_SIGNING_SECONDS,
+    FREQUENCIES,
+    OPTION_AND_DEFAULT_BY_SETTING,
+    THROTTLES,
+)
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, require_started, volume_resources
+from nasclustergui.subsystems.gluster.plans.steps import (
+    gluster_step,
+    pick_command_node,
+    require_started,
+    volume_resources,
+)
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 MIN_SIGNING_SECONDS = 1
 MAX_SIGNING_SECONDS = 86_400
@@ -37,7 +48,7 @@ def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         state,
         title=_("Enable bitrot detection on {volume}"),
         subcommand="enable",
-        check="bitrot_off",
+        precondition=Require.BITROT_DISABLED,
         undo="disable",
     )
     signed = _("Every file is read once to sign it, and then read regularly by the scrubber")
@@ -50,14 +61,16 @@ def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         Consequence(Severity.INFO, signed, load_text),
         Consequence(Severity.INFO, limitation_title, limitation),
     )
-    return _single_step_plan(volume, cluster, step, consequences, undo_text=_("Disable it again."), icon="shield-check")
+    return _single_step_plan(
+        volume, cluster, step, consequences, undo_text=_("Disable bitrot detection again."), icon="shield-check"
+    )
 
 
 @replannable
 def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     require_enabled(volume, AlreadyInEffect)
     title = _("Disable bitrot detection on {volume}")
-    undo_text = _("Enable it again. All files are then signed again.")
+    undo_text = _("Enable bitrot detection again. All files are then signed again.")
     step = _bitrot_step(volume, state, title, "disable", risk=Risk.CAUTION, undo="enable")
     loss_text = _("Corrupted files are no longer detected, and those already detected are no longer listed")
     consequence = Consequence(Severity.WARN, loss_text, _("Clients may read a copy that was marked as corrupted."))
@@ -86,8 +99,10 @@ def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -
     if action not in actions:
         raise InvalidInput(_("Unknown scrubber action “{action}”.").format(action=action), field="action")
     title, undo, consequence = actions[action]
-    check = "bitrot_on bitrot_scrubbers_run" if action == "ondemand" else "bitrot_on"
-    step = _bitrot_step(volume, state, title, subcommand=f"scrub {action}", check=check, undo=undo)
+    precondition = (
+        all_of(Require.BITROT_ENABLED, Require.SCRUBBERS_RUNNING) if action == "ondemand" else Require.BITROT_ENABLED
+    )
+    step = _bitrot_step(volume, state, title, subcommand=f"scrub {action}", precondition=precondition, undo=undo)
     undo_text = _("Pause the scrubber.") if action != "pause" else _("Resume the scrubber.")
     return _single_step_plan(
         volume, cluster, step, consequences=(consequence,), undo_text=undo_text, icon="scan-search"
@@ -134,11 +149,11 @@ def plan_settings(
         cluster=cluster,
         steps=steps,
         consequences=tuple(consequences),
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=seconds,
-        cancel_effect=cancel,
+        affected_resources=volume_resources(name),
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel,
         icon="sliders-horizontal",
     )
 
@@ -163,7 +178,8 @@ def _check_settings(desired: dict[str, str]) -> None:
 def require_enabled(volume: Volume, error_type: type[InvalidInput] = InvalidInput) -> None:
     if not is_enabled(volume):
         raise error_type(
-            _("Bitrot detection is disabled on {volume}.").format(volume=volume.name), hint=_("Enable it first.")
+            _("Bitrot detection is disabled on {volume}.").format(volume=volume.name),
+            hint=_("Enable bitrot detection first."),
         )
     require_started(volume)
 
@@ -173,25 +189,35 @@ def _bitrot_step(
     state: GlusterState,
     title: str,
     subcommand: str,
-    check: str = "bitrot_on",
+    precondition: str = Require.BITROT_ENABLED,
     risk: Risk = Risk.SAFE,
     undo: str = "",
 ) -> Step:
     """Build a `volume bitrot` step. `subcommand` and `undo` are the arguments after the volume name."""
     command = read.bitrot_command(volume.name, *subcommand.split())
-    check = f"volume_started same_volume {check}"
+    precondition = all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED, precondition)
     undo_command = read.bitrot_command(volume.name, *undo.split()) if undo else None
     undo_text = _("Reversible") if undo else _("Nothing to undo")
     title = title.format(volume=volume.name)
-    node = command_node(state)
+    node = pick_command_node(state)
     args = {"volume": volume.name, "id": volume.uuid}
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo_command, risk=risk, expect=""
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo_command,
+        risk=risk,
+        expected_output="",
     )
     if subcommand == "scrub ondemand":
-        return replace(step, unverified=_("The scrub runs in the background; its result appears in the scrub status."))
-    return step.verified_by(
-        _postcondition(volume.name, subcommand), undo=[_postcondition(volume.name, undo)] if undo else []
+        return replace(
+            step, unverified_reason=_("The scrub runs in the background; its result appears in the scrub status.")
+        )
+    return step.with_postconditions(
+        _postcondition(volume.name, subcommand), after_undo=[_postcondition(volume.name, undo)] if undo else []
     )
 
 
@@ -205,7 +231,7 @@ def _postcondition(volume: str, subcommand: str) -> Postcondition:
             return option_is_off(volume, "features.bitrot")
         case "scrub":
             return option_is(volume, "features.scrub", "pause" if value == "pause" else "Active")
-    option, _default = SETTINGS[setting]
+    option, _default = OPTION_AND_DEFAULT_BY_SETTING[setting]
     return option_is(volume, option, value)
 
 
@@ -219,10 +245,10 @@ def _single_step_plan(
         cluster=cluster,
         steps=(step,),
         consequences=tuple(consequences),
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=2.0,
-        cancel_effect=cancel,
+        affected_resources=volume_resources(name),
+        estimated_seconds=2.0,
+        cancel_effect_text=cancel,
         icon=icon,
     )

@@ -12,12 +12,21 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.gluster.bitrot.model import SETTINGS, CorruptedFile, NodeScrubStatus, ScrubStatus
+from nasclustergui.subsystems.gluster.bitrot.model import (
+    OPTION_AND_DEFAULT_BY_SETTING,
+    CorruptedFile,
+    NodeScrubStatus,
+    ScrubStatus,
+)
 from nasclustergui.subsystems.gluster.commands import CHANGE_TIMEOUT, STATUS_TIMEOUT, gluster
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, read_plain, unexpected_output_error
+from nasclustergui.subsystems.gluster.commands.response import (
+    GlusterResponse,
+    plain_text_or_raise,
+    unexpected_output_error,
+)
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_each
+from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import resolve_gfids
 
 _CORRUPTED_OBJECT = re.compile(
@@ -35,7 +44,7 @@ def parse_scrub(answer: GlusterResponse) -> ScrubStatus:
 
     The result still has gluster's names: a file's `brick` is only a path, and `node` is a host name.
     """
-    text = read_plain(answer)
+    text = plain_text_or_raise(answer)
     head, *parts = re.split(r"^=+\s*$", text, flags=re.MULTILINE)
     fields = _parse_fields(head)
     state = fields.get("State of scrub", "")
@@ -74,12 +83,12 @@ def _parse_node(answer: GlusterResponse, part: str) -> NodeScrubStatus:
     corrupted = tuple(CorruptedFile(gfid, brick) for gfid, brick in _CORRUPTED_OBJECT.findall(listed))
     return NodeScrubStatus(
         node=node,
-        scrubbed=scrubbed,
-        skipped=skipped,
-        errors=errors,
+        scrubbed_count=scrubbed,
+        skipped_count=skipped,
+        error_count=errors,
         last_run_at=parse_timestamp(last),
-        seconds=_parse_duration(duration),
-        corrupted=corrupted,
+        last_run_seconds=_parse_duration(duration),
+        corrupted_files=corrupted,
     )
 
 
@@ -106,13 +115,17 @@ def is_paused(volume: Volume) -> bool:
 
 def current_settings(volume: Volume) -> dict[str, str]:
     """Return the current bitrot settings, or their defaults. Uses `volume info`, which needs no lock."""
-    return {name: volume.options.get(option, default) for name, (option, default) in SETTINGS.items()}
+    return {
+        name: volume.options.get(option, default) for name, (option, default) in OPTION_AND_DEFAULT_BY_SETTING.items()
+    }
 
 
-def read_scrub(pool: Pool, volume: Volume, job: Job, known: Mapping[str, str] | None = None) -> ScrubStatus | None:
+def read_scrub_status(
+    pool: Pool, volume: Volume, job: Job, known_paths: Mapping[str, str] | None = None
+) -> ScrubStatus | None:
     """Read the scrub status, with profile node names and file paths. Return None if bitrot detection is disabled.
 
-    Takes the volume lock. `known` holds paths resolved earlier, by `CorruptedFile.key`. Raises the same errors as
+    Takes the volume lock. `known_paths` holds paths resolved earlier, by `CorruptedFile.key`. Raises the same errors as
     `Pool.query`.
     """
     if not is_enabled(volume):
@@ -120,13 +133,19 @@ def read_scrub(pool: Pool, volume: Volume, job: Job, known: Mapping[str, str] | 
     words = ("volume", "bitrot", volume.name, "scrub", "status")
     command = gluster(*words, timeout=STATUS_TIMEOUT, locks_glusterd=True, xml=False)
     scrub, queried_node = pool.client.query(command, parse_scrub, job)
-    state = pool.read_info(job)
+    state = pool.read_volumes_and_peers(job)
     nodes = [_with_profile_names(volume, node, state, queried_node) for node in scrub.nodes]
     paths = _resolve_paths(
-        pool, volume, corrupted=[file for node in nodes for file in node.corrupted], known=known or {}, job=job
+        pool,
+        volume,
+        corrupted=[file for node in nodes for file in node.corrupted_files],
+        known=known_paths or {},
+        job=job,
     )
-    corrupted = [tuple(replace(file, path=paths.get(file.key, "")) for file in node.corrupted) for node in nodes]
-    return replace(scrub, nodes=tuple(replace(n, corrupted=files) for n, files in zip(nodes, corrupted, strict=True)))
+    corrupted = [tuple(replace(file, path=paths.get(file.key, "")) for file in node.corrupted_files) for node in nodes]
+    return replace(
+        scrub, nodes=tuple(replace(n, corrupted_files=files) for n, files in zip(nodes, corrupted, strict=True))
+    )
 
 
 def _with_profile_names(
@@ -138,9 +157,9 @@ def _with_profile_names(
     node = queried_node if status.node == "localhost" else peer_node
     bricks = {brick.path: brick.name for brick in volume.bricks if brick.node_or_host == (node or status.node)}
     corrupted = tuple(
-        replace(file, brick=bricks.get(file.brick, f"{status.node}:{file.brick}")) for file in status.corrupted
+        replace(file, brick=bricks.get(file.brick, f"{status.node}:{file.brick}")) for file in status.corrupted_files
     )
-    return replace(status, node=node or status.node, corrupted=corrupted)
+    return replace(status, node=node or status.node, corrupted_files=corrupted)
 
 
 def _resolve_paths(
@@ -149,7 +168,7 @@ def _resolve_paths(
     """Resolve file paths on the bricks, because gluster prints the hard links of a file joined by a colon."""
     gfids_by_brick = group_by_key((file.brick, file.gfid) for file in corrupted if file.key not in known)
     # If a brick does not respond, its files are shown by GFID.
-    resolved, _errors = query_each(
+    resolved, _errors = query_in_parallel(
         gfids_by_brick, lambda brick: resolve_gfids(pool, volume, brick, gfids=gfids_by_brick[brick], job=job)
     )
     paths = {

@@ -10,10 +10,10 @@ from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.boot.plans import has_remedy
 from nasclustergui.subsystems.gluster.boot.read import read_obstacles
 from nasclustergui.subsystems.gluster.boot.reboot import explain_obstacle
-from nasclustergui.subsystems.gluster.pool import Arguments, Pool, Verifier
+from nasclustergui.subsystems.gluster.pool import Pool, PostconditionVerifier, VerifierArgs
 
 
-def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def mounted_at_boot(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the path would be mounted at boot.
 
     Only causes that a plan can fix for this mount are reported. The check before the next reboot reports the others.
@@ -27,4 +27,4 @@ def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 # The names of the functions in these tables are stored in plans and must not change.
 
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
-VERIFIERS: tuple[Verifier, ...] = (mounted_at_boot,)
+VERIFIERS: tuple[PostconditionVerifier, ...] = (mounted_at_boot,)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
@@ -20,7 +20,7 @@ from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.options.value_types import is_on
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 _VOLFILE_PATTERN = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")
 _DEFAULT_CERTIFICATE = "/etc/ssl/glusterfs.pem"
@@ -53,23 +53,25 @@ class GlusterdStore:
     certificate: str = _DEFAULT_CERTIFICATE
 
 
-def check_glusterd(pool: Pool, state: GlusterState, nodes: frozenset[str], job: Job) -> Iterator[Effect]:
+def check_glusterd(pool: Pool, state: GlusterState, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:
     """Check the peers among `nodes`. The other peers are read for comparison."""
     members = _connected_nodes(state)
     rebooting = [node for node in members if node in nodes]
     if not rebooting:
         return
-    stores, errors = query_each(members, lambda node: _read_store(pool, state, node, job, is_rebooting=node in nodes))
+    stores, errors = query_in_parallel(
+        members, lambda node: _read_store(pool, state, node, job, is_rebooting=node in nodes)
+    )
     for node in rebooting:
         if node in errors:
             title = _("It is unknown whether glusterd on {node} would start again").format(node=node)
-            yield Effect(Harm.UNKNOWN, title, errors[node])
+            yield FailureEffect(Harm.UNKNOWN, title, errors[node])
             continue
         title = _("GlusterFS on {node} would not come back after the reboot").format(node=node)
         for text, remedy in store_faults(node, stores, state):
-            yield Effect(Harm.OUTAGE, title, text, remedy)
+            yield FailureEffect(Harm.OUTAGE, title, text, remedy)
         for fault in _certificate_faults(pool, state, node, store=stores[node], job=job):
-            yield Effect(Harm.OUTAGE, title, fault, _("Renew or restore the certificate."))
+            yield FailureEffect(Harm.OUTAGE, title, fault, _("Renew or restore the certificate."))
 
 
 def _connected_nodes(state: GlusterState) -> list[str]:
@@ -80,7 +82,7 @@ def _read_store(pool: Pool, state: GlusterState, node: str, job: Job, *, is_rebo
     names = sorted({name for names in _needed_names(state, node) for name in names}) if is_rebooting else []
     paths = [brick.path for _volume, brick in _running_bricks(state, node)] if is_rebooting else []
     command = shell_command(resource_text("reboot", "glusterd_store.sh"), *names, "--", *paths)
-    return parse_store(node, pool.run_on_node(node, replace(command, recorded=False), job))
+    return parse_store(node, pool.run_on_node(node, replace(command, include_in_recording=False), job))
 
 
 def parse_store(node: str, result: Result) -> GlusterdStore:
@@ -144,14 +146,16 @@ def store_faults(node: str, stores: Mapping[str, GlusterdStore], state: GlusterS
         expected = volume.uuid.replace("-", "")
         if store.volume_ids.get(brick.path, expected) != expected:
             text = _("Brick {brick} is missing its volume ID, so it would not be started.").format(brick=brick.name)
-            remedy = _("If it still holds the volume's files, set trusted.glusterfs.volume-id to 0x{id} with setfattr.")
+            remedy = _(
+                "If the brick still holds the volume's files, set trusted.glusterfs.volume-id to 0x{id} with setfattr."
+            )
             yield text, remedy.format(id=expected)
 
 
-def read_stores(pool: Pool, state: GlusterState, job: Job) -> Mapping[str, GlusterdStore]:
+def read_glusterd_stores(pool: Pool, state: GlusterState, job: Job) -> Mapping[str, GlusterdStore]:
     """Read the on-disk state of all connected peers that respond."""
     members = _connected_nodes(state)
-    stores, _errors = query_each(members, lambda node: _read_store(pool, state, node, job, is_rebooting=False))
+    stores, _errors = query_in_parallel(members, lambda node: _read_store(pool, state, node, job, is_rebooting=False))
     return stores
 
 

@@ -39,16 +39,16 @@ class MountFacts:
         path: The path, with symbolic links resolved.
         current_mount: What is currently mounted at `target`. Symbolic links in its source are resolved.
         fsroot: The mounted directory of the file system. Differs from "/" for bind mounts and subvolumes.
-        origin: Another path at which that directory is visible, "" if there is none.
+        bind_source_path: Another path at which that directory is visible, "" if there is none.
         tags: The values of "UUID", "LABEL", "PARTUUID" and "PARTLABEL", where known.
         backing_file: The file behind a loop device.
         fstab_entry: The fstab entry for `target`.
         unit_entry: The settings of the mount unit for `target`.
         configured_path: The configured source with symbolic links resolved, if it is a path.
-        same_directory: Whether `configured_path` is the directory that is mounted at `target`.
+        is_configured_path_mounted: Whether `configured_path` is the directory that is mounted at `target`.
         fstab_targets: The mount points of all automatic fstab entries.
-        unit_state: The `UnitFileState` of the mount unit.
-        automount_state: The `UnitFileState` of the automount unit.
+        unit_file_state: The `UnitFileState` of the mount unit.
+        automount_unit_file_state: The `UnitFileState` of the automount unit.
         pulled_in_by: Units that want or require `unit`.
         zfs_properties: Properties of the dataset, plus the state of zfs-mount.service under "service".
         encrypted_devices: The dm-crypt devices below the mount, except those that also hold the root file system.
@@ -60,17 +60,17 @@ class MountFacts:
     target: str
     current_mount: MountEntry
     fsroot: str = "/"
-    origin: str = ""
+    bind_source_path: str = ""
     tags: Mapping[str, str] = field(default_factory=dict)
     backing_file: str = ""
     fstab_entry: MountEntry | None = None
     unit_entry: MountEntry | None = None
     configured_path: str = ""
-    same_directory: bool = False
+    is_configured_path_mounted: bool = False
     fstab_targets: tuple[str, ...] = ()
     unit: str = ""
-    unit_state: str = ""
-    automount_state: str = ""
+    unit_file_state: str = ""
+    automount_unit_file_state: str = ""
     pulled_in_by: frozenset[str] = frozenset()
     zfs_properties: Mapping[str, str] = field(default_factory=dict)
     encrypted_devices: tuple[str, ...] = ()
@@ -78,7 +78,7 @@ class MountFacts:
     has_clevis: bool = False
 
     @property
-    def depends_on(self) -> str:
+    def prerequisite_path(self) -> str:
         """The path that must be available before this mount can be restored: the source of a bind mount,
         otherwise "".
         """
@@ -119,7 +119,7 @@ class BootObstacle:
 def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
     """Yield everything that prevents this mount from being restored at boot.
 
-    Does not follow `MountFacts.depends_on`.
+    Does not follow `MountFacts.prerequisite_path`.
     """
     for target in mount.fstab_targets:
         if _is_below(mount.path, target) and not _is_below(mount.target, target):
@@ -146,9 +146,11 @@ def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
 
 
 def _why_not_mounted(mount: MountFacts) -> ObstacleCause | None:
-    if mount.unit_state == "masked":
+    if mount.unit_file_state == "masked":
         return ObstacleCause.UNIT_MASKED
-    starts_at_boot = "enabled" in (mount.unit_state, mount.automount_state) or bool(mount.pulled_in_by & BOOT_TARGETS)
+    starts_at_boot = "enabled" in (mount.unit_file_state, mount.automount_unit_file_state) or bool(
+        mount.pulled_in_by & BOOT_TARGETS
+    )
     if mount.fstab_entry is not None and mount.fstab_entry.mounts_automatically:
         return None if _matches_mount(mount.fstab_entry, mount) else ObstacleCause.OTHER_SOURCE
     if mount.unit_entry is not None and starts_at_boot:
@@ -165,7 +167,7 @@ def _why_not_mounted(mount: MountFacts) -> ObstacleCause | None:
 def _matches_mount(entry: MountEntry, mount: MountFacts) -> bool:
     """Return whether the entry describes this mount and not another disk, as it may after a disk replacement."""
     if entry.bind:
-        return mount.same_directory
+        return mount.is_configured_path_mounted
     tag, is_tag, value = entry.source.partition("=")
     if is_tag and not entry.source.startswith("/"):
         return not mount.tags or mount.tags.get(tag, "").casefold() == value.strip('"').casefold()

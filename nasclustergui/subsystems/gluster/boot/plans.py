@@ -39,16 +39,16 @@ def plan_mount_at_boot(obstacle: BootObstacle, node: str, cluster: str) -> Plan:
         case _:
             step = _fstab_step(node, obstacle)
     description = _("{path} is mounted at boot").format(path=mount.target)
-    step = step.verified_by(Postcondition(description, "mounted_at_boot", {"path": mount.target}))
+    step = step.with_postconditions(Postcondition(description, "mounted_at_boot", {"path": mount.target}))
     return Plan(
         title=_("Mount {path} at boot on {node}").format(path=mount.target, node=node),
         cluster=cluster,
         steps=(step,),
         consequences=(Consequence(Severity.OK, _("Nothing is mounted or unmounted now; the bricks keep running")),),
-        undo=step.undo_text,
+        undo_text=step.undo_text,
         confirmation_name=node,
-        touches=(resource_path("node", node, "mounts"),),
-        seconds=2.0,
+        affected_resources=(resource_path("node", node, "mounts"),),
+        estimated_seconds=2.0,
         icon="hard-drive",
     )
 
@@ -64,8 +64,8 @@ def fstab_entry(obstacle: BootObstacle) -> MountEntry | None:
     in_fstab = obstacle.cause is ObstacleCause.OTHER_SOURCE and mount.unit_entry is None
     if obstacle.cause is not ObstacleCause.NOT_CONFIGURED and not in_fstab:
         return None
-    if mount.origin:
-        return MountEntry(mount.origin, "none", ("bind", *BOOT_OPTIONS))
+    if mount.bind_source_path:
+        return MountEntry(mount.bind_source_path, "none", ("bind", *BOOT_OPTIONS))
     fstype = mount.current_mount.fstype
     if mount.fsroot != "/" and fstype != "btrfs":
         return None
@@ -105,7 +105,7 @@ def _enable_step(node: str, *units: str) -> Step:
         command=Command(("systemctl", "enable", "--", *units)),
         driver=DRIVER,
         undo_text=_("Reversible"),
-        undo=Command(("systemctl", "disable", "--", units[0])),
+        undo_command=Command(("systemctl", "disable", "--", units[0])),
     )
 
 
@@ -118,7 +118,7 @@ def _canmount_step(node: str, mount: MountFacts) -> Step:
         command=Command(("zfs", "set", "canmount=on", dataset)),
         driver=DRIVER,
         undo_text=_("Reversible"),
-        undo=Command(("zfs", "set", f"canmount={previous}", dataset)),
+        undo_command=Command(("zfs", "set", f"canmount={previous}", dataset)),
     )
 
 

@@ -9,9 +9,13 @@ from pathlib import PurePosixPath
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.boot.model import BootObstacle, MountEntry, MountFacts, find_obstacles
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, unexpected_output_error
+from nasclustergui.subsystems.gluster.commands.response import (
+    GlusterResponse,
+    translate_parse_errors,
+    unexpected_output_error,
+)
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
 
 MAX_BIND_CHAIN = 8
 TAGS = ("UUID", "LABEL", "PARTUUID", "PARTLABEL")
@@ -77,8 +81,8 @@ def read_obstacles(pool: Pool, node: str, paths: Sequence[str], job: Job) -> dic
         mounts = pool.query_node(node, command, lambda answer: parse_mounts(answer, len(pending)), job)
         for path, mount in zip(list(pending), mounts, strict=True):
             obstacles_by_path[path] += find_obstacles(mount)
-            if mount.depends_on and mount.depends_on != mount.target:
-                pending[path] = mount.depends_on
+            if mount.prerequisite_path and mount.prerequisite_path != mount.target:
+                pending[path] = mount.prerequisite_path
             else:
                 del pending[path]
     return obstacles_by_path
@@ -86,11 +90,11 @@ def read_obstacles(pool: Pool, node: str, paths: Sequence[str], job: Job) -> dic
 
 def parse_mounts(answer: GlusterResponse, expected: int) -> list[MountFacts]:
     """Parse the facts for each path, in order. Raises CommandFailed or UnexpectedOutput."""
-    text = script_output(answer)
+    text = checked_script_output(answer)
     common, *sections = (_group_by_tag(section) for section in re.split(r"^@\n", text, flags=re.MULTILINE))
     if not text.endswith("end\n") or len(sections) != expected or not all("mount" in part for part in sections):
-        raise unexpected_output_error(answer, _("it is incomplete"))
-    with parsing(answer):
+        raise unexpected_output_error(answer, _("the output is incomplete"))
+    with translate_parse_errors(answer):
         return [_mount_facts(section, common) for section in sections]
 
 
@@ -107,19 +111,19 @@ def _mount_facts(section: TaggedLines, common: TaggedLines) -> MountFacts:
         target=target,
         current_mount=_entry(_first_value(section, "source"), fstype, options),
         fsroot=fsroot,
-        origin=_origin(target, fsroot, device_number, common),
+        bind_source_path=_origin(target, fsroot, device_number, common),
         tags={name: value for name, value in zip(TAGS, tags, strict=True) if value},
         backing_file=_first_value(section, "backing_file"),
         fstab_entry=_entry(*_columns(section["fstab"][0])) if "fstab" in section else None,
         unit_entry=unit_entry,
         configured_path=_first_value(section, "configured"),
-        same_directory="same_directory" in section,
+        is_configured_path_mounted="same_directory" in section,
         fstab_targets=tuple(
             point for point, *rest in entries if point.startswith("/") and _entry(*rest).mounts_automatically
         ),
         unit=unit.get("Id", ""),
-        unit_state=unit.get("UnitFileState", ""),
-        automount_state=_first_value(section, "automount"),
+        unit_file_state=unit.get("UnitFileState", ""),
+        automount_unit_file_state=_first_value(section, "automount"),
         pulled_in_by=frozenset(f"{unit.get('WantedBy', '')} {unit.get('RequiredBy', '')}".split()),
         zfs_properties=_settings(section, "zfs"),
         encrypted_devices=tuple(name for name in section.get("crypt", ()) if name not in common.get("root_crypt", ())),

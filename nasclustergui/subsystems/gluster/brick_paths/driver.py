@@ -10,14 +10,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_paths
-from nasclustergui.subsystems.gluster.pool import Check, Pool
+from nasclustergui.subsystems.gluster.pool import Pool, PreconditionCheck
 
 
 def places_as_seen(pool: Pool, step: Step, job: Job) -> str:
     """Check that the directory is unchanged since planning and has not become a brick."""
-    node = step.args["node"]
-    path = step.args["path"]
-    for volume in pool.read_info(job).volumes:
+    node = step.driver_args["node"]
+    path = step.driver_args["path"]
+    for volume in pool.read_volumes_and_peers(job).volumes:
         if any(brick.node == node and brick.path == path for brick in volume.bricks):
             text = _("{path} on {node} is now a brick of volume {volume}.")
             return text.format(path=path, node=node, volume=volume.name)
@@ -25,12 +25,12 @@ def places_as_seen(pool: Pool, step: Step, job: Job) -> str:
     if isinstance(result, NasError):
         raise result
     current = result[0]
-    if (current.state.value, current.volume_id) != (step.args["state"], step.args["volume_id"]):
+    if (current.state.value, current.volume_id) != (step.driver_args["state"], step.driver_args["volume_id"]):
         return _("{path} on {node} has changed since the plan was made.").format(path=path, node=node)
     return ""
 
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (places_as_seen,)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (places_as_seen,)

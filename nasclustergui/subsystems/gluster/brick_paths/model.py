@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import Volume
 
 
@@ -32,17 +32,17 @@ class BrickPath:
     Attributes:
         node: The node's name in the profile.
         volume_id: The ID of the volume it was a brick of, as a lower-case UUID; "" if there is none.
-        entries: Number of directory entries, excluding .glusterfs.
+        entry_count: Number of directory entries, excluding .glusterfs.
     """
 
     node: str
     path: str
     state: BrickPathState
     volume_id: str = ""
-    entries: int = 0
+    entry_count: int = 0
 
     @property
-    def occupied(self) -> bool:
+    def has_old_content(self) -> bool:
         """Whether the directory has old content, which can be renamed out of the way."""
         return self.state in (BrickPathState.FILES, BrickPathState.LEFTOVER)
 
@@ -56,7 +56,7 @@ def describe_path_problem(brick_path: BrickPath, volumes: Sequence[Volume]) -> t
     """Return the severity and description of the path's problem, or None. `volumes` is used to name a former
     volume.
     """
-    values = {"node": brick_path.node, "path": brick_path.path, "n": count(brick_path.entries)}
+    values = {"node": brick_path.node, "path": brick_path.path, "n": format_count(brick_path.entry_count)}
     match brick_path.state:
         case BrickPathState.LEFTOVER:
             return Severity.WARN, _leftover_text(brick_path, volumes)
@@ -64,7 +64,7 @@ def describe_path_problem(brick_path: BrickPath, volumes: Sequence[Volume]) -> t
             text = ngettext(
                 "{path} on {node} is not empty: it contains {n} entry that clients would see",
                 "{path} on {node} is not empty: it contains {n} entries that clients would see",
-                brick_path.entries,
+                brick_path.entry_count,
             )
             return Severity.WARN, text.format(**values)
         case BrickPathState.MOUNT_POINT:
@@ -92,12 +92,12 @@ def _leftover_text(brick_path: BrickPath, volumes: Sequence[Volume]) -> str:
     text = ngettext(
         "{path} on {node} was a brick of a deleted volume and still contains {n} entry",
         "{path} on {node} was a brick of a deleted volume and still contains {n} entries",
-        brick_path.entries,
+        brick_path.entry_count,
     )
     if name:
         text = ngettext(
             "{path} on {node} was a brick of volume {volume} and still contains {n} entry",
             "{path} on {node} was a brick of volume {volume} and still contains {n} entries",
-            brick_path.entries,
+            brick_path.entry_count,
         )
-    return text.format(path=brick_path.path, node=brick_path.node, volume=name, n=count(brick_path.entries))
+    return text.format(path=brick_path.path, node=brick_path.node, volume=name, n=format_count(brick_path.entry_count))

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, timestamp_suffix
 from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import path_is_free
+from nasclustergui.subsystems.gluster.step_conditions import Require
 
 # Never overwrite anything. Without -T, mv would move into an existing directory of that name.
 RENAME_SCRIPT = 'test ! -e "$2" && mv -T -- "$1" "$2"'
@@ -37,7 +38,7 @@ def with_rename_steps(plan: Plan, brick_paths: Sequence[BrickPath]) -> Plan:
     steps = tuple(_rename_step(brick_path, f"{brick_path.path}.before-{timestamp}") for brick_path in brick_paths)
     undo = _("The old directories are kept as “{name}”.").format(name=f"….before-{timestamp}")
     consequences = (*plan.consequences, _rename_consequence(brick_paths, timestamp))
-    return replace(plan, steps=(*steps, *plan.steps), consequences=consequences, undo=f"{plan.undo} {undo}")
+    return replace(plan, steps=(*steps, *plan.steps), consequences=consequences, undo_text=f"{plan.undo_text} {undo}")
 
 
 def _rename_step(brick_path: BrickPath, new_path: str) -> Step:
@@ -53,14 +54,14 @@ def _rename_step(brick_path: BrickPath, new_path: str) -> Step:
         title,
         node,
         command,
-        check="places_as_seen",
-        args=args,
+        precondition=Require.BRICK_DIRECTORY_UNCHANGED,
+        driver_args=args,
         undo_text=undo_text,
         undo=undo,
         risk=Risk.CAUTION,
-        expect="",
+        expected_output="",
     )
-    return step.verified_by(path_is_free(path), undo=[path_is_free(new_path)])
+    return step.with_postconditions(path_is_free(path), after_undo=[path_is_free(new_path)])
 
 
 def _rename_consequence(brick_paths: Sequence[BrickPath], timestamp: str) -> Consequence:

@@ -10,8 +10,8 @@ from nasclustergui.core.errors import NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath, BrickPathState
-from nasclustergui.subsystems.gluster.parallel import gather
-from nasclustergui.subsystems.gluster.pool import Pool, script_output, shell_command
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
 
 VOLUME_ID_ATTRIBUTE = "trusted.glusterfs.volume-id"
 
@@ -62,7 +62,7 @@ def parse_brick_paths(node: str, paths: Sequence[str], stdout: str) -> tuple[Bri
 def _parse_line(node: str, path: str, line: str) -> BrickPath:
     state, volume_id_hex, entries = line.split(" ")
     volume_id = "" if volume_id_hex == "-" else str(UUID(hex=volume_id_hex))
-    return BrickPath(node=node, path=path, state=BrickPathState(state), volume_id=volume_id, entries=int(entries))
+    return BrickPath(node=node, path=path, state=BrickPathState(state), volume_id=volume_id, entry_count=int(entries))
 
 
 def inspect_brick_paths(
@@ -73,7 +73,10 @@ def inspect_brick_paths(
     def read_node(node: str) -> tuple[BrickPath, ...]:
         command = shell_command(INSPECT_SCRIPT, *paths_by_node[node], timeout=15.0)
         return pool.query_node(
-            node, command, lambda answer: parse_brick_paths(node, paths_by_node[node], script_output(answer)), job
+            node,
+            command,
+            lambda answer: parse_brick_paths(node, paths_by_node[node], checked_script_output(answer)),
+            job,
         )
 
-    return gather({node: partial(read_node, node) for node in paths_by_node})
+    return gather_results_or_errors({node: partial(read_node, node) for node in paths_by_node})

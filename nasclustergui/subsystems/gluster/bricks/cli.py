@@ -3,23 +3,24 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, count, duration, size
+from nasclustergui.core.units import DASH, format_count, format_duration, format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.bricks import plans
-from nasclustergui.subsystems.gluster.bricks.only_copy import PendingHeals, read_pending
-from nasclustergui.subsystems.gluster.bricks.removal import find_removal, migration_summary
+from nasclustergui.subsystems.gluster.bricks.only_copy import PendingHeals, read_pending_heals
+from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task, migration_summary
 from nasclustergui.subsystems.gluster.bricks.replica_plans import plan_reduce_replicas
-from nasclustergui.subsystems.gluster.cli.pool import raise_if_bricks_in_place, read_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import raise_if_bricks_in_place, read_pool_and_volume, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 
 ACTIONS = ("start", "status", "stop", "commit", "force")
@@ -53,7 +54,7 @@ def parse_arguments(arguments: list[str]) -> RemoveBrickArguments:
 
 def remove(session: Session, options: Namespace) -> Exit:
     arguments = parse_arguments(options.words)
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     if arguments.action == "status":
         return _print_status(volume, options)
     if arguments.action in ("", "start", "force"):
@@ -61,8 +62,8 @@ def remove(session: Session, options: Namespace) -> Exit:
         raise_if_bricks_in_place(options, volume, to_remove=arguments.bricks)
     pending = None
     if arguments.replica:
-        print_note(_("Comparing the pending heals on all bricks…"))
-        pending = run_query(session, read_pending, volume)
+        print_stderr(_("Comparing the pending heals on all bricks…"))
+        pending = run_query(session, read_pending_heals, volume)
     return run_plan_command(
         session,
         plan_from_arguments(state, volume, arguments, cluster=session.profile.name, options=options, pending=pending),
@@ -84,7 +85,7 @@ def plan_from_arguments(
     """
     if arguments.replica:
         return _plan_reduce_replicas(state, volume, arguments, cluster, options=options, pending=pending)
-    current_removal = find_removal(volume.tasks)
+    current_removal = find_remove_brick_task(volume.tasks)
     if current_removal is not None and arguments.bricks and sorted(arguments.bricks) != sorted(current_removal.bricks):
         text = _("Other bricks of {volume} are being removed: {bricks}.")
         text = text.format(volume=volume.name, bricks=", ".join(current_removal.bricks))
@@ -117,9 +118,14 @@ def _plan_reduce_replicas(
         text = _("“{word}” cannot be used with “replica”, because no files are migrated.").format(word=arguments.action)
         raise InvalidInput(text, hint=_("Omit the last argument, or use “force” as with the gluster command."))
     plan = plan_reduce_replicas(
-        volume, arguments.bricks, state, cluster, pending=pending, allow_data_loss=bool(options.lose_only_copy)
+        volume,
+        arguments.bricks,
+        state,
+        cluster,
+        pending_heals_by_brick=pending,
+        allow_data_loss=bool(options.lose_only_copy),
     )
-    remaining = volume.replica - len(arguments.bricks) // len(volume.sets)
+    remaining = volume.replica - len(arguments.bricks) // len(volume.brick_sets)
     if remaining != arguments.replica:
         text = ngettext(
             "Removing these bricks would leave {n} replica, not {requested}.",
@@ -132,24 +138,26 @@ def _plan_reduce_replicas(
 
 
 def _print_status(volume: Volume, options: Namespace) -> Exit:
-    task = find_removal(volume.tasks)
+    task = find_remove_brick_task(volume.tasks)
     if options.json:
-        print_json(pick_fields(task, "id state bricks") | {"nodes": list(map(asdict, task.nodes))} if task else None)
+        print_json(pick_fields(task, "id state bricks") | {"nodes": to_json_data(task.node_progress)} if task else None)
         return Exit.OK
     if task is None:
         print_line(_("No bricks are being removed from {volume}.").format(volume=volume.name))
         return Exit.OK
     summary = _("Removal of {bricks}: {state}, {done}, not committed")
     print_line(
-        summary.format(bricks=", ".join(task.bricks), state=task.state.label, done=migration_summary(*task.nodes))
+        summary.format(
+            bricks=", ".join(task.bricks), state=task.state.label, done=migration_summary(*task.node_progress)
+        )
     )
-    for node in task.nodes:
+    for node in task.node_progress:
         moved = _("{files} files, {size} migrated, {failures} failed, {skipped} skipped, {time}").format(
-            files=count(node.files),
-            size=size(node.bytes),
-            failures=count(node.failures),
-            skipped=count(node.skipped),
-            time=duration(node.seconds),
+            files=format_count(node.files),
+            size=format_size(node.bytes),
+            failures=format_count(node.failures),
+            skipped=format_count(node.skipped),
+            time=format_duration(node.run_time_seconds),
         )
         print_line(f"  {node.node or DASH}  {node.state.label}  {moved}")
     return Exit.OK

@@ -17,20 +17,26 @@ from nasclustergui.core.errors import NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count, decimal, size
+from nasclustergui.core.units import format_count, format_decimal, format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPathState
 from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_paths
 from nasclustergui.subsystems.gluster.bricks import removal
-from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending
+from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_remove_brick, reports_no_task
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.follow import MAX_MISSING_POLLS, QueryErrorLog
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskState, VolumeStatus
-from nasclustergui.subsystems.gluster.parallel import gather, group_by_key
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool, script_output, shell_command
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors, group_by_key
+from nasclustergui.subsystems.gluster.pool import (
+    Pool,
+    PreconditionCheck,
+    TaskWaiter,
+    checked_script_output,
+    shell_command,
+)
 
 MAX_LISTED_FILES = 5  # file names listed per brick
 POLL_INTERVAL = 3.0  # seconds; each poll takes the volume's lock, which blocks other gluster commands
@@ -65,7 +71,7 @@ def remaining_files_command(paths: Sequence[str]) -> Command:
 
 def parse_remaining_files(answer: GlusterResponse, count: int) -> tuple[RemainingFiles, ...]:
     results: list[RemainingFiles] = []
-    for line in script_output(answer).split("\n"):
+    for line in checked_script_output(answer).split("\n"):
         if line.startswith("\t") and results:
             results[-1] = RemainingFiles(results[-1].file_count, (*results[-1].names, line[1:]))
         elif line == "-":
@@ -92,7 +98,7 @@ def read_remaining_files(pool: Pool, bricks: Sequence[Brick], job: Job) -> Mappi
         )
 
     by_node = group_by_key((brick.node, brick) for brick in bricks)
-    answers = gather(
+    answers = gather_results_or_errors(
         {node: partial(read_node, node, [brick.path for brick in group]) for node, group in by_node.items()}
     )
     by_brick: dict[str, RemainingFiles] = {}
@@ -105,9 +111,9 @@ def read_remaining_files(pool: Pool, bricks: Sequence[Brick], job: Job) -> Mappi
 
 def not_only_copy(pool: Pool, step: Step, job: Job) -> str:
     """Check that none of the bricks holds the only good copy of an entry. Step args: volume, bricks (one per line)."""
-    name = step.args["volume"]
-    bricks = step.args["bricks"].splitlines()
-    state = pool.read(job)
+    name = step.driver_args["volume"]
+    bricks = step.driver_args["bricks"].splitlines()
+    state = pool.read_full_state(job)
     volume = state.volume(name)
     if volume is None:
         return _("Volume {volume} no longer exists.").format(volume=name)
@@ -115,35 +121,39 @@ def not_only_copy(pool: Pool, step: Step, job: Job) -> str:
         return _("Cannot verify that the data on these bricks also exists elsewhere: {reason}").format(
             reason=state.status_error
         )
-    only_copies = only_good_copies(volume, bricks, read_pending(pool, volume, job))
+    only_copies = only_good_copies(volume, bricks, read_pending_heals(pool, volume, job))
     return only_copies[0].reason if only_copies else ""
 
 
 def no_removal(pool: Pool, step: Step, job: Job) -> str:
     """Check that the volume has no uncommitted brick removal, which would block most changes. Step args: volume."""
-    text = _("{volume} has a brick removal that is not committed yet.").format(volume=step.args["volume"])
-    return text if current_removal(pool, step.args["volume"], job) is not None else ""
+    text = _("{volume} has a brick removal that is not committed yet.").format(volume=step.driver_args["volume"])
+    return text if current_removal(pool, step.driver_args["volume"], job) is not None else ""
 
 
 def same_removal(pool: Pool, step: Step, job: Job) -> str:
     """Check that the volume's current removal is for these bricks. Step args: volume, bricks."""
-    task = current_removal(pool, step.args["volume"], job)
-    planned_bricks = step.args["bricks"].splitlines()
+    task = current_removal(pool, step.driver_args["volume"], job)
+    planned_bricks = step.driver_args["bricks"].splitlines()
     unchanged = task is not None and sorted(task.bricks) == sorted(planned_bricks)
     return "" if unchanged else _removal_ended_text(planned_bricks)
 
 
 def same_shape(pool: Pool, step: Step, job: Job) -> str:
     """Check that the volume still has the planned bricks, in that order. Step args: volume, shape (brick names)."""
-    current_bricks = [brick.name for brick in pool.volume(step.args["volume"], job).bricks]
+    current_bricks = [brick.name for brick in pool.read_volume(step.driver_args["volume"], job).bricks]
     text = _("The bricks of {volume} have changed since the plan was made.")
-    return "" if current_bricks == step.args["shape"].splitlines() else text.format(volume=step.args["volume"])
+    return (
+        ""
+        if current_bricks == step.driver_args["shape"].splitlines()
+        else text.format(volume=step.driver_args["volume"])
+    )
 
 
 def bricks_emptied(pool: Pool, step: Step, job: Job) -> str:
     """Check that all files were migrated and only link files remain on the bricks. Step args: volume, bricks."""
-    name = step.args["volume"]
-    bricks = step.args["bricks"].splitlines()
+    name = step.driver_args["volume"]
+    bricks = step.driver_args["bricks"].splitlines()
     task = read_removal(pool, name, bricks, job)
     if task is None:
         return _removal_ended_text(bricks)
@@ -151,8 +161,8 @@ def bricks_emptied(pool: Pool, step: Step, job: Job) -> str:
         require_complete(name, bricks, task)
     except NasError as error:
         return join_sentences(str(error), error.hint)
-    leaving = [brick for brick in pool.volume(name, job).bricks if brick.name in bricks]
-    job.report(_("Checking {bricks} for remaining files").format(bricks=", ".join(bricks)))
+    leaving = [brick for brick in pool.read_volume(name, job).bricks if brick.name in bricks]
+    job.report_progress(_("Checking {bricks} for remaining files").format(bricks=", ".join(bricks)))
     return describe_remaining_files(read_remaining_files(pool, leaving, job))
 
 
@@ -188,7 +198,7 @@ def describe_remaining_files(by_brick: Mapping[str, RemainingFiles]) -> str:
                 "remove the brick with “remove-brick … force” on the command line, and then copy back any "
                 "file that is missing or differs."
             )
-            return join_sentences(text.format(n=count(remaining.file_count), brick=brick, names=names), hint)
+            return join_sentences(text.format(n=format_count(remaining.file_count), brick=brick, names=names), hint)
     return ""
 
 
@@ -197,7 +207,7 @@ def dirs_empty(pool: Pool, step: Step, job: Job) -> str:
 
     Step args: sites, one "node:/path" per line, with node names from the profile.
     """
-    sites = (site.partition(":") for site in step.args["sites"].splitlines())
+    sites = (site.partition(":") for site in step.driver_args["sites"].splitlines())
     for node, answer in inspect_brick_paths(
         pool, group_by_key((node, path) for node, _colon, path in sites), job
     ).items():
@@ -211,7 +221,7 @@ def dirs_empty(pool: Pool, step: Step, job: Job) -> str:
 
 def follow_removal(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the bricks are drained. Raises NasError if files were left behind or the removal failed or ended."""
-    RemovalFollower(pool, step.args["volume"], step.args["bricks"].splitlines(), job).run()
+    RemovalFollower(pool, step.driver_args["volume"], step.driver_args["bricks"].splitlines(), job).run()
 
 
 class RemovalFollower:
@@ -232,14 +242,14 @@ class RemovalFollower:
         error_log = QueryErrorLog(self._job)
         polls_without_task = 0
         while True:
-            task = error_log.attempt(lambda: read_removal(self._pool, self._volume, self._bricks, self._job))
+            task = error_log.try_query(lambda: read_removal(self._pool, self._volume, self._bricks, self._job))
             if isinstance(task, Task):
                 polls_without_task = 0
                 self._log_changes(task)
                 self._report_progress(task, meter.add(self._clock(), task))
                 if self._has_completed(task):
                     return
-            elif error_log.succeeded:
+            elif error_log.last_query_succeeded:
                 polls_without_task += 1
                 if polls_without_task >= MAX_MISSING_POLLS:
                     raise self._vanished_error()
@@ -247,31 +257,33 @@ class RemovalFollower:
 
     def _create_meter(self) -> removal.RemovalMeter:
         try:
-            volume = self._pool.read(self._job).volume(self._volume)
+            volume = self._pool.read_full_state(self._job).volume(self._volume)
         except NasError:
             volume = None
         return removal.RemovalMeter(removal.estimate_files_on(volume, self._bricks) if volume else None)
 
     def _log_changes(self, task: Task) -> None:
         """Log a line whenever a node's state or failure count changes."""
-        for node in task.nodes:
+        for node in task.node_progress:
             status = (node.state, node.failures)
             key = node.host_uuid or node.node
             if self._last_logged.get(key) != status and (node.failures or node.state is not TaskState.RUNNING):
-                self._job.write(node.node, _node_status_text(node))
+                self._job.write_output(node.node, _node_status_text(node))
             self._last_logged[key] = status
 
     def _report_progress(self, task: Task, estimate: ProgressEstimate) -> None:
-        moved = sum(node.bytes for node in task.nodes)
-        text = _("{done} ({size})").format(done=removal.migration_summary(*task.nodes), size=size(moved))
+        moved = sum(node.bytes for node in task.node_progress)
+        text = _("{done} ({size})").format(done=removal.migration_summary(*task.node_progress), size=format_size(moved))
         if estimate.rate:
-            rate = decimal(estimate.rate, 0 if estimate.rate >= 10 else 1)
+            rate = format_decimal(estimate.rate, 0 if estimate.rate >= 10 else 1)
             text += ", " + _("{rate} files per second").format(rate=rate)
-        self._job.report(_("Migrating files from {bricks}: {text}").format(bricks=self._brick_names, text=text))
+        self._job.report_progress(
+            _("Migrating files from {bricks}: {text}").format(bricks=self._brick_names, text=text)
+        )
         self._job.progress = estimate.progress
-        self._job.seconds_left = estimate.seconds_left
-        if len(task.nodes) > 1:
-            self._job.step += "; " + "; ".join(_node_status_text(node) for node in task.nodes)
+        self._job.seconds_left_range = estimate.seconds_left_range
+        if len(task.node_progress) > 1:
+            self._job.activity_text += "; " + "; ".join(_node_status_text(node) for node in task.node_progress)
 
     def _has_completed(self, task: Task) -> bool:
         if task.state is TaskState.NOT_STARTED:
@@ -283,7 +295,7 @@ class RemovalFollower:
         if task.state not in (TaskState.FAILED, TaskState.COMPLETED):
             return False
         require_complete(self._volume, self._bricks, task)
-        self._job.write("", removal.migration_summary(*task.nodes))
+        self._job.write_output("", removal.migration_summary(*task.node_progress))
         return True
 
     def _wait_for_nodes(self) -> None:
@@ -294,10 +306,12 @@ class RemovalFollower:
                 "The bricks' nodes are offline. The removal is paused and resumes automatically when they "
                 "are back online."
             )
-            self._job.write("", text)
-            self._job.write("", _("The removal has not been committed."))
-        self._job.report(_("Removal paused: the nodes of {bricks} are offline").format(bricks=self._brick_names))
-        self._job.seconds_left = None
+            self._job.write_output("", text)
+            self._job.write_output("", _("The removal has not been committed."))
+        self._job.report_progress(
+            _("Removal paused: the nodes of {bricks} are offline").format(bricks=self._brick_names)
+        )
+        self._job.seconds_left_range = None
         if self._clock() - self._paused_since > OFFLINE_TIMEOUT:
             text = _("The nodes of {bricks} are still offline; the removal was not committed.").format(
                 bricks=self._brick_names
@@ -311,7 +325,7 @@ class RemovalFollower:
     def _vanished_error(self) -> NasError:
         """Return the error for a removal that has disappeared because it was committed or stopped elsewhere."""
         try:
-            volume = self._pool.read_info(self._job).volume(self._volume)
+            volume = self._pool.read_volumes_and_peers(self._job).volume(self._volume)
         except NasError:
             volume = None
         if volume is not None and not any(brick.name in self._bricks for brick in volume.bricks):
@@ -338,12 +352,14 @@ def read_removal(pool: Pool, volume: str, bricks: Sequence[str], job: Job) -> Ta
 def current_removal(pool: Pool, volume: str, job: Job) -> Task | None:
     """Query the volume's current removal and its bricks with `volume status V tasks`. Return None if there is none."""
     reports = pool.query(commands.volume_status(volume, "tasks"), parse_status, job)
-    return next((task for report in reports if (task := removal.find_removal(report.tasks)) is not None), None)
+    return next(
+        (task for report in reports if (task := removal.find_remove_brick_task(report.tasks)) is not None), None
+    )
 
 
 def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
     """Raise NasError unless the removal has completed and migrated every file."""
-    details = "\n".join(map(_node_status_text, task.nodes))
+    details = "\n".join(map(_node_status_text, task.node_progress))
     names = ", ".join(bricks)
     if task.state is TaskState.FAILED:
         text = _("The removal of {bricks} failed. It was not committed, and no files were lost.").format(bricks=names)
@@ -366,7 +382,7 @@ def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
             "See {log} on the bricks' nodes for the cause; often the other bricks are too full. "
             "Fix it and retry the removal, or stop the removal and keep the bricks."
         ).format(log=f"/var/log/glusterfs/{volume}-rebalance.log")
-        raise NasError(text.format(n=count(n), bricks=names), hint=hint, details=details)
+        raise NasError(text.format(n=format_count(n), bricks=names), hint=hint, details=details)
 
 
 def _stopped_error(volume: str) -> NasError:
@@ -377,13 +393,20 @@ def _stopped_error(volume: str) -> NasError:
 
 
 def _node_status_text(node: NodeProgress) -> str:
-    done = removal.migration_summary(node, format_count=count)
+    done = removal.migration_summary(node, count_formatter=format_count)
     return _("{node}: {state}, {done}").format(node=node.node, state=node.state.label, done=done)
 
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (not_only_copy, no_removal, same_removal, same_shape, bricks_emptied, dirs_empty)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (follow_removal,)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (
+    not_only_copy,
+    no_removal,
+    same_removal,
+    same_shape,
+    bricks_emptied,
+    dirs_empty,
+)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (follow_removal,)

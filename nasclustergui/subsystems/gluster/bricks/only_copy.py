@@ -15,13 +15,13 @@ from functools import partial
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands import heal
 from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf8
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_each
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 # By brick name: the entries pending heal, only their number, or None if unknown.
 PendingLists = dict[str, frozenset[str] | int | None]
@@ -50,7 +50,7 @@ class PendingHeals(Mapping[str, int | None]):
         return len(self.entries_by_brick)
 
 
-def read_pending(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
+def read_pending_heals(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
     """Read each brick's pending heals. Bricks that are offline for `heal info` are counted on their disks.
 
     This is slow with a large backlog: 3,000 entries took a minute. Raises Cancelled, or NasError if GlusterFS itself
@@ -58,12 +58,14 @@ def read_pending(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
     """
     if volume.type is VolumeType.DISTRIBUTE:
         return PendingHeals()
-    job.report(_("Comparing the pending heals on all bricks of {volume}").format(volume=volume.name))
+    job.report_progress(_("Comparing the pending heals on all bricks of {volume}").format(volume=volume.name))
     lists: PendingLists = {brick.name: None for brick in volume.bricks}
     if volume.status is VolumeStatus.STARTED:
         reported = {brick.brick: _listed_entries(brick) for brick in _read_heal_info(pool, volume.name, job)}
         lists = {name: reported.get(name) for name in lists}
-    lists.update(count_pending_on_disks(pool, [brick for brick in volume.bricks if lists[brick.name] is None], job))
+    lists.update(
+        count_pending_heals_on_disks(pool, [brick for brick in volume.bricks if lists[brick.name] is None], job)
+    )
     if None not in lists.values() or not any(lists.values()):
         return PendingHeals(lists)
     # with one list unknown, the other lists don't reveal which entries are in split-brain
@@ -87,13 +89,13 @@ def _read_heal_info(pool: Pool, volume: str, job: Job) -> Sequence[heal.BrickHea
 
 def _listed_entries(brick: heal.BrickHealInfo) -> frozenset[str] | int | None:
     """Return the brick's entries, their number if the list is incomplete, or None if the brick reported nothing."""
-    if not brick.connected or brick.entries is None:
+    if not brick.connected or brick.entry_count is None:
         return None
     entries = frozenset(gfid or path for gfid, path in brick.files)
-    return entries if len(entries) == brick.entries else brick.entries
+    return entries if len(entries) == brick.entry_count else brick.entry_count
 
 
-def count_pending_on_disks(pool: Pool, bricks: Sequence[Brick], job: Job) -> dict[str, int | None]:
+def count_pending_heals_on_disks(pool: Pool, bricks: Sequence[Brick], job: Job) -> dict[str, int | None]:
     """Count the entries in each brick's heal index on disk. Bricks on unreachable nodes are omitted."""
 
     bricks_by_node = group_by_key((brick.node, brick) for brick in bricks if brick.node)
@@ -101,16 +103,16 @@ def count_pending_on_disks(pool: Pool, bricks: Sequence[Brick], job: Job) -> dic
     def read_node(node: str) -> dict[str, int | None]:
         command = commands.heal_indices([brick.path for brick in bricks_by_node[node]])
         counts = pool.client.query_node(
-            node, command, partial(heal.parse_indices, count=len(bricks_by_node[node])), job
+            node, command, partial(heal.parse_indices, brick_count=len(bricks_by_node[node])), job
         )
-        return {brick.name: index.entries for brick, index in zip(bricks_by_node[node], counts, strict=True)}
+        return {brick.name: index.entry_count for brick, index in zip(bricks_by_node[node], counts, strict=True)}
 
-    counts_by_node, _errors = query_each(bricks_by_node, read_node)
+    counts_by_node, _errors = query_in_parallel(bricks_by_node, read_node)
     return {name: n for counts in counts_by_node.values() for name, n in counts.items()}
 
 
 @dataclass(frozen=True)
-class OnlyCopy:
+class OnlyGoodCopy:
     """A brick that must not be removed because it holds the only good copy of some entries.
 
     Attributes:
@@ -127,15 +129,17 @@ class OnlyCopy:
     reason: str
 
 
-def only_good_copies(volume: Volume, leaving: Sequence[str], pending: Mapping[str, int | None]) -> tuple[OnlyCopy, ...]:
+def only_good_copies(
+    volume: Volume, leaving: Sequence[str], pending_heals: Mapping[str, int | None]
+) -> tuple[OnlyGoodCopy, ...]:
     """Return those of the `leaving` bricks whose removal would lose files or their latest changes.
 
-    `volume` must include the bricks' online status, and `pending` is the result of `read_pending`. A brick that is
+    `volume` must include the bricks' online status; `pending_heals` comes from `read_pending_heals`. A brick that is
     offline or has an unknown status doesn't count as a good copy.
     """
-    known = pending if isinstance(pending, PendingHeals) else PendingHeals(dict(pending))
-    findings: list[OnlyCopy | None] = []
-    for number, brick_set in enumerate(volume.sets, 1):
+    known = pending_heals if isinstance(pending_heals, PendingHeals) else PendingHeals(dict(pending_heals))
+    findings: list[OnlyGoodCopy | None] = []
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         set_check = _SetCheck(
             volume=volume, set_number=number, brick_set=brick_set, leaving=frozenset(leaving), pending=known
         )
@@ -153,7 +157,7 @@ class _SetCheck:
     leaving: Collection[str]
     pending: PendingHeals
 
-    def check(self, brick: Brick) -> OnlyCopy | None:
+    def check(self, brick: Brick) -> OnlyGoodCopy | None:
         if self.volume.type is VolumeType.DISTRIBUTE:
             text = _("{brick} holds the only copy of its files: the volume is not replicated.")
             return self._finding(brick, entries=None, text=text)
@@ -161,7 +165,7 @@ class _SetCheck:
             self._check_dispersed(brick) if self.volume.type is VolumeType.DISPERSE else self._check_replicated(brick)
         )
 
-    def _check_replicated(self, brick: Brick) -> OnlyCopy | None:
+    def _check_replicated(self, brick: Brick) -> OnlyGoodCopy | None:
         listed = self.pending.get(brick.name)
         if not self._remaining:
             return self._finding(
@@ -181,12 +185,12 @@ class _SetCheck:
         )
         return self._finding(brick, lost, text)
 
-    def _check_dispersed(self, brick: Brick) -> OnlyCopy | None:
+    def _check_dispersed(self, brick: Brick) -> OnlyGoodCopy | None:
         """Check a disperse set.
 
         Every good fragment lists its entry, so the remaining bricks show if enough are left.
         """
-        needed = self.volume.data_brick_count
+        needed = self.volume.data_bricks_per_set
         up = self._remaining
         if len(up) < needed:
             text = _("Without {brick}, fewer than {n} fragments of its files would be online, making them unreadable.")
@@ -250,7 +254,7 @@ class _SetCheck:
         remaining = [brick for brick in self.brick_set if brick.name not in self.leaving]
         if not self._has_client_quorum or len(remaining) * 2 <= len(self.brick_set) or len(remaining) < 2:
             return False
-        if any(brick.online is not True for brick in remaining) or any(brick.split_brain for brick in remaining):
+        if any(brick.online is not True for brick in remaining) or any(brick.split_brain_count for brick in remaining):
             return False
         lists = [self._pending_on(brick) for brick in remaining]
         first = lists[0]
@@ -277,13 +281,13 @@ class _SetCheck:
             return None
         return frozenset().union(*(entries for entries in lists if isinstance(entries, frozenset)))
 
-    def _unknown_finding(self, brick: Brick) -> OnlyCopy:
+    def _unknown_finding(self, brick: Brick) -> OnlyGoodCopy:
         text = _("{brick} may hold the only good copy of some files: the pending heals are unknown.")
         return self._finding(brick, entries=None, text=text)
 
-    def _finding(self, brick: Brick, entries: int | None, text: str) -> OnlyCopy:
+    def _finding(self, brick: Brick, entries: int | None, text: str) -> OnlyGoodCopy:
         """Return the finding for a brick. `text` may contain the placeholders {brick} and {n}."""
-        reason = text.replace("{brick}", brick.name).replace("{n}", count(entries))
-        return OnlyCopy(
+        reason = text.replace("{brick}", brick.name).replace("{n}", format_count(entries))
+        return OnlyGoodCopy(
             volume=self.volume.name, brick=brick.name, set_number=self.set_number, entry_count=entries, reason=reason
         )

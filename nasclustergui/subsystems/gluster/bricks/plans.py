@@ -15,14 +15,14 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
-from nasclustergui.core.units import count, percent, size
+from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
+from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import (
-    command_node,
     gluster_step,
+    pick_command_node,
     require_no_task,
     require_started,
     sort_by_severity,
@@ -30,6 +30,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_removal
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 
 class RemovalAction(StrEnum):
@@ -55,13 +56,18 @@ CLI_PROMPTS = {
         "volume. Do you want to continue?"
     ),
 }
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {
-    RemovalAction.START: "volume_started same_shape no_task no_removal",
-    RemovalAction.STATUS: "volume_started same_removal",
-    RemovalAction.STOP: "same_removal",
-    RemovalAction.COMMIT: "same_removal bricks_emptied",
-    RemovalAction.FORCE: "volume_exists same_shape",
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS = {
+    RemovalAction.START: all_of(
+        Require.VOLUME_STARTED,
+        Require.BRICK_LIST_UNCHANGED,
+        Require.NO_REBALANCE_OR_REMOVAL_RUNNING,
+        Require.NO_UNCOMMITTED_REMOVAL,
+    ),
+    RemovalAction.STATUS: all_of(Require.VOLUME_STARTED, Require.SAME_BRICKS_BEING_REMOVED),
+    RemovalAction.STOP: Require.SAME_BRICKS_BEING_REMOVED,
+    RemovalAction.COMMIT: all_of(Require.SAME_BRICKS_BEING_REMOVED, Require.BRICKS_EMPTIED),
+    RemovalAction.FORCE: all_of(Require.VOLUME_EXISTS, Require.BRICK_LIST_UNCHANGED),
 }
 
 
@@ -70,7 +76,7 @@ def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState,
     """Plan migrating the files of whole sets to the other sets, then removing those sets. Raises InvalidInput."""
     set_indices = _validate_removal(volume, bricks, state)
     bricks = _in_volume_order(volume, bricks)
-    node = command_node(state)
+    node = pick_command_node(state)
     consequences = _removal_consequences(volume, set_indices, bricks, state)
     steps = [removal_step(volume, bricks, node, action) for action in (RemovalAction.START, RemovalAction.COMMIT)]
     return _removal_plan(
@@ -93,7 +99,7 @@ def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterStat
 def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan following and committing a removal that is in progress, no matter who started it or when."""
     task = _require_removal(volume)
-    node = command_node(state)
+    node = pick_command_node(state)
     if task.state is TaskState.FAILED or (task.state is TaskState.COMPLETED and task.files_not_migrated):
         text = _("The removal cannot be committed: it ended with files remaining on the bricks.")
         hint = _("Fix the cause and retry the removal, or stop it and keep the bricks.")
@@ -118,10 +124,11 @@ def plan_removal_commit(volume: Volume, state: GlusterState, cluster: str) -> Pl
 def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping a removal that left files behind, starting it again and committing it."""
     task = _require_removal(volume)
-    node = command_node(state)
+    node = pick_command_node(state)
     if task.state is TaskState.RUNNING:
         raise InvalidInput(
-            _("The removal is still in progress, so it cannot be retried."), hint=_("Monitor its progress instead.")
+            _("The removal is still in progress, so it cannot be retried."),
+            hint=_("Monitor the removal's progress instead."),
         )
     bricks = _in_volume_order(volume, task.bricks)
     set_indices = _validate_removal(volume, bricks, state, is_retry=True)
@@ -140,7 +147,7 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
     """Plan stopping the removal. The bricks remain in the volume."""
     name = volume.name
     bricks = _in_volume_order(volume, _require_removal(volume).bricks)
-    step = removal_step(volume, bricks, command_node(state), RemovalAction.STOP)
+    step = removal_step(volume, bricks, pick_command_node(state), RemovalAction.STOP)
     title = _("Stop removing bricks from {volume}").format(volume=name)
     kept_text = _("The bricks remain in the volume and no files are lost: {bricks}").format(bricks=", ".join(bricks))
     text = _("Run a rebalance afterwards. Until then, no new files are placed on these bricks.")
@@ -153,11 +160,11 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=3.0,
-        cancel_effect=cancel,
+        affected_resources=volume_resources(name),
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel,
         icon="circle-stop",
     )
 
@@ -166,12 +173,12 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
 def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan removing whole sets without migration, so that clients lose their files. Ends a removal of these bricks."""
     removal.validated_set_indices(volume, bricks)
-    current_task = removal.find_removal(volume.tasks)
+    current_task = removal.find_remove_brick_task(volume.tasks)
     if current_task is None or sorted(current_task.bricks) != sorted(bricks):
         require_no_task(volume)
     name = volume.name
     bricks = _in_volume_order(volume, bricks)
-    step = removal_step(volume, bricks, command_node(state), RemovalAction.FORCE)
+    step = removal_step(volume, bricks, pick_command_node(state), RemovalAction.FORCE)
     title = _("Remove bricks from {volume} without migrating files").format(volume=name)
     undo = _(
         "This cannot be undone. The files remain in the brick directories on the nodes. "
@@ -184,21 +191,26 @@ def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterStat
         cluster=cluster,
         steps=(step,),
         consequences=_force_consequences(volume, bricks),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=3.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel,
         icon="trash-2",
     )
 
 
 def removal_step(
-    volume: Volume, bricks: Sequence[str], node: str, action: RemovalAction, extra_checks: str = "", replica: int = 0
+    volume: Volume,
+    bricks: Sequence[str],
+    node: str,
+    action: RemovalAction,
+    extra_preconditions: str = "",
+    replica: int = 0,
 ) -> Step:
     """Return the step for `gluster volume remove-brick … ACTION`.
 
-    `extra_checks` names additional preconditions. `replica` is the new replica count, or 0 when removing whole sets.
+    `replica` is the new replica count, or 0 when removing whole sets.
     """
     title, undo_text, risk = {
         RemovalAction.START: (_("Migrate the files"), _("Can be stopped at any time"), Risk.CAUTION),
@@ -210,20 +222,29 @@ def removal_step(
     command = commands.volume_remove_brick(volume.name, bricks, action, replica=replica)
     follows_migration = action in (RemovalAction.START, RemovalAction.STATUS)
     undo = commands.volume_remove_brick(volume.name, bricks, RemovalAction.STOP) if follows_migration else None
-    check = f"{CHECKS[action]} {extra_checks}".strip()
-    follow = "removal" if follows_migration else ""
+    precondition = f"{PRECONDITIONS[action]} {extra_preconditions}".strip()
+    background_task = WaitFor.BRICKS_DRAINED if follows_migration else ""
     prompt = CLI_PROMPTS.get(action, "")
     shape = "\n".join(brick.name for brick in volume.bricks)
-    # "shape" is for the `same_shape` check. "undo" says that the undo command only stops a migration in progress.
-    args = {"volume": volume.name, "bricks": "\n".join(bricks), "shape": shape, "undo": ONLY_WHILE_IT_RUNS}
+    # "shape" is for `BRICK_LIST_UNCHANGED`. "undo" says that the undo command only stops a migration in progress.
+    args = {"volume": volume.name, "bricks": "\n".join(bricks), "shape": shape, "undo": UNDO_ONLY_WHILE_RUNNING}
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, follow=follow, prompt=prompt
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        background_task=background_task,
+        auto_confirmed_prompt=prompt,
     )
     if follows_migration:
         return step
     if action == RemovalAction.STOP:
-        return step.verified_by(no_removal(volume.name))
-    return step.verified_by(lacks_bricks(volume.name, bricks, set_size=replica))
+        return step.with_postconditions(no_removal(volume.name))
+    return step.with_postconditions(lacks_bricks(volume.name, bricks, set_size=replica))
 
 
 def _removal_plan(
@@ -238,11 +259,11 @@ def _removal_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=None,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=None,
+        cancel_effect_text=cancel,
         icon="circle-minus",
     )
 
@@ -258,7 +279,9 @@ def _require_enough_space(volume: Volume, space: removal.SpaceCheck) -> None:
             "GlusterFS does not fill a brick beyond cluster.min-free-disk (10 % free by default). "
             "Add bricks or delete files first."
         )
-        text = text.format(volume=volume.name, needed=size(space.needed), free=size(space.free))
+        text = text.format(
+            volume=volume.name, needed=format_size(space.needed_bytes), free=format_size(space.free_bytes)
+        )
         raise InvalidInput(text, field="bricks", hint=hint)
 
 
@@ -276,7 +299,7 @@ def _validate_removal(
 
 def _require_bricks_online(volume: Volume, set_indices: Collection[int], state: GlusterState) -> None:
     """Raise InvalidInput if a leaving brick is offline or a remaining set is inaccessible. GlusterFS fails on both."""
-    for index, brick_set in enumerate(volume.sets):
+    for index, brick_set in enumerate(volume.brick_sets):
         down = [brick for brick in brick_set if brick.online is False]
         reachable = brick_set_access(volume, [brick.online is not False for brick in brick_set]) is Access.FULL
         if not down or (index not in set_indices and reachable):
@@ -290,7 +313,7 @@ def _require_bricks_online(volume: Volume, set_indices: Collection[int], state: 
 
 
 def _require_removal(volume: Volume) -> Task:
-    task = removal.find_removal(volume.tasks)
+    task = removal.find_remove_brick_task(volume.tasks)
     if task is None:
         raise InvalidInput(_("No bricks are being removed from {volume}.").format(volume=volume.name))
     return task
@@ -306,7 +329,7 @@ def _in_volume_order(volume: Volume, bricks: Sequence[str]) -> tuple[str, ...]:
 
 
 def _status_consequence(task: Task) -> Consequence:
-    done = removal.migration_summary(*task.nodes)
+    done = removal.migration_summary(*task.node_progress)
     match task.state:
         case TaskState.COMPLETED if not task.files_not_migrated:
             text = _("Before the bricks are removed, they are checked for files that GlusterFS left behind.")
@@ -315,7 +338,7 @@ def _status_consequence(task: Task) -> Consequence:
             text = _("Files remain on the bricks: {done}").format(done=done)
             return Consequence(Severity.WARN, text, _("They remain in place and accessible to clients."))
         case TaskState.NOT_STARTED:
-            text = _("GlusterFS resumes it automatically when they are back online.")
+            text = _("GlusterFS resumes the removal automatically when the nodes are back online.")
             return Consequence(Severity.WARN, _("The removal is paused because the bricks' nodes are offline"), text)
     return Consequence(Severity.BUSY, _("Files are being migrated: {done}").format(done=done))
 
@@ -324,7 +347,7 @@ def _removal_consequences(
     volume: Volume, set_indices: Collection[int], bricks: Sequence[str], state: GlusterState
 ) -> tuple[Consequence, ...]:
     """Return the consequences of a removal with migration. Raises InvalidInput if the files don't fit."""
-    space = removal.check_space(volume, set_indices, state)
+    space = removal.assess_space(volume, set_indices, state)
     files = removal.estimate_files_on(volume, bricks)
     _require_enough_space(volume, space)
     consequences = [
@@ -333,9 +356,9 @@ def _removal_consequences(
         *_pending_heal_consequences(volume, set_indices),
     ]
     text = _("The files remain readable and writable. Brick and network load is higher until the migration ends.")
-    if files is not None and space.needed is not None:
+    if files is not None and space.needed_bytes is not None:
         text = _("Up to about {n} files, {size}. They remain readable and writable; brick and network load is higher.")
-        text = text.format(n=count(max(round(files), 0)), size=size(space.needed))
+        text = text.format(n=format_count(max(round(files), 0)), size=format_size(space.needed_bytes))
     summary = _("All files are migrated from {bricks} to the other sets").format(bricks=", ".join(bricks))
     return (
         *sort_by_severity((*consequences, Consequence(Severity.BUSY, summary, text))),
@@ -357,44 +380,53 @@ def _unknown_status_consequences(volume: Volume) -> list[Consequence]:
 def _space_consequences(space: removal.SpaceCheck) -> list[Consequence]:
     if space.fits is None:
         return [Consequence(Severity.WARN, _("It is unknown whether the files fit on the other sets"))]
-    text = _("Their disks hold {needed}, including other volumes; the other sets have {free} available.")
-    text = text.format(needed=size(space.needed), free=size(space.free))
+    text = _(
+        "The disks of the bricks to remove hold {needed}, including other volumes; the other sets have {free} "
+        "available."
+    )
+    text = text.format(needed=format_size(space.needed_bytes), free=format_size(space.free_bytes))
     return [] if space.fits else [Consequence(Severity.WARN, _("The files may not fit on the other sets"), text)]
 
 
 def _pending_heal_consequences(volume: Volume, set_indices: Collection[int]) -> list[Consequence]:
-    n = sum(max((brick.heal_pending or 0 for brick in volume.sets[index]), default=0) for index in set_indices)
+    n = sum(max((brick.heal_pending or 0 for brick in volume.brick_sets[index]), default=0) for index in set_indices)
     title = ngettext("{n} entry is pending heal on these bricks", "{n} entries are pending heal on these bricks", n)
     text = _("Files in split-brain cannot be migrated and would prevent the commit. Healing first is recommended.")
-    return [Consequence(Severity.WARN, title.format(n=count(n)), text)] if n else []
+    return [Consequence(Severity.WARN, title.format(n=format_count(n)), text)] if n else []
 
 
 def _final_consequences(volume: Volume, space: removal.SpaceCheck | None = None) -> Iterator[Consequence]:
     if (
         space is not None
-        and space.usable_afterwards is not None
-        and volume.usable is not None
-        and volume.available is not None
+        and space.usable_bytes_afterwards is not None
+        and volume.usable_bytes is not None
+        and volume.available_bytes is not None
     ):
-        used = max(0, volume.usable - volume.available)
-        used_percent = percent(100 * used / space.usable_afterwards if space.usable_afterwards else 100)
-        text = _("{percent} of it would be used").format(percent=used_percent)
-        yield Consequence(
-            Severity.INFO, _("Usable capacity afterwards: {size}").format(size=size(space.usable_afterwards)), text
+        used = max(0, volume.usable_bytes - volume.available_bytes)
+        used_percent = format_percent(
+            100 * used / space.usable_bytes_afterwards if space.usable_bytes_afterwards else 100
         )
-    text = _("Otherwise the removal is not committed. {volume} cannot be rebalanced until it ends.")
+        text = _("{percent} of that capacity would be used").format(percent=used_percent)
+        yield Consequence(
+            Severity.INFO,
+            _("Usable capacity afterwards: {size}").format(size=format_size(space.usable_bytes_afterwards)),
+            text,
+        )
+    text = _("If files remain, the removal is not committed. {volume} cannot be rebalanced until the removal ends.")
     title = _("The bricks are removed only after all of their files have been migrated")
     yield Consequence(Severity.INFO, title, text.format(volume=volume.name))
-    text = _("They still contain GlusterFS metadata. Clean them before reusing them as bricks.")
+    text = _("The directories still contain GlusterFS metadata. Clean them before reusing them as bricks.")
     yield Consequence(Severity.INFO, _("The empty directories remain on the nodes"), text)
 
 
 def _force_consequences(volume: Volume, bricks: Sequence[str]) -> tuple[Consequence, ...]:
     files = removal.estimate_files_on(volume, bricks)
     loss_text = _("All files on {bricks} disappear from the volume").format(bricks=", ".join(bricks))
-    text = _("Their number is unknown. Clients can no longer access them.")
+    text = _("The number of files is unknown. Clients can no longer access them.")
     if files is not None:
-        text = _("Up to about {n} files. Clients can no longer access them.").format(n=count(max(round(files), 0)))
+        text = _("Up to about {n} files. Clients can no longer access them.").format(
+            n=format_count(max(round(files), 0))
+        )
     kept_text = _("The files remain in the brick directories on the nodes")
     restore_text = _("They can only be restored by copying them in through a mount of the volume.")
     return Consequence(Severity.CRITICAL, loss_text, text), Consequence(Severity.INFO, kept_text, restore_text)

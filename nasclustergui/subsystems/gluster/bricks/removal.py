@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate, RateEstimator
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, NodeProgress, Task, TaskKind, TaskState, Volume
-from nasclustergui.subsystems.gluster.rebalance.meter import MAX_ESTIMATED_PROGRESS, files_for_inodes, node_key
+from nasclustergui.subsystems.gluster.rebalance.meter import MAX_ESTIMATED_PROGRESS, estimate_file_count, node_key
 
 DEFAULT_MIN_FREE_FRACTION = 0.10  # default of cluster.min-free-disk; a removal migrates no files to a fuller brick
 
@@ -20,24 +20,24 @@ class SpaceCheck:
     """Whether the files of the leaving sets fit on the remaining ones. Sizes are in bytes, or None if unknown.
 
     Attributes:
-        needed: Space used on the leaving sets.
-        free: Space on the remaining sets before they reach cluster.min-free-disk.
-        usable_afterwards: The volume's usable capacity afterwards.
-        disks_shared: The leaving disks also hold bricks of other volumes, so `needed` is an overestimate.
+        needed_bytes: Space used on the leaving sets.
+        free_bytes: Space on the remaining sets before they reach cluster.min-free-disk.
+        usable_bytes_afterwards: The volume's usable capacity afterwards.
+        disks_shared: The leaving disks also hold bricks of other volumes, so `needed_bytes` is an overestimate.
     """
 
-    needed: int | None
-    free: int | None
-    usable_afterwards: int | None
+    needed_bytes: int | None
+    free_bytes: int | None
+    usable_bytes_afterwards: int | None
     disks_shared: bool = False
 
     @property
     def fits(self) -> bool | None:
         """Whether the files fit; None if unknown."""
-        return None if self.needed is None or self.free is None else self.needed <= self.free
+        return None if self.needed_bytes is None or self.free_bytes is None else self.needed_bytes <= self.free_bytes
 
 
-def find_removal(tasks: Sequence[Task]) -> Task | None:
+def find_remove_brick_task(tasks: Sequence[Task]) -> Task | None:
     """Return the uncommitted removal, in any state. GlusterFS drops the task once it is stopped or committed."""
     return next((task for task in tasks if task.kind is TaskKind.REMOVE_BRICK), None)
 
@@ -54,10 +54,10 @@ def validated_set_indices(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
     if not bricks or len(set(bricks)) < len(bricks):
         raise InvalidInput(_("Specify each brick to remove exactly once."), field="bricks")
     set_indices = tuple(
-        n for n, brick_set in enumerate(volume.sets) if any(brick.name in bricks for brick in brick_set)
+        n for n, brick_set in enumerate(volume.brick_sets) if any(brick.name in bricks for brick in brick_set)
     )
     for number in set_indices:
-        if omitted := [brick.name for brick in volume.sets[number] if brick.name not in bricks]:
+        if omitted := [brick.name for brick in volume.brick_sets[number] if brick.name not in bricks]:
             text = ngettext(
                 "Set {set} can only be removed as a whole, including {bricks}.",
                 "Set {set} can only be removed as a whole, including all of {bricks}.",
@@ -65,7 +65,7 @@ def validated_set_indices(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
             )
             hint = _("Specify all bricks of the set, or reduce the replica count instead.")
             raise InvalidInput(text.format(set=number + 1, bricks=", ".join(omitted)), field="bricks", hint=hint)
-    if len(set_indices) == len(volume.sets):
+    if len(set_indices) == len(volume.brick_sets):
         text = _("The last set of {volume} cannot be removed: there is no other set to migrate its files to.")
         hint = _("Keep one set, add other sets first, or delete the volume.")
         raise InvalidInput(text.format(volume=volume.name), field="bricks", hint=hint)
@@ -73,17 +73,19 @@ def validated_set_indices(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
 
 
 def without_sets(volume: Volume, set_indices: Collection[int]) -> Volume:
-    remaining = tuple(brick for n, brick_set in enumerate(volume.sets) if n not in set_indices for brick in brick_set)
+    remaining = tuple(
+        brick for n, brick_set in enumerate(volume.brick_sets) if n not in set_indices for brick in brick_set
+    )
     return replace(volume, bricks=remaining, tasks=())
 
 
-def check_space(volume: Volume, set_indices: Collection[int], state: GlusterState | None = None) -> SpaceCheck:
+def assess_space(volume: Volume, set_indices: Collection[int], state: GlusterState | None = None) -> SpaceCheck:
     """Compare the space used by these sets with the free space on the others. `state` reveals shared disks."""
     min_free = _min_free(volume)
     leaving: list[Brick] = []
     needed: list[int | None] = []
     free: list[int | None] = []
-    for number, brick_set in enumerate(volume.sets):
+    for number, brick_set in enumerate(volume.brick_sets):
         known = [
             (brick.size, brick.free)
             for brick in brick_set
@@ -105,9 +107,9 @@ def check_space(volume: Volume, set_indices: Collection[int], state: GlusterStat
     }
     shared = any(brick.file_system_id is not None and brick.file_system_id in others for brick in leaving)
     return SpaceCheck(
-        needed=_volume_total(volume, needed),
-        free=_volume_total(volume, free),
-        usable_afterwards=without_sets(volume, set_indices).usable,
+        needed_bytes=_volume_total(volume, needed),
+        free_bytes=_volume_total(volume, free),
+        usable_bytes_afterwards=without_sets(volume, set_indices).usable_bytes,
         disks_shared=shared,
     )
 
@@ -116,7 +118,7 @@ def _volume_total(volume: Volume, bytes_per_set: Sequence[int | None]) -> int | 
     """Add up the bytes of one brick of each set, scaled to the whole sets. Return None if any are unknown."""
     if None in bytes_per_set:
         return None
-    return sum(amount or 0 for amount in bytes_per_set) * volume.data_brick_count
+    return sum(amount or 0 for amount in bytes_per_set) * volume.data_bricks_per_set
 
 
 def _min_free(volume: Volume) -> float:
@@ -135,12 +137,12 @@ def _min_free(volume: Volume) -> float:
 def estimate_files_on(volume: Volume, bricks: Collection[str]) -> float | None:
     """Estimate the number of distinct files still on these bricks. Return None if a set's usage is unknown."""
     total = 0.0
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         leaving = [brick for brick in brick_set if brick.name in bricks]
         used = [brick.inodes_used for brick in leaving if brick.inodes_used is not None]
         if leaving and not used:
             return None
-        total += files_for_inodes(max(used)) if used else 0.0
+        total += estimate_file_count(max(used)) if used else 0.0
     return total
 
 
@@ -163,29 +165,31 @@ class RemovalMeter:
     def add(self, timestamp: float, task: Task) -> ProgressEstimate:
         """Add the task's current counters and return the new estimate. `timestamp` is in seconds, on any clock."""
         estimate = self._estimate(timestamp, task)
-        self.by_node = {node_key(node): estimate for node in task.nodes}
+        self.by_node = {node_key(node): estimate for node in task.node_progress}
         return estimate
 
     def _estimate(self, timestamp: float, task: Task) -> ProgressEstimate:
         if task.state is TaskState.COMPLETED:
-            return ProgressEstimate(progress=1.0, seconds_left=(0.0, 0.0, 0.0))
-        done = float(sum(node.files for node in task.nodes))
+            return ProgressEstimate(progress=1.0, seconds_left_range=(0.0, 0.0, 0.0))
+        done = float(sum(node.files for node in task.node_progress))
         self._rates.add(timestamp, done)
         if not self._files_left:
             return ProgressEstimate(rate=self._rates.rate)
         self._total = max(self._total, done) if self._total else self._files_left + done
         self._progress = max(self._progress, min(MAX_ESTIMATED_PROGRESS, done / self._total)) if self._total else 0.0
-        return ProgressEstimate(self._progress, self._rates.time_for(max(0.0, self._total - done)), self._rates.rate)
+        return ProgressEstimate(
+            self._progress, self._rates.estimate_seconds_range(max(0.0, self._total - done)), self._rates.rate
+        )
 
 
-def migration_summary(*nodes: NodeProgress, format_count: Callable[[int], str] = str) -> str:
+def migration_summary(*nodes: NodeProgress, count_formatter: Callable[[int], str] = str) -> str:
     """Return a summary such as "242 files migrated, 3 failed, 1 skipped". Zero failures and skips are omitted."""
     files = sum(node.files for node in nodes)
     failed = sum(node.failures for node in nodes)
     skipped = sum(node.skipped for node in nodes)
-    parts = [ngettext("{n} file migrated", "{n} files migrated", files).format(n=format_count(files))]
+    parts = [ngettext("{n} file migrated", "{n} files migrated", files).format(n=count_formatter(files))]
     if failed:
-        parts.append(_("{n} failed").format(n=format_count(failed)))
+        parts.append(_("{n} failed").format(n=count_formatter(failed)))
     if skipped:
-        parts.append(_("{n} skipped").format(n=format_count(skipped)))
+        parts.append(_("{n} skipped").format(n=count_formatter(skipped)))
     return ", ".join(parts)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume, VolumeType
 
@@ -31,7 +31,7 @@ def replication_text(volume: Volume) -> str:
     return ngettext("{n} replica", "{n} replicas", copies).format(n=copies)
 
 
-def reduce_blocker(volume: Volume) -> str:
+def why_not_reduce_replicas(volume: Volume) -> str:
     """Return why the replica count can't be reduced, or "" if it can."""
     if volume.type in REPLICATED_TYPES:
         return ""
@@ -40,7 +40,7 @@ def reduce_blocker(volume: Volume) -> str:
     return _("The volume is not replicated.")
 
 
-def increase_blocker(volume: Volume) -> str:
+def why_not_increase_replicas(volume: Volume) -> str:
     """Return why the replica count can't be increased, or "" if it can."""
     if volume.type is VolumeType.DISPERSE:
         return _("The number of fragments of a dispersed volume cannot be changed.")
@@ -51,13 +51,13 @@ def increase_blocker(volume: Volume) -> str:
 
 def with_reduced_replicas(volume: Volume, bricks: Sequence[str]) -> Volume:
     """Return the volume without these bricks. Raises InvalidInput unless every set loses the same number."""
-    if reason := reduce_blocker(volume):
-        raise InvalidInput(reason, field="bricks", hint=_("Only whole sets can be removed from it."))
+    if reason := why_not_reduce_replicas(volume):
+        raise InvalidInput(reason, field="bricks", hint=_("Only whole sets of bricks can be removed from this volume."))
     names = {brick.name for brick in volume.bricks}
     if unknown := next((brick for brick in bricks if brick not in names), None):
         text = _("{brick} is not a brick of volume {volume}.").format(brick=unknown, volume=volume.name)
         raise InvalidInput(text, field="bricks")
-    leaving = [[brick for brick in brick_set if brick.name in bricks] for brick_set in volume.sets]
+    leaving = [[brick for brick in brick_set if brick.name in bricks] for brick_set in volume.brick_sets]
     fewest_per_set = min(map(len, leaving))
     most_per_set = max(map(len, leaving))
     if fewest_per_set != most_per_set or not most_per_set or len(set(bricks)) < len(bricks):
@@ -89,12 +89,12 @@ def suggest_bricks_to_remove(volume: Volume) -> tuple[str, ...]:
         """Return the sort key. A brick that lists no pending heals while others do is the outdated one."""
         return not brick.arbiter, brick.online is True, brick.heal_pending or 0
 
-    return tuple(min(reversed(brick_set), key=rank).name for brick_set in volume.sets)
+    return tuple(min(reversed(brick_set), key=rank).name for brick_set in volume.brick_sets)
 
 
 def validate_increase(volume: Volume, target: ReplicaSpec, brick_count: int) -> None:
     """Raise InvalidInput if GlusterFS doesn't support the change or the number of bricks doesn't match."""
-    if reason := increase_blocker(volume):
+    if reason := why_not_increase_replicas(volume):
         raise InvalidInput(reason, field="type")
     if target.arbiter and (target != ReplicaSpec(replica=3, arbiter=1) or volume.replica != 2):
         text = _("An arbiter can only be added to a volume with 2 replicas.")
@@ -104,7 +104,7 @@ def validate_increase(volume: Volume, target: ReplicaSpec, brick_count: int) -> 
     if per_set < 1:
         text = _("{volume} already has {kind}.").format(volume=volume.name, kind=replication_text(volume))
         raise InvalidInput(text, field="type")
-    needed = per_set * len(volume.sets)
+    needed = per_set * len(volume.brick_sets)
     if brick_count != needed:
         text = ngettext(
             "{n} brick is required ({per_set} per set); specified: {given}.",
@@ -127,14 +127,14 @@ def validate_placement(volume: Volume, target: ReplicaSpec, bricks: Sequence[Bri
     Unless `force` is set, also refuse the system disk and a second brick of a set on the same node.
     """
     per_set = target.bricks_added_per_set(volume)
-    on_system_disk = next((brick for brick in bricks if brick.mount == "/"), None)
+    on_system_disk = next((brick for brick in bricks if brick.mount_point == "/"), None)
     if on_system_disk is not None and not force:
         text = _("{brick} is on the system disk. If that fills up, the node stops working.").format(
             brick=on_system_disk.name
         )
         hint = _("Select a directory on a dedicated disk, or override this with “force”.")
         raise InvalidInput(text, field="bricks", hint=hint)
-    for number, brick_set in enumerate(volume.sets):
+    for number, brick_set in enumerate(volume.brick_sets):
         new = bricks[number * per_set : (number + 1) * per_set]
         nodes = [brick.node_or_host for brick in brick_set] + [brick.node_or_host for brick in new]
         colocated = next((brick for brick in new if nodes.count(brick.node_or_host) > 1), None)
@@ -146,7 +146,9 @@ def validate_placement(volume: Volume, target: ReplicaSpec, bricks: Sequence[Bri
         too_small = next((brick for brick in new if brick.free is not None and brick.free < used), None)
         if too_small is not None and not target.arbiter:
             text = _("{brick} has {free} free, but the files of set {set} need {used}.")
-            text = text.format(brick=too_small.name, free=size(too_small.free), set=number + 1, used=size(used))
+            text = text.format(
+                brick=too_small.name, free=format_size(too_small.free), set=number + 1, used=format_size(used)
+            )
             raise InvalidInput(text, field="bricks", hint=_("Select a larger disk."))
 
 
@@ -154,7 +156,7 @@ def with_increased_replicas(volume: Volume, target: ReplicaSpec, bricks: Sequenc
     """Return the volume with the new bricks appended to each set."""
     per_set = target.bricks_added_per_set(volume)
     all_bricks = []
-    for number, brick_set in enumerate(volume.sets):
+    for number, brick_set in enumerate(volume.brick_sets):
         new = bricks[number * per_set : (number + 1) * per_set]
         all_bricks += [*brick_set, *(_brick_from_spec(brick, bool(target.arbiter)) for brick in new)]
     kind = VolumeType.ARBITER if target.arbiter else VolumeType.REPLICATE

@@ -13,9 +13,9 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.bricks import replica_count
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy, only_good_copies
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy, only_good_copies
 from nasclustergui.subsystems.gluster.bricks.plans import RemovalAction, removal_step
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
@@ -23,13 +23,14 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeS
 from nasclustergui.subsystems.gluster.plans.steps import (
     add_bricks_step,
     brick_resources,
-    command_node,
     fault_tolerance_consequence,
     heal_step,
+    pick_command_node,
     require_no_task,
     sort_by_severity,
     volume_resources,
 )
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
 @replannable
@@ -39,30 +40,38 @@ def plan_reduce_replicas(
     state: GlusterState,
     cluster: str,
     *,
-    pending: Mapping[str, int | None] | None = None,
+    pending_heals_by_brick: Mapping[str, int | None] | None = None,
     allow_data_loss: bool = False,
 ) -> Plan:
     """Plan a lower replica count by removing the same number of bricks from every set. Raises InvalidInput.
 
-    No data is migrated. `pending` gives each brick's pending heals and defaults to those in the state. Removing a brick
+    No data is migrated. `pending_heals_by_brick` defaults to the counts in the state. Removing a brick
     with the only good copy of an entry is refused unless data loss is explicitly allowed.
     """
     after = replica_count.with_reduced_replicas(volume, bricks)
     require_no_task(volume)
     bricks = tuple(brick.name for brick in volume.bricks if brick.name in bricks)
-    pending_heals = pending if pending is not None else {brick.name: brick.heal_pending for brick in volume.bricks}
+    pending_heals = (
+        pending_heals_by_brick
+        if pending_heals_by_brick is not None
+        else {brick.name: brick.heal_pending for brick in volume.bricks}
+    )
     only_copies = only_good_copies(volume, bricks, pending_heals)
     name = volume.name
     if only_copies and not allow_data_loss:
         hint = _("Select another brick of the set, or heal first so that all replicas are up to date.")
         raise InvalidInput(only_copies[0].reason, field="bricks", hint=hint)
-    extra_checks = "no_task no_removal" + ("" if allow_data_loss else " not_only_copy")
+    extra_preconditions = all_of(
+        Require.NO_REBALANCE_OR_REMOVAL_RUNNING,
+        Require.NO_UNCOMMITTED_REMOVAL,
+        "" if allow_data_loss else "not_only_copy",
+    )
     step = removal_step(
         volume,
         bricks,
-        node=command_node(state),
+        node=pick_command_node(state),
         action=RemovalAction.FORCE,
-        extra_checks=extra_checks,
+        extra_preconditions=extra_preconditions,
         replica=after.replica,
     )
     title = _("Reduce the replica count of {volume}").format(volume=name)
@@ -75,17 +84,17 @@ def plan_reduce_replicas(
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=3.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel,
         icon="circle-minus",
     )
 
 
 def _reduce_consequences(
-    volume: Volume, after: Volume, bricks: Sequence[str], only_copies: Sequence[OnlyCopy]
+    volume: Volume, after: Volume, bricks: Sequence[str], only_copies: Sequence[OnlyGoodCopy]
 ) -> Iterator[Consequence]:
     for only_copy in only_copies:
         yield Consequence(
@@ -123,7 +132,7 @@ def plan_increase_replicas(
     check_bricks(volume.name, bricks, state)
     replica_count.validate_placement(volume, target, bricks, force)
     after = replica_count.with_increased_replicas(volume, target, bricks)
-    node = command_node(state)
+    node = pick_command_node(state)
     name = volume.name
     force = force or replica_count.requires_force(volume, bricks)
     started = volume.status is VolumeStatus.STARTED
@@ -132,7 +141,14 @@ def plan_increase_replicas(
             volume,
             bricks,
             node,
-            check="volume_exists same_shape no_task no_removal bricks_unused dirs_empty",
+            precondition=all_of(
+                Require.VOLUME_EXISTS,
+                Require.BRICK_LIST_UNCHANGED,
+                Require.NO_REBALANCE_OR_REMOVAL_RUNNING,
+                Require.NO_UNCOMMITTED_REMOVAL,
+                Require.BRICKS_UNUSED,
+                Require.BRICK_DIRECTORIES_EMPTY,
+            ),
             undo_text=_("Undo: reduce the replica count again"),
             replica=target.replica,
             arbiter=target.arbiter,
@@ -156,11 +172,11 @@ def plan_increase_replicas(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel,
         icon="plus",
     )
 
@@ -173,7 +189,8 @@ def _increase_consequences(
         if target.arbiter:
             summary = _("Only names and metadata are copied to the arbiters")
         text = _(
-            "The new replicas add no redundancy until then. Clients keep working; the load on the bricks increases."
+            "The new replicas add no redundancy until copying has finished. "
+            "Clients keep working; the load on the bricks increases."
         )
         yield Consequence(Severity.BUSY, summary, text)
     else:
@@ -183,9 +200,16 @@ def _increase_consequences(
     if target.replica == 2:
         yield Consequence(Severity.WARN, _("Two replicas without an arbiter are prone to split-brain"))
     sizes = [brick.free for brick in bricks if brick.free is not None]
-    if sizes and volume.usable is not None and after.usable is not None and after.usable < volume.usable:
+    if (
+        sizes
+        and volume.usable_bytes is not None
+        and after.usable_bytes is not None
+        and after.usable_bytes < volume.usable_bytes
+    ):
         title = _("Usable capacity drops from {before} to {size}")
-        yield Consequence(Severity.WARN, title.format(size=size(after.usable), before=size(volume.usable)))
+        yield Consequence(
+            Severity.WARN, title.format(size=format_size(after.usable_bytes), before=format_size(volume.usable_bytes))
+        )
     if force:
         text = _(
             "GlusterFS requires “force” for any second brick on a node. The directories are first checked to be empty."
@@ -193,4 +217,4 @@ def _increase_consequences(
         yield Consequence(Severity.INFO, _("“force” is used"), text)
     nodes = sorted({brick.node_or_host for brick in bricks})
     title = ngettext("{n} brick directory on {nodes}", "{n} brick directories on {nodes}", len(bricks))
-    yield Consequence(Severity.INFO, title.format(n=count(len(bricks)), nodes=", ".join(nodes)))
+    yield Consequence(Severity.INFO, title.format(n=format_count(len(bricks)), nodes=", ".join(nodes)))

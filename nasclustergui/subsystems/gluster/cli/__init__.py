@@ -9,11 +9,11 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, add_positionals, whole_number
+from nasclustergui.console.commands import CommandGroup, add_common_options, add_positional_words, whole_number
 from nasclustergui.core.i18n import _
 
 HEAL_WATCH_SECONDS = 25.0  # long enough for a running heal to show progress
-QUORUM_RULES = "auto|fixed N|none|default|server on|server off|ratio PERCENT"
+QUORUM_RULE_SYNTAX = "auto|fixed N|none|default|server on|server off|ratio PERCENT"
 
 
 def add(parser: argparse.ArgumentParser) -> None:
@@ -40,7 +40,7 @@ def _add_volume_command(
     group: CommandGroup, name: str, text: str, handler: str = "volumes.cli:run", *, change: bool = True
 ) -> argparse.ArgumentParser:
     """Add a command whose first argument is a volume name. `change` marks one that can modify the cluster."""
-    parser = group.add_command(name, text, handler, change=change)
+    parser = group.add_command(name, text, handler, runs_plan=change)
     parser.add_argument("name", metavar="NAME", help=_("volume name"))
     return parser
 
@@ -63,12 +63,16 @@ def _add_volume_commands(group: CommandGroup) -> None:
     add_brick.add_argument("--set-aside", action="store_true", help=set_aside_help)
     add_brick.add_argument("--rebalance", action="store_true", help=_("rebalance afterwards"))
     rebalance = group.add_command(
-        "rebalance", _("redistribute files across all bricks"), "rebalance.cli:run", change=True
+        "rebalance", _("redistribute files across all bricks"), "rebalance.cli:run", runs_plan=True
     )
     action_help = _("the action; repair restarts a rebalance after a node failure")
-    add_positionals(rebalance, ("NAME", _("volume name")), ("start|status|stop|repair", action_help))
+    add_positional_words(rebalance, ("NAME", _("volume name")), ("start|status|stop|repair", action_help))
     rebalance.add_argument("--watch", action="store_true", help=_("with status: follow the progress until it ends"))
-    rebalance.add_argument("--wait", action="store_true", help=_("with repair: let the node finish its part first"))
+    rebalance.add_argument(
+        "--wait",
+        action="store_true",
+        help=_("with repair: first wait for the rebalance that is still running on a node"),
+    )
     rebalance.add_argument(
         "--fix-layout", action="store_true", help=_("only fix the layout so that new files use the new bricks")
     )
@@ -183,7 +187,7 @@ def _add_feature_commands(group: CommandGroup) -> None:
     text = _("show the quorum settings and the effect of one more failure, or change them")
     rule = _add_volume_command(group, "quorum", text, "quorum.cli:quorum")
     rule.add_argument(
-        "words", nargs="*", metavar=QUORUM_RULES, help=_("the new setting; omit it to show the current ones")
+        "words", nargs="*", metavar=QUORUM_RULE_SYNTAX, help=_("the new setting; omit it to show the current ones")
     )
     text = (
         "enable | disable | list | limit-usage PATH SIZE [PERCENT] | limit-objects PATH NUMBER [PERCENT] | "
@@ -196,7 +200,9 @@ def _add_feature_commands(group: CommandGroup) -> None:
         "operation", choices=["list", "show", "resolve"], help=_("list all entries, show details or resolve them")
     )
     split.add_argument("paths", nargs="*", metavar="PATH", help=_("path within the volume (/dir/file), or gfid:…"))
-    split.add_argument("--all", action="store_true", help=_("resolve all entries that this policy can resolve"))
+    split.add_argument(
+        "--all", action="store_true", help=_("resolve all entries that the selected --policy can resolve")
+    )
     policies = ["bigger-file", "latest-mtime", "source-brick"]
     split.add_argument("--policy", choices=policies, help=_("with resolve: how to select the source replica"))
     split.add_argument(
@@ -231,16 +237,16 @@ def _add_peer_commands(group: CommandGroup) -> None:
     group.add_command("status", _("show all peers, querying each one directly"), "peers.cli:status")
     group.add_command("diagnose", _("diagnose why a peer is rejected"), "peers.cli:diagnose", aliases=("doctor",))
     text = _("add a host to the pool, or add another name for a peer")
-    probe = group.add_command("probe", text, "peers.cli:probe", change=True)
+    probe = group.add_command("probe", text, "peers.cli:probe", runs_plan=True)
     probe.add_argument("host", metavar="HOST", help=_("host name or address"))
-    detach = group.add_command("detach", _("remove a peer that hosts no bricks"), "peers.cli:detach", change=True)
+    detach = group.add_command("detach", _("remove a peer that hosts no bricks"), "peers.cli:detach", runs_plan=True)
     detach.add_argument("host", metavar="HOST", help=_("the peer's host name in the pool"))
     detach.add_argument("force", nargs="?", choices=["force"], help=_("detach a peer that is permanently offline"))
     text = _("repair a rejected peer with the configuration that most peers have")
-    repair = group.add_command("repair", text, "peers.cli:repair", change=True, aliases=("mend",))
+    repair = group.add_command("repair", text, "peers.cli:repair", runs_plan=True, aliases=("mend",))
     repair.add_argument("host", metavar="NODE", help=_("the rejected node"))
-    restart = group.add_command("restart", _("restart a hung glusterd"), "peers.cli:restart", change=True)
-    restart.add_argument("host", metavar="NODE", help=_("the node on which it is hung"))
+    restart = group.add_command("restart", _("restart a hung glusterd"), "peers.cli:restart", runs_plan=True)
+    restart.add_argument("host", metavar="NODE", help=_("the node on which glusterd is hung"))
 
 
 def _add_snapshot_commands(group: CommandGroup) -> None:
@@ -257,7 +263,7 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     group.add_command("schedules", _("list snapshot schedules"), "snapshots.cli:show_schedules")
 
     def change(name: str, text: str) -> argparse.ArgumentParser:
-        return group.add_command(name, text, "snapshots.cli:change", change=True)
+        return group.add_command(name, text, "snapshots.cli:change", runs_plan=True)
 
     create = change("create", _("create a snapshot with exactly this name"))
     create.add_argument("snapshot", metavar="NAME", help=_("name of the new snapshot"))

@@ -24,15 +24,15 @@ def run_query(session: Session, read: Callable[..., T], *args: object) -> T:
 
 def read_pool(session: Session) -> GlusterState:
     """Read the peers and volumes, including the brick status."""
-    return run_without_progress("", session.require_manager(GLUSTER).pool.read)
+    return run_without_progress("", session.require_manager(GLUSTER).pool.read_full_state)
 
 
-def read_pool_info(session: Session) -> GlusterState:
+def read_pool_without_status(session: Session) -> GlusterState:
     """Read the peers and volumes without glusterd's lock, and so without brick status, tasks and sizes."""
-    return run_without_progress("", session.require_manager(GLUSTER).pool.read_info)
+    return run_without_progress("", session.require_manager(GLUSTER).pool.read_volumes_and_peers)
 
 
-def read_volume(session: Session, options: Namespace) -> tuple[GlusterState, Volume]:
+def read_pool_and_volume(session: Session, options: Namespace) -> tuple[GlusterState, Volume]:
     """Read the pool and return it with the volume named on the command line."""
     state = read_pool(session)
     return state, require_volume(state, options.name)

@@ -12,9 +12,9 @@ from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 
 class ClientKind(StrEnum):
     MOUNT = "mount"  # a FUSE mount
-    PROGRAM = "program"  # uses libgfapi: Samba, Ganesha, QEMU
+    GFAPI_PROGRAM = "program"  # uses libgfapi: Samba, Ganesha, QEMU
     DAEMON = "daemon"  # one of the pool's own daemons: self-heal, quota, bitrot, rebalance
-    OUTSIDE = "outside"  # a mount or program on a machine that is outside the pool and the profile
+    EXTERNAL_HOST = "outside"  # a mount or program on a machine that is outside the pool and the profile
     UNKNOWN = "unknown"  # a client or daemon on a node that could not be queried
 
 
@@ -48,7 +48,7 @@ class ClientProcess:
     endpoints: frozenset[tuple[str, str, str]] = frozenset()
 
 
-@stored_as(mount_point="where")
+@stored_as(bytes_received="received", bytes_sent="sent", min_process_count="processes", mount_point="where")
 @dataclass(frozen=True)
 class VolumeClient:
     """A process that uses the volume. On machines outside the profile, all processes at one address form one client.
@@ -56,7 +56,7 @@ class VolumeClient:
     Attributes:
         host: The node name, or else the host name or address.
         mount_point: The mount point, if known.
-        processes: The minimum number of processes.
+        min_process_count: The minimum number of processes.
         bricks: The bricks that it is connected to.
         sent, received: Bytes, summed over all bricks.
     """
@@ -67,10 +67,10 @@ class VolumeClient:
     name: str
     mount_point: str
     pid: int | None
-    processes: int
+    min_process_count: int
     bricks: tuple[str, ...]
-    sent: int
-    received: int
+    bytes_sent: int
+    bytes_received: int
     op_version: str
 
 
@@ -79,14 +79,14 @@ class ClientList:
     """The clients of a volume at one point in time.
 
     Attributes:
-        bricks: The bricks that reported their clients.
+        reporting_bricks: The bricks that reported their clients.
         unreported_bricks: The bricks that did not.
         node_errors: Why a node's processes could not be inspected, by node. Its clients are of unknown kind.
     """
 
     volume: str
     clients: tuple[VolumeClient, ...]
-    bricks: tuple[str, ...]
+    reporting_bricks: tuple[str, ...]
     unreported_bricks: tuple[str, ...] = ()
     node_errors: Mapping[str, str] = field(default_factory=dict)
 
@@ -100,4 +100,6 @@ class ClientList:
         Anything that may be a client counts as one.
         """
         hosts = tuple(dict.fromkeys(client.host for client in self.without_daemons))
-        return ConnectedClients(hosts, sum(client.processes for client in self.without_daemons), volume=self.volume)
+        return ConnectedClients(
+            hosts, sum(client.min_process_count for client in self.without_daemons), volume=self.volume
+        )

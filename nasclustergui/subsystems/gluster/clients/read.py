@@ -22,9 +22,9 @@ from nasclustergui.subsystems.gluster.clients.model import (
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    parsing,
-    read_xml,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
@@ -36,7 +36,7 @@ from nasclustergui.subsystems.gluster.commands.values import (
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 CLIENT_LIST_TIMEOUT = 5.0  # seconds to wait for the client list before a plan is shown without it
 # Lists each connection with its process, then the command lines. Only root can see other users' processes.
@@ -66,8 +66,8 @@ def parse_clients(answer: GlusterResponse) -> tuple[tuple[BrickConnection, ...],
     """Parse `volume status VOLUME clients` into all connections and the bricks that reported, even those without
     clients.
     """
-    root = read_xml(answer)
-    with parsing(answer):
+    root = xml_or_raise(answer)
+    with translate_parse_errors(answer):
         nodes = [
             element
             for element in find_all(root, "volStatus/volumes/volume/node")
@@ -129,7 +129,7 @@ def _classify_process(
     if program not in ("glusterfs", "glusterfsd", "glusterd"):
         internal = program in ("glfsheal", "gluster", "gsyncd")
         return ClientProcess(
-            node, pid, program, ClientKind.DAEMON if internal else ClientKind.PROGRAM, endpoints=endpoints
+            node, pid, program, ClientKind.DAEMON if internal else ClientKind.GFAPI_PROGRAM, endpoints=endpoints
         )
     name = next((argv[i + 1] for i, word in enumerate(argv[:-1]) if word == "--process-name"), "")
     if name == "fuse" or (not name and _argv_option(argv, "--volfile-server")):
@@ -173,7 +173,9 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
         return []
     statuses = [pool.query(gluster.volume_status(volume.name, "clients"), parse_clients, job) for volume in volumes]
     command = shell_command(PROCESS_SCRIPT, timeout=6.0)
-    by_node, node_errors = query_each(pool.nodes, lambda node: pool.query_node(node, command, parse_processes, job))
+    by_node, node_errors = query_in_parallel(
+        pool.nodes, lambda node: pool.query_node(node, command, parse_processes, job)
+    )
     processes = [process for node_processes in by_node.values() for process in node_processes]
     node_addresses = {address for process in processes for address, _port, _brick_port in process.endpoints}
     addresses = {connection.address for connections, _reporting in statuses for connection in connections}
@@ -188,7 +190,7 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
             ClientList(
                 volume=volume.name,
                 clients=volume_clients,
-                bricks=reporting,
+                reporting_bricks=reporting,
                 unreported_bricks=unreported,
                 node_errors=node_errors,
             )
@@ -203,7 +205,7 @@ def read_connected_clients(
     name = volume.name
     if volume.status is not VolumeStatus.STARTED:
         return ConnectedClients(volume=name)
-    read_job = Job("clients", quiet=True)
+    read_job = Job("clients", unlisted=True)
     unsubscribe = job.on_cancel(read_job.cancel)
     timer = threading.Timer(timeout, read_job.cancel)
     timer.daemon = True
@@ -211,7 +213,7 @@ def read_connected_clients(
     try:
         listing = read_clients(pool, volume, read_job)
     except Cancelled:
-        job.check()
+        job.raise_if_cancelled()
         text = _("Gluster did not respond within {seconds} s.").format(seconds=round(timeout))
         return ConnectedClients(unknown_reason=text, volume=name)
     except NasError as error:
@@ -219,8 +221,8 @@ def read_connected_clients(
     finally:
         timer.cancel()
         unsubscribe()
-    if listing.unreported_bricks and not listing.bricks:
-        return ConnectedClients(unknown_reason=_("None of its bricks reported their clients."), volume=name)
+    if listing.unreported_bricks and not listing.reporting_bricks:
+        return ConnectedClients(unknown_reason=_("No brick of the volume reported its clients."), volume=name)
     return listing.connected_clients()
 
 
@@ -245,7 +247,7 @@ def group_connections(
         if isinstance(source, ClientProcess):
             result.append(_client(connection_group, host=source.node, kind=source.kind, process=source))
         else:
-            kind = ClientKind.UNKNOWN if source in unqueried_addresses else ClientKind.OUTSIDE
+            kind = ClientKind.UNKNOWN if source in unqueried_addresses else ClientKind.EXTERNAL_HOST
             result.append(_client(connection_group, host=names.get(source, source), kind=kind, process=None))
     return tuple(
         sorted(
@@ -268,10 +270,10 @@ def _client(
         name=process.name if process else "",
         mount_point=process.mount_point if process else "",
         pid=process.pid if process else None,
-        processes=1 if process else max(connections_per_brick.values()),
+        min_process_count=1 if process else max(connections_per_brick.values()),
         bricks=tuple(connections_per_brick),
-        sent=sum(connection.bytes_sent for connection in connections),
-        received=sum(connection.bytes_received for connection in connections),
+        bytes_sent=sum(connection.bytes_sent for connection in connections),
+        bytes_received=sum(connection.bytes_received for connection in connections),
         op_version=", ".join(sorted(versions, key=lambda version: (len(version), version))),
     )
 

@@ -1,7 +1,7 @@
 """Builders for gluster CLI commands, named in the CLI's own word order.
 
 Each builder returns a `Command` whose arguments are a list, never a shell line. The docstring of a query names its
-parser. The other commands are changes, whose responses `changes.check_change` evaluates.
+parser. The other commands are changes, whose responses `changes.require_change_succeeded` evaluates.
 """
 
 from __future__ import annotations
@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 
-LOCK = "gluster"  # the `Command.lock` of commands that take a glusterd lock; they are sent one at a time
+LOCK = "gluster"  # the `Command.lock_name` of commands that take a glusterd lock; they are sent one at a time
 READ_TIMEOUT = 5  # seconds, for queries that take no lock
 STATUS_TIMEOUT = 8  # for queries that take the lock; by default an unplugged node would block them for 120 s
 CHANGE_TIMEOUT = 60  # `rebalance start` alone blocks for 10 s
@@ -25,7 +25,9 @@ def gluster(*words: str, timeout: int = READ_TIMEOUT, locks_glusterd: bool = Fal
     `locks_glusterd` marks a command that takes a cluster or volume lock.
     """
     options = ("--mode=script", f"--timeout={timeout}", *(("--xml",) if xml else ()))
-    return Command(("gluster", *options, *words), timeout=timeout + TIMEOUT_MARGIN, lock=LOCK if locks_glusterd else "")
+    return Command(
+        ("gluster", *options, *words), timeout=timeout + TIMEOUT_MARGIN, lock_name=LOCK if locks_glusterd else ""
+    )
 
 
 def _change(*words: str) -> Command:
@@ -48,7 +50,7 @@ def pool_list() -> Command:
 
 def definitions_checksum() -> Command:
     """Print a checksum that changes whenever the output of `pool_list` or `volume_info` does, at far lower cost."""
-    script = compact_script("gluster", "glusterd.pl", "definitions.pl")
+    script = load_compact_script("gluster", "glusterd.pl", "definitions.pl")
     return Command(("sh", "-c", 'exec perl -e "$1"', "sh", script), timeout=3.0)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypeAlias
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 
 if TYPE_CHECKING:
     from lxml.etree import _Element
@@ -30,7 +30,7 @@ def parse_document(text: str) -> Element:
 
     data = text.encode("utf-8", "surrogateescape")
     if len(data) > MAX_DOCUMENT_SIZE:
-        raise ValueError(_("it is larger than {size}").format(size=size(MAX_DOCUMENT_SIZE)))
+        raise ValueError(_("it is larger than {size}").format(size=format_size(MAX_DOCUMENT_SIZE)))
     if "<!DOCTYPE" in text or "<!ENTITY" in text:
         raise ValueError(_("it declares entities"))
     parser = etree.XMLParser(

@@ -8,16 +8,17 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
-    PLAIN_FAILURE,
+    PLAIN_FAILURE_PATTERN,
     GlusterResponse,
-    ensure_daemon,
-    parsing,
-    read_plain,
-    read_xml,
+    plain_text_or_raise,
+    raise_if_glusterd_down,
     rejection_error,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import find_all, optional_integer, optional_text, required_text
 
@@ -27,6 +28,7 @@ HEALED = re.compile(r"^Healed (.+?)\.?$|^GFID split-brain resolved for file (.+)
 NOT_HEALED = re.compile(r"^Healing (.+?) failed: ?(.+)$", re.MULTILINE)
 
 
+@stored_as(entry_count="entries", pending_count="pending", split_brain_count="split_brain", healing_count="healing")
 @dataclass(frozen=True)
 class BrickHealInfo:
     """One brick in `heal VOLUME info [summary|split-brain]`. The counts are None if the brick is offline.
@@ -34,16 +36,16 @@ class BrickHealInfo:
     Attributes:
         brick: Its name, such as "node1:/bricks/d1".
         connected: Whether its entries could be read.
-        entries: The total. `pending`, `split_brain` and `healing` come from the summary or are counted in plain output.
+        entry_count: The total. The other counts come from the summary or are counted in plain output.
         files: The (GFID, path) of each entry. The GFID is "" in plain output, and an unresolved path is "<gfid:…>".
     """
 
     brick: str
     connected: bool
-    entries: int | None = None
-    pending: int | None = None
-    split_brain: int | None = None
-    healing: int | None = None
+    entry_count: int | None = None
+    pending_count: int | None = None
+    split_brain_count: int | None = None
+    healing_count: int | None = None
     files: tuple[tuple[str, str], ...] = ()
 
 
@@ -62,8 +64,8 @@ def parse_launch(response: GlusterResponse) -> str:
     """Parse `heal VOLUME [full|enable|disable|granular-entry-heal …]` and return its message, which must report
     success.
     """
-    output = read_plain(response)
-    if PLAIN_FAILURE.search(output):
+    output = plain_text_or_raise(response)
+    if PLAIN_FAILURE_PATTERN.search(output):
         raise rejection_error(response)
     if "successful" not in output:
         raise unexpected_output_error(response, _("it reports neither success nor failure"))
@@ -76,28 +78,28 @@ def parse_heal_info(response: GlusterResponse) -> tuple[BrickHealInfo, ...]:
     The CLI prints nothing if a file name is not UTF-8. In that case, query without `--xml` and use
     `parse_heal_info_plain`.
     """
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return tuple(_parse_brick(element) for element in find_all(root, "healInfo/bricks/brick"))
 
 
 def parse_heal_info_plain(response: GlusterResponse) -> tuple[BrickHealInfo, ...]:
     """Parse plain `heal VOLUME info` output. File names may contain any bytes, preserved by surrogateescape."""
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     blocks = re.split(r"^Brick (?=\S+:/)", output, flags=re.MULTILINE)
     if len(blocks) < 2:
         raise (
             rejection_error(response)
-            if PLAIN_FAILURE.search(output)
+            if PLAIN_FAILURE_PATTERN.search(output)
             else unexpected_output_error(response, _("it lists no bricks"))
         )
-    with parsing(response):
+    with translate_parse_errors(response):
         return tuple(_parse_plain_brick(block.splitlines()) for block in blocks[1:])
 
 
 def parse_heal_count(response: GlusterResponse) -> Mapping[str, int | None]:
     """Parse `heal VOLUME statistics heal-count [replica BRICK]` into a count per brick; None for an offline brick."""
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     if "unsuccessful" in output:
         raise rejection_error(response)
     counts: dict[str, int | None] = {}
@@ -117,50 +119,50 @@ class HealIndex(NamedTuple):
     """A brick's index of entries pending heal.
 
     Attributes:
-        entries: None if the index is missing, for example because the disk is not mounted.
-        marks: What the entries' extended attributes say, as printed by `commands.INDEX_SCRIPT`. Empty if getfattr is
+        entry_count: None if the index is missing, for example because the disk is not mounted.
+        xattr_markers: The entries' extended attributes, as printed by `commands.INDEX_SCRIPT`. Empty if getfattr is
             not installed. On a replica, "client-2:data:names" means that this brick holds changes that the volume's
             brick with ID client-2 lacks: "data" for contents or metadata, "names" for directory entries. Either field
             may be empty. On a disperse brick, "GFID=VERSION" gives the hexadecimal version of a file's fragment.
     """
 
-    entries: int | None
-    marks: frozenset[str] = frozenset()
+    entry_count: int | None
+    xattr_markers: frozenset[str] = frozenset()
 
 
-def parse_indices(response: GlusterResponse, count: int) -> tuple[HealIndex, ...]:
-    """Parse the output of `heal_indices` for `count` bricks."""
+def parse_indices(response: GlusterResponse, brick_count: int) -> tuple[HealIndex, ...]:
+    """Parse the output of `heal_indices` for `brick_count` bricks."""
     lines = response.result.stdout.splitlines()
     if response.result.status:
         raise rejection_error(response)
-    if len(lines) != count or not all(re.fullmatch(r"(\d{1,15}|-)( [-\w:=]+)*", line) for line in lines):
-        text = ngettext("expected {n} line", "expected {n} lines", count)
-        raise unexpected_output_error(response, text.format(n=count))
+    if len(lines) != brick_count or not all(re.fullmatch(r"(\d{1,15}|-)( [-\w:=]+)*", line) for line in lines):
+        text = ngettext("expected {n} line", "expected {n} lines", brick_count)
+        raise unexpected_output_error(response, text.format(n=brick_count))
     rows = (line.split(" ") for line in lines)
     return tuple(HealIndex(None if first == "-" else int(first), frozenset(marks)) for first, *marks in rows)
 
 
 def parse_crawls(response: GlusterResponse) -> tuple[HealCrawl, ...]:
     """Parse `heal VOLUME statistics` into the recent crawls of each brick, oldest first."""
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     if "unsuccessful" in output:
         raise rejection_error(response)
     return tuple(map(_parse_crawl, re.split(r"^Starting time of crawl", output, flags=re.MULTILINE)[1:]))
 
 
-def check_resolution(response: GlusterResponse) -> None:
+def require_split_brain_resolved(response: GlusterResponse) -> None:
     """Check the response to `heal VOLUME split-brain …`.
 
     If something failed and nothing was healed, the command counts as rejected whatever its exit status.
     """
     failure = NOT_HEALED.search(response.result.stdout)
     if response.result.status and failure:  # the preceding lines only list the attempts
-        ensure_daemon(response)
+        raise_if_glusterd_down(response)
         raise rejection_error(response, failure[0])
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     if HEALED.search(output):
         return
-    if failure or PLAIN_FAILURE.search(output):
+    if failure or PLAIN_FAILURE_PATTERN.search(output):
         raise rejection_error(response)
     if "Number of healed entries" not in output:
         raise unexpected_output_error(response, _("it does not report what was healed"))
@@ -174,10 +176,10 @@ def _parse_brick(element: Element) -> BrickHealInfo:
     return BrickHealInfo(
         brick=required_text(element, "name"),
         connected=status == "Connected",
-        entries=optional_integer(element, "totalNumberOfEntries") if entries is None else entries,
-        pending=pending,
-        split_brain=optional_integer(element, "numberOfEntriesInSplitBrain"),
-        healing=optional_integer(element, "numberOfEntriesPossiblyHealing"),
+        entry_count=optional_integer(element, "totalNumberOfEntries") if entries is None else entries,
+        pending_count=pending,
+        split_brain_count=optional_integer(element, "numberOfEntriesInSplitBrain"),
+        healing_count=optional_integer(element, "numberOfEntriesPossiblyHealing"),
         files=files,
     )
 
@@ -193,9 +195,9 @@ def _parse_plain_brick(lines: list[str]) -> BrickHealInfo:
     return BrickHealInfo(
         brick=lines[0].strip(),
         connected=values.get("Status") == "Connected",
-        entries=int(total) if known else None,
-        split_brain=sum(row.endswith(SPLIT_BRAIN_MARK) for row in rows) if known else None,
-        healing=sum(row.endswith(HEALING_MARK) for row in rows) if known else None,
+        entry_count=int(total) if known else None,
+        split_brain_count=sum(row.endswith(SPLIT_BRAIN_MARK) for row in rows) if known else None,
+        healing_count=sum(row.endswith(HEALING_MARK) for row in rows) if known else None,
         files=tuple(("", name) for name in names),
     )
 

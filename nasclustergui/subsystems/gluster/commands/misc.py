@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    parsing,
-    read_plain,
-    read_xml,
+    plain_text_or_raise,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import find_all, optional_text, required_text
 
@@ -27,8 +27,8 @@ class OptionHelp:
 
 def parse_option_help(response: GlusterResponse) -> tuple[OptionHelp, ...]:
     """Parse `volume set help-xml`."""
-    root = read_xml(response, root="options")
-    with parsing(response):
+    root = xml_or_raise(response, root="options")
+    with translate_parse_errors(response):
         return tuple(
             OptionHelp(
                 required_text(option, "name"),
@@ -41,7 +41,7 @@ def parse_option_help(response: GlusterResponse) -> tuple[OptionHelp, ...]:
 
 def parse_version(response: GlusterResponse) -> str:
     """Parse `gluster --version` into a version such as "10.3"."""
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     match = re.match(r"\s*glusterfs (\S+)", output)
     if not match:
         raise unexpected_output_error(response, _("it contains no version"))

@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    parsing,
     rejection_error,
+    translate_parse_errors,
     unexpected_output_error,
 )
 
@@ -67,13 +67,13 @@ class BrickSpace:
 class BrickNodeSample:
     """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state.
 
-    `empty_indices` has the paths of the bricks that were seen to have no entries pending heal.
+    `paths_with_empty_heal_index` has the paths of the bricks that were seen to have no entries pending heal.
     `disconnected_peers` has the UUIDs of the peers to which this node's glusterd has no connection.
     """
 
     fingerprint: tuple[str, ...] = ()
     space_by_path: Mapping[str, BrickSpace] = field(default_factory=dict)
-    empty_indices: frozenset[str] = frozenset()
+    paths_with_empty_heal_index: frozenset[str] = frozenset()
     disconnected_peers: frozenset[str] = frozenset()
 
     def is_brick_running(self, path: str) -> bool:
@@ -90,13 +90,13 @@ class BrickNodeSample:
         return replace(self, space_by_path=spaces)
 
 
-def sample_node(paths: Sequence[str]) -> Command:
+def node_sample_command(paths: Sequence[str]) -> Command:
     """Build the command that samples a node with these brick paths. Parsed by `parse_node_sample`.
 
     It is not recorded, because the recorded state already contains its results.
     """
-    perl = compact_script("gluster", "glusterd.pl", "node_sample.pl")
-    return Command(("sh", "-c", SAMPLE_SCRIPT, "sh", perl, *paths), timeout=6.0, recorded=False)
+    perl = load_compact_script("gluster", "glusterd.pl", "node_sample.pl")
+    return Command(("sh", "-c", SAMPLE_SCRIPT, "sh", perl, *paths), timeout=6.0, include_in_recording=False)
 
 
 def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
@@ -106,7 +106,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
     if result.status:
         raise rejection_error(response)
     if not lines or lines[-1] != "end":
-        raise unexpected_output_error(response, _("it is incomplete"))
+        raise unexpected_output_error(response, _("the output is incomplete"))
     oldest = GLUSTERD_PROCESS.search(result.stdout)
     fingerprint = [f"glusterd {oldest[1]}"] if oldest else []
     spaces: dict[str, BrickSpace] = {}
@@ -118,7 +118,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
             match = SIZE_LINE.fullmatch(line)
             if match is None:
                 raise unexpected_output_error(response, _("a file system size is invalid"))
-            with parsing(response):
+            with translate_parse_errors(response):
                 _add_space(match, spaces)
         elif process := VOLUME_PROCESS.match(line):
             if not CLIENT_PROCESS.search(line):
@@ -128,7 +128,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
     return BrickNodeSample(
         fingerprint=tuple(sorted(fingerprint)),
         space_by_path=spaces,
-        empty_indices=frozenset(empty_indices),
+        paths_with_empty_heal_index=frozenset(empty_indices),
         disconnected_peers=frozenset(DISCONNECTED_PEER.findall(result.stdout)),
     )
 

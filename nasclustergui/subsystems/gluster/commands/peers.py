@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.subsystems.gluster.commands.document import Element
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, read_xml
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
     optional_integer,
@@ -28,8 +28,8 @@ STATES = {
 
 def parse_peers(response: GlusterResponse) -> tuple[Peer, ...]:
     """Parse `pool list`, where the queried node is "localhost", or `peer status`, which omits it."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return tuple(_parse_peer(element) for element in find_all(root, "peerStatus/peer"))
 
 

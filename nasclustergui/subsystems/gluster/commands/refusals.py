@@ -61,7 +61,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
     (
         r"Brick not available\.\s*It may be containing or be contained",
         N_("the brick directory already belongs to a volume, or overlaps with another brick"),
-        N_("Move its contents aside, then try again with an empty directory."),
+        N_("Choose a different directory. Empty this one only if no volume uses it."),
     ),
     (
         r"lstat failed on (.+)\. Reason : (.+)",
@@ -100,7 +100,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
     ),
     (
         r"Multiple bricks of a (\S+) volume are present on the same server",
-        N_("two bricks of one set would be on the same node, so its failure would take both replicas offline"),
+        N_("two bricks of one set would be on the same node, so its failure would take both offline"),
         N_("Place the bricks of a set on different nodes, or override this check with “force”."),
     ),
     (
@@ -284,7 +284,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
     (r"Lookup failed on (.+): ?No such file", N_("{0} no longer exists in the volume"), N_("Refresh the list.")),
     (
         r"Healing (.+) failed: ?Operation not permitted",
-        N_("{0} cannot be merged while it contains names that refer to different files"),
+        N_("directory {0} cannot be merged while it contains entries with a GFID or file type mismatch"),
         N_("Resolve those entries first."),
     ),
     (
@@ -339,10 +339,10 @@ RULES: tuple[tuple[str, str, str], ...] = (
     ),
     (
         r"removexattr failed on \S*?_quota_limit(/.*?)\. Reason : No data available",
-        N_("{0} has no such limit"),
+        N_("{0} has no quota limit of this type"),
         N_("Refresh the list."),
     ),
-    (r"Quota is disabled", N_("quotas are disabled for this volume"), N_("Enable them first.")),
+    (r"Quota is disabled", N_("quotas are disabled for this volume"), N_("Enable quotas first.")),
     (r"Quota is already enabled", N_("quotas are already enabled for this volume"), ""),
     (r"No quota configured on volume (\S+)", N_("no quota is set on volume {0}"), ""),
     (r"Snapshot \(?([^)\s]+)\)? does not exist", N_("snapshot {0} does not exist"), ""),
@@ -357,16 +357,20 @@ RULES: tuple[tuple[str, str, str], ...] = (
         N_("the secondary volume cannot be mounted"),
         N_("Check that it exists, that it is started and that its ports are open."),
     ),
-    (r"Session between (\S+) and (\S+) is already created", N_("{0} is already being replicated to {1}"), ""),
+    (
+        r"Session between (\S+) and (\S+) is already created",
+        N_("a geo-replication session from {0} to {1} already exists"),
+        "",
+    ),
     (
         r"[Gg]eo-replication session between (\S+) and (\S+) does not exist",
-        N_("{0} is not being replicated to {1}"),
+        N_("there is no geo-replication session from {0} to {1}"),
         "",
     ),
     (
         r"geo-replication session between (\S+) & (\S+) is still active",
         N_("the session between {0} and {1} is still running"),
-        N_("Stop it first."),
+        N_("Stop the session first."),
     ),
     (
         r"geo-replication sessions are active for the volume (\S+?)\.",
@@ -374,10 +378,14 @@ RULES: tuple[tuple[str, str, str], ...] = (
         N_("Stop its geo-replication first."),
     ),
     (r"Bitrot is already enabled", N_("bitrot detection is already enabled"), ""),
-    (r"Bitrot is not enabled", N_("bitrot detection is disabled for this volume"), N_("Enable it first.")),
+    (
+        r"Bitrot is not enabled",
+        N_("bitrot detection is disabled for this volume"),
+        N_("Enable bitrot detection first."),
+    ),
     (
         LVM_MISSING,
-        N_("snapshots are unavailable because LVM is not installed there"),
+        N_("snapshots require LVM, which is not installed on the node"),
         N_("Snapshots require the lvm2 package on all nodes, and every brick on a thin logical volume."),
     ),
     (
@@ -393,7 +401,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
     (r"Snapshot (\S+) already exists", N_("a snapshot named {0} already exists"), N_("Use a different name.")),
     (r"Snapshot (\S+) is already activated", N_("snapshot {0} is already activated"), ""),
     (r"Snapshot (\S+) is already deactivated", N_("snapshot {0} is already deactivated"), ""),
-    (r"Snapshot (\S+) is not activated", N_("snapshot {0} is not active"), N_("Activate it first.")),
+    (r"Snapshot (\S+) is not activated", N_("snapshot {0} is not active"), N_("Activate the snapshot first.")),
     (
         r"All bricks have to be online to take a snapshot|One or more bricks (?:are not running|may be down)",
         N_("a snapshot can only be taken while all bricks of the volume are online"),

@@ -20,14 +20,14 @@ from nasclustergui.subsystems.gluster.commands.document import Element, Malforme
 
 MAX_DETAILS_LENGTH = 4000  # characters of output kept in an error's details
 COMMAND_NOT_FOUND = 127  # the exit status of the shell
-TIMED_OUT = re.compile(r"^\s*Error\s*:\s*Request timed out", re.MULTILINE | re.IGNORECASE)
+TIMEOUT_PATTERN = re.compile(r"^\s*Error\s*:\s*Request timed out", re.MULTILINE | re.IGNORECASE)
 DAEMON_DOWN = re.compile(
     r"Connection failed\.\s*Please check if gluster(d| daemon) is (operational|running)", re.IGNORECASE
 )
 NOT_UTF8 = re.compile(r"not proper UTF-8")
 CONFIRMATION_PROMPT = re.compile(r"\(y/n\)")
 NO_SUCH_PROGRAM = re.compile(r"gluster: (command )?not found|No such file or directory.*gluster")
-PLAIN_FAILURE = re.compile(
+PLAIN_FAILURE_PATTERN = re.compile(
     r"\bunsuccessful\b|\bfailed\b|\bfailure\b|^\s*error\b|\bunrecognized (word|command)\b|\binvalid (option|syntax)\b",
     re.IGNORECASE | re.MULTILINE,
 )
@@ -43,7 +43,7 @@ class GlusterResponse:
     node: str = "gluster"
 
     @property
-    def words(self) -> tuple[str, ...]:
+    def command_arguments(self) -> tuple[str, ...]:
         """The command's arguments, without `gluster` and its options."""
         argv = tuple(str(word) for word in self.command.argv)
         rest = argv[1:] if argv and argv[0].rsplit("/", 1)[-1] == "gluster" else argv
@@ -54,7 +54,7 @@ class GlusterResponse:
     @property
     def is_change(self) -> bool:
         """Whether the command changes something, in which case a timeout leaves its outcome unknown."""
-        match self.words:  # By position, because a volume or snapshot may have a name such as "info"
+        match self.command_arguments:  # By position, because a volume or snapshot may have a name such as "info"
             case ["volume", "set", "help" | "help-xml"]:
                 return False
             case ["volume", "heal" | "profile" | "quota", _volume, action, *_]:
@@ -67,7 +67,7 @@ class GlusterResponse:
                 return False
 
 
-def read_xml(response: GlusterResponse, root: str = "cliOutput") -> Element:
+def xml_or_raise(response: GlusterResponse, root: str = "cliOutput") -> Element:
     """Return the XML document of a successful response.
 
     Raises:
@@ -76,7 +76,7 @@ def read_xml(response: GlusterResponse, root: str = "cliOutput") -> Element:
         ServiceDown: glusterd is not running or not responding.
         UnexpectedOutput: The response is empty, truncated or not XML.
     """
-    ensure_daemon(response)
+    raise_if_glusterd_down(response)
     document = _parse_xml(response)
     if document.tag != root:
         raise unexpected_output_error(response, _("unexpected root element “{tag}”").format(tag=document.tag[:40]))
@@ -87,12 +87,12 @@ def read_xml(response: GlusterResponse, root: str = "cliOutput") -> Element:
     return document
 
 
-def read_plain(response: GlusterResponse) -> str:
-    """Return the text of a successful response to a command that ignores `--xml`. Raises like `read_xml`."""
-    ensure_daemon(response)
+def plain_text_or_raise(response: GlusterResponse) -> str:
+    """Return the text of a successful response to a command that ignores `--xml`. Raises like `xml_or_raise`."""
+    raise_if_glusterd_down(response)
     text = response.result.stdout
     if text.lstrip().startswith("<?xml"):  # a newer version may support XML here
-        return "".join(map(str, read_xml(response).itertext()))
+        return "".join(map(str, xml_or_raise(response).itertext()))
     _ensure_no_prompt(response)
     if response.result.status:
         raise rejection_error(response)
@@ -103,7 +103,7 @@ def read_plain(response: GlusterResponse) -> str:
     return text
 
 
-def ensure_daemon(response: GlusterResponse) -> None:
+def raise_if_glusterd_down(response: GlusterResponse) -> None:
     """Raise ServiceDown if glusterd is not running or timed out, regardless of any other output."""
     result = response.result
     for text in (result.stdout, result.stderr):
@@ -115,7 +115,7 @@ def ensure_daemon(response: GlusterResponse) -> None:
             raise ServiceDown(
                 _with_node_prefix(response, _("glusterd is not running")), hint=hint, details=error_details(response)
             )
-        if TIMED_OUT.search(text):
+        if TIMEOUT_PATTERN.search(text):
             raise _timeout_error(response)
     if result.status == COMMAND_NOT_FOUND or (result.status and NO_SUCH_PROGRAM.search(result.stderr)):
         text = _with_node_prefix(response, _("GlusterFS is not installed"))
@@ -162,7 +162,7 @@ def unexpected_output_error(response: GlusterResponse, reason: str) -> Unexpecte
 
 
 @contextmanager
-def parsing(response: GlusterResponse) -> Iterator[None]:
+def translate_parse_errors(response: GlusterResponse) -> Iterator[None]:
     """Convert a ValueError for a missing or invalid value into UnexpectedOutput."""
     try:
         yield
@@ -172,7 +172,7 @@ def parsing(response: GlusterResponse) -> Iterator[None]:
 
 def short_command(response: GlusterResponse) -> str:
     """Return the command without its options, shortened for use in messages."""
-    text = " ".join(("gluster", *response.words[:6])).encode("utf-8", "replace").decode()
+    text = " ".join(("gluster", *response.command_arguments[:6])).encode("utf-8", "replace").decode()
     return text if len(text) <= 80 else text[:79] + "…"
 
 
@@ -235,7 +235,7 @@ def _timeout_error(response: GlusterResponse) -> ServiceDown:
         text = _with_node_prefix(response, _("glusterd timed out; the change may or may not have been applied"))
         hint = _("Refresh before trying again. A hung or unplugged node blocks GlusterFS.")
         return ServiceDown(text, hint=hint, details=error_details(response))
-    hint = _("It is hung, or is waiting for a node that is hung or unplugged. Check that node first.")
+    hint = _("glusterd is hung, or is waiting for a node that is hung or unplugged. Check that node first.")
     return ServiceDown(
         _with_node_prefix(response, _("glusterd is not responding")), hint=hint, details=error_details(response)
     )

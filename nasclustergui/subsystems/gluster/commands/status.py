@@ -6,7 +6,12 @@ import re
 from dataclasses import dataclass
 
 from nasclustergui.subsystems.gluster.commands.document import Element
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, read_xml, rejection_error
+from nasclustergui.subsystems.gluster.commands.response import (
+    GlusterResponse,
+    rejection_error,
+    translate_parse_errors,
+    xml_or_raise,
+)
 from nasclustergui.subsystems.gluster.commands.tasks import task_state
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
@@ -17,7 +22,7 @@ from nasclustergui.subsystems.gluster.commands.values import (
 )
 from nasclustergui.subsystems.gluster.model import Brick, Task, TaskKind
 
-SELF_HEAL = "Self-heal Daemon"
+SELF_HEAL_DAEMON = "Self-heal Daemon"
 
 
 @dataclass(frozen=True)
@@ -48,8 +53,8 @@ class StatusReport:
 
 def parse_status(response: GlusterResponse) -> tuple[StatusReport, ...]:
     """Parse `volume status [VOLUME|all] [detail|tasks|shd|clients|mem|…]` into one report per started volume."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return tuple(_parse_report(element) for element in find_all(root, "volStatus/volumes/volume"))
 
 

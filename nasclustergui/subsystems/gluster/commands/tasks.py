@@ -6,7 +6,7 @@ import re
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.document import Element
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, read_xml
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
     integer_or,
@@ -33,15 +33,15 @@ def task_state(code: int, status_text: str = "") -> tuple[TaskState, bool]:
 
 def parse_rebalance(response: GlusterResponse) -> Task:
     """Parse `rebalance VOLUME status`, or the final counters of `rebalance VOLUME stop`."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return _parse_task(root, "volRebalance", TaskKind.REBALANCE)
 
 
 def parse_remove_brick(response: GlusterResponse) -> Task:
     """Parse `remove-brick VOLUME BRICK… status|stop`. The response does not name the bricks."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return _parse_task(root, "volRemoveBrick", TaskKind.REMOVE_BRICK)
 
 
@@ -81,5 +81,5 @@ def _parse_progress(node: Element) -> NodeProgress:
         failures=integer_or(node, "failures", 0),
         skipped=integer_or(node, "skipped", 0),
         state=task_state(required_integer(node, "status"), optional_text(node, "statusStr"))[0],
-        seconds=float(optional_text(node, "runtime", "0") or "0"),
+        run_time_seconds=float(optional_text(node, "runtime", "0") or "0"),
     )

@@ -12,12 +12,12 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
-    PLAIN_FAILURE,
+    PLAIN_FAILURE_PATTERN,
     GlusterResponse,
-    parsing,
-    read_plain,
-    read_xml,
+    plain_text_or_raise,
     rejection_error,
+    translate_parse_errors,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
@@ -39,8 +39,8 @@ BRICK_COUNTS = re.compile(
 
 def parse_volumes(response: GlusterResponse) -> tuple[Volume, ...]:
     """Parse `volume info [VOLUME]`. The bricks have no node name or status yet."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         volumes = tuple(_parse_volume(element) for element in find_all(root, "volInfo/volumes/volume"))
         reported = required_integer(root, "volInfo/volumes/count")
         if reported != len(volumes):
@@ -151,16 +151,16 @@ def parse_volumes_plain(response: GlusterResponse) -> tuple[Volume, ...]:
 
     Bricks have no peer UUID, and names may contain any bytes (surrogateescape).
     """
-    output = read_plain(response)
+    output = plain_text_or_raise(response)
     blocks = re.split(r"^Volume Name: ", output, flags=re.MULTILINE)[1:]
     if not blocks and NO_VOLUMES.search(output):
         return ()
     if not blocks:
-        if PLAIN_FAILURE.search(output) or "does not exist" in output:
+        if PLAIN_FAILURE_PATTERN.search(output) or "does not exist" in output:
             raise rejection_error(response)
-        with parsing(response):
+        with translate_parse_errors(response):
             raise ValueError(_("it lists no volumes"))
-    with parsing(response):
+    with translate_parse_errors(response):
         return _without_duplicates(_parse_plain_volume(block) for block in blocks)
 
 

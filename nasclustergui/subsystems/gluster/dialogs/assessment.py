@@ -10,11 +10,11 @@ from itertools import combinations
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.impact import format_node_sets
-from nasclustergui.core.units import decimal, size
-from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape, SlotPosition
+from nasclustergui.core.units import format_decimal, format_size
+from nasclustergui.subsystems.gluster.dialogs.draft import BrickSetShape, LayoutDraft, SlotPosition
 from nasclustergui.subsystems.gluster.model import Brick, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
-from nasclustergui.subsystems.gluster.safety import critical_combinations
+from nasclustergui.subsystems.gluster.safety import minimal_outage_node_sets
 
 MAX_SIZE_RATIO = 1.10  # warn about unused space if disk sizes differ by more than this ratio
 
@@ -35,42 +35,46 @@ class LayoutNote:
     text: str
 
 
-def brick_set_outcome(shape: SetShape, online_slots: list[int]) -> FailureOutcome:
+def brick_set_outcome(shape: BrickSetShape, online_slots: list[int]) -> FailureOutcome:
     """Return what survives in a set if only the bricks in these slots are online."""
     data_slots = [slot for slot in online_slots if not shape.is_arbiter(slot)]
-    if len(data_slots) < shape.data_bricks:
+    if len(data_slots) < shape.data_brick_count:
         return FailureOutcome.LOST
     # with the default quorum settings
-    access = brick_set_access(shape.as_volume(), [slot in online_slots for slot in range(shape.size)])
+    access = brick_set_access(shape.as_volume(), [slot in online_slots for slot in range(shape.bricks_per_set)])
     return FailureOutcome.ACCESSIBLE if access is Access.FULL else FailureOutcome.INACCESSIBLE
 
 
-def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> FailureOutcome | None:
-    """Return the worst outcome of any `losses` node or rack failures, or None if no set is complete.
+def worst_outcome(draft: LayoutDraft, failure_count: int, failure_domain: str = "node") -> FailureOutcome | None:
+    """Return the worst outcome of any `failure_count` node or rack failures, or None if no set is complete.
 
     Sets share no files and depend only on their own nodes, so the worst set determines the result.
     """
     outcomes: list[FailureOutcome] = []
-    for set_index in draft.complete_sets():
-        domains = [getattr(disk, domain) for disk in draft.members(set_index)]
+    for set_index in draft.complete_set_indices():
+        domains = [getattr(disk, failure_domain) for disk in draft.disks_in_set(set_index)]
         names = sorted(set(domains))
         outcomes.extend(
             brick_set_outcome(draft.shape, [slot for slot, name in enumerate(domains) if name not in failed])
-            for failed in combinations(names, min(losses, len(names)))
+            for failed in combinations(names, min(failure_count, len(names)))
         )
     return min(outcomes, default=None)
 
 
-def critical_pairs(draft: LayoutDraft) -> str:
+def critical_node_pairs_text(draft: LayoutDraft) -> str:
     """Name the node pairs whose joint failure would interrupt access, such as "node1 + node3".
 
     Return "" unless there are only one or two such pairs.
     """
-    slots = [(slot, disk) for set_index in draft.complete_sets() for slot, disk in enumerate(draft.members(set_index))]
+    slots = [
+        (slot, disk)
+        for set_index in draft.complete_set_indices()
+        for slot, disk in enumerate(draft.disks_in_set(set_index))
+    ]
     volume = draft.shape.as_volume(
         tuple(Brick(d.node, path="", arbiter=draft.shape.is_arbiter(slot)) for slot, d in slots)
     )
-    critical = critical_combinations(volume)
+    critical = minimal_outage_node_sets(volume)
     nodes = {disk.node for _slot, disk in slots}
     worth_naming = len(critical) in (1, 2) and len(nodes) > 2 and all(len(names) == 2 for names in critical)
     return format_node_sets(*critical) if worth_naming else ""
@@ -85,14 +89,14 @@ def has_racks(disks: list[Disk]) -> bool:
 def brick_set_badge(draft: LayoutDraft, set_index: int) -> LayoutNote:
     """Return a set's badge: its fault tolerance, or how many disks it still needs."""
     shape = draft.shape
-    members = draft.members(set_index)
-    missing = shape.size - len(members)
+    members = draft.disks_in_set(set_index)
+    missing = shape.bricks_per_set - len(members)
     if missing:
         text = ngettext("needs {n} disk", "needs {n} disks", missing)
         if members:
             text = ngettext("needs {n} more disk", "needs {n} more disks", missing)
         return LayoutNote("warn" if members else "info", text.format(n=missing))
-    if shape.size == 1:
+    if shape.bricks_per_set == 1:
         return LayoutNote("warn", _("no redundancy"))
     nodes = [disk.node for disk in members]
     for node in dict.fromkeys(nodes):
@@ -121,11 +125,11 @@ def drop_hint(draft: LayoutDraft, disk: Disk, position: SlotPosition) -> LayoutN
     reason = draft.rejection_reason(disk, position)
     if reason:
         return LayoutNote("critical", _("Not here: {reason}").format(reason=reason))
-    members = draft.members(position.set_index) if position.set_index < len(draft.sets) else []
+    members = draft.disks_in_set(position.set_index) if position.set_index < len(draft.sets) else []
     others = [member for member in members if member.key != disk.key]
     nodes = {other.node for other in others}
     racks = {other.rack for other in others}
-    if draft.shape.size > 1 and disk.node in nodes:
+    if draft.shape.bricks_per_set > 1 and disk.node in nodes:
         return LayoutNote("warn", _("Second brick on {node}").format(node=disk.node))
     if has_racks([*others, disk]) and disk.rack not in racks:
         n = len(racks)
@@ -146,16 +150,16 @@ def layout_warnings(draft: LayoutDraft) -> list[LayoutNote]:
             "2 replicas can end up in split-brain if the nodes lose contact; an arbiter on a third node prevents this"
         )
         notes.append(LayoutNote("warn", text))
-    is_power_of_two = draft.shape.data_bricks.bit_count() == 1
+    is_power_of_two = draft.shape.data_brick_count.bit_count() == 1
     if draft.shape.type is VolumeType.DISPERSE and not is_power_of_two:
         notes.append(LayoutNote("info", _("Writes are fastest when the number of data bricks is 2, 4, 8 or 16")))
-    for _position, disk in draft.assigned():
+    for _position, disk in draft.assignments():
         name = {"disk": disk.label, "node": disk.node}
         if disk.warning:
             notes.append(LayoutNote("warn", _("{disk} in {node}: {warning}").format(warning=disk.warning, **name)))
-        if disk.used_by:
+        if disk.used_by_volumes:
             text = _("{disk} in {node} also hosts {volumes}, so its space and throughput are shared")
-            notes.append(LayoutNote("info", text.format(volumes=", ".join(disk.used_by), **name)))
+            notes.append(LayoutNote("info", text.format(volumes=", ".join(disk.used_by_volumes), **name)))
     if blank := sum(disk.is_blank for disk in draft.added_disks()):
         text = ngettext(
             "{n} blank disk is formatted and mounted first", "{n} blank disks are formatted and mounted first", blank
@@ -171,16 +175,16 @@ def sort_notes(notes: list[LayoutNote]) -> list[LayoutNote]:
 
 def needs_force(draft: LayoutDraft) -> bool:
     """Return whether GlusterFS requires "force": two bricks of a set share a node, or one is on the system disk."""
-    if any(disk.mount == "/" for _position, disk in draft.assigned()):
+    if any(disk.mount == "/" for _position, disk in draft.assignments()):
         return True
-    nodes = [[disk.node for disk in draft.members(n)] for n in range(len(draft.sets))]
-    return draft.shape.size > 1 and any(len(set(names)) < len(names) for names in nodes)
+    nodes = [[disk.node for disk in draft.disks_in_set(n)] for n in range(len(draft.sets))]
+    return draft.shape.bricks_per_set > 1 and any(len(set(names)) < len(names) for names in nodes)
 
 
 def _brick_set_warnings(draft: LayoutDraft, set_index: int) -> Iterator[LayoutNote]:
-    if draft.shape.size == 1:
+    if draft.shape.bricks_per_set == 1:
         return
-    nodes = [disk.node for disk in draft.members(set_index)]
+    nodes = [disk.node for disk in draft.disks_in_set(set_index)]
     name = draft.first_set_number + set_index
     for node in dict.fromkeys(nodes):
         if (n := nodes.count(node)) > 1:
@@ -192,14 +196,16 @@ def _brick_set_warnings(draft: LayoutDraft, set_index: int) -> Iterator[LayoutNo
     smallest = min((disk.free for _slot, disk in data_disks), default=0)
     text = _("{disk} in {node} has {free} free, but only {used} can be used in set {set}")
     for slot, disk in data_disks:
-        if disk.free > smallest * MAX_SIZE_RATIO and not draft.is_fixed(SlotPosition(set_index, slot)):
-            sizes = {"free": size(disk.free), "used": size(smallest)}
+        if disk.free > smallest * MAX_SIZE_RATIO and not draft.holds_existing_brick(SlotPosition(set_index, slot)):
+            sizes = {"free": format_size(disk.free), "used": format_size(smallest)}
             yield LayoutNote("warn", text.format(disk=disk.label, node=disk.node, set=name, **sizes))
 
 
-def explain_shape(shape: SetShape) -> str:
+def explain_shape(shape: BrickSetShape) -> str:
     """Explain in one line how this volume type stores files, what it tolerates and how much space it uses."""
-    cost = decimal(shape.size / shape.data_bricks, 0 if shape.size % shape.data_bricks == 0 else 1)
+    cost = format_decimal(
+        shape.bricks_per_set / shape.data_brick_count, 0 if shape.bricks_per_set % shape.data_brick_count == 0 else 1
+    )
     match shape.type:
         case VolumeType.DISTRIBUTE:
             return _("Each file is stored on one disk. If a disk fails, its files are lost. All disk space is usable.")
@@ -221,8 +227,8 @@ def explain_shape(shape: SetShape) -> str:
                     "slower than replication."
                 ),
                 shape.redundancy,
-            ).format(data=shape.data_bricks, n=shape.redundancy, cost=cost)
-        case _ if shape.size == 2:
+            ).format(data=shape.data_brick_count, n=shape.redundancy, cost=cost)
+        case _ if shape.bricks_per_set == 2:
             return _("Each file is stored on 2 nodes. Uses 2 TiB of disk per 1 TiB of files.")
         case _:
             tolerated = shape.tolerated_failures()
@@ -238,4 +244,4 @@ def explain_shape(shape: SetShape) -> str:
                     "Uses {copies} TiB of disk per 1 TiB of files."
                 ),
                 tolerated,
-            ).format(copies=shape.size, n=tolerated, failures=tolerated + 1)
+            ).format(copies=shape.bricks_per_set, n=tolerated, failures=tolerated + 1)

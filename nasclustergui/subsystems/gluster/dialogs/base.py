@@ -21,7 +21,7 @@ from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ElidedLabel, Field, I
 FORM_WIDTH = 600
 
 LayoutItem = QWidget | QLayout
-PlanBuilder = Callable[[Any], Plan]  # takes the dialog or its selection; may raise NasError
+PlanFactory = Callable[[Any], Plan]  # takes the dialog or its selection; may raise NasError
 
 
 class CompactPlanDialog(ProposalDialog):
@@ -41,7 +41,7 @@ class CompactPlanDialog(ProposalDialog):
         """Lay out the dialog and set the function that builds the plan, which may raise NasError."""
         self._build_plan = build_plan
         footer = row(FLEXIBLE_SPACE, self.cancel_button, self.review_button, margins=(24, 12, 24, 12))
-        self.compose(col(*items, gap=14, margins=(24, 16, 24, 20)), footer)
+        self.set_body_and_footer(col(*items, gap=14, margins=(24, 16, 24, 20)), footer)
         layout = self.layout()
         assert layout is not None
         # Qt would derive the minimum size from wrapped labels at their narrowest.
@@ -70,16 +70,16 @@ class CompactPlanDialog(ProposalDialog):
     def make_plan(self) -> Plan:
         """Clear the previous validation errors and build the plan."""
         for field in self.fields.values():
-            field.set_invalid("")
+            field.set_error_text("")
         return self._build_plan()
 
-    def refuse(self, error: NasError) -> None:
+    def report_planning_error(self, error: NasError) -> None:
         """Show the error at the field it refers to, or emit `refused` if there is none."""
         invalid_field = self.fields.get(error.field) if isinstance(error, InvalidInput) else None
         if invalid_field is None:
             self.refused.emit(error)
         else:
-            invalid_field.set_invalid(error.with_hint)
+            invalid_field.set_error_text(error.message_with_hint)
             invalid_field.editor.setFocus()
             self.fit_to_content_later()
 
@@ -103,7 +103,7 @@ class FooterPlanDialog(ProposalDialog):
             self._hint_icon, stretched(self.hint, factor=100), FLEXIBLE_SPACE, *buttons, gap=8, margins=(24, 12, 24, 12)
         )
 
-    def missing_input(self) -> str:
+    def missing_input_text(self) -> str:
         """Return what prevents the plan from being built, or ""."""
         raise NotImplementedError
 
@@ -111,7 +111,7 @@ class FooterPlanDialog(ProposalDialog):
         return _("Next: review the exact commands before anything runs")
 
     def update_footer(self) -> None:
-        missing = self.missing_input()
+        missing = self.missing_input_text()
         self.review_button.set_enabled(not missing, missing)
         if self._error_text:
             self.show_hint(self._error_text, "critical")
@@ -119,9 +119,9 @@ class FooterPlanDialog(ProposalDialog):
             self.show_hint(missing or self.ready_text(), "info" if missing else "ok")
 
     def show_hint(self, text: str, state: str) -> None:
-        icon, role = theme.STATES[state]
+        icon, role = theme.STATE_ICON_AND_COLOR[state]
         self.hint.set_text(text)
-        self.hint.set_role(role if state in ("warn", "critical") else "text_secondary")
+        self.hint.set_color_role(role if state in ("warn", "critical") else "text_secondary")
         self._hint_icon.set_icon(icon, "text_muted" if state == "info" else role)
 
     def show_error(self, message: str) -> None:
@@ -129,8 +129,8 @@ class FooterPlanDialog(ProposalDialog):
         self._error_text = message
         self.update_footer()
 
-    def refuse(self, error: NasError) -> None:
-        self.show_error(error.with_hint)
+    def report_planning_error(self, error: NasError) -> None:
+        self.show_error(error.message_with_hint)
 
 
 def validation_error(check: Callable[[str], object], text: str) -> str:
@@ -138,5 +138,5 @@ def validation_error(check: Callable[[str], object], text: str) -> str:
     try:
         check(text)
     except InvalidInput as error:
-        return error.with_hint
+        return error.message_with_hint
     return ""

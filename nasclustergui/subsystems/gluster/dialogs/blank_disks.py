@@ -22,7 +22,7 @@ def thin_lvm_checkbox() -> QCheckBox:
     return checkbox
 
 
-def prepare_blank_disks_first(plan: Plan, disks: Iterable[Disk], *, thin: bool) -> Plan:
+def with_disk_preparation_steps(plan: Plan, disks: Iterable[Disk], *, thin: bool) -> Plan:
     """Return the plan, preceded by the preparation of those disks that are blank. Raises InvalidInput."""
     blank_disks = [disk for disk in disks if isinstance(disk, BlankDisk)]
     if not blank_disks:

@@ -11,13 +11,13 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.dialogs.assessment import layout_warnings, needs_force, sort_notes
-from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, PlanBuilder, validation_error
-from nasclustergui.subsystems.gluster.dialogs.blank_disks import prepare_blank_disks_first, thin_lvm_checkbox
+from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, PlanFactory, validation_error
+from nasclustergui.subsystems.gluster.dialogs.blank_disks import thin_lvm_checkbox, with_disk_preparation_steps
 from nasclustergui.subsystems.gluster.dialogs.directory_inspector import DirectoryInspector
 from nasclustergui.subsystems.gluster.dialogs.disk_tree import DiskTree
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SlotPosition, describe_missing_disks
 from nasclustergui.subsystems.gluster.dialogs.layout_summary import LayoutSummary, NoteList
-from nasclustergui.subsystems.gluster.dialogs.set_editor import SetEditor
+from nasclustergui.subsystems.gluster.dialogs.set_editor import BrickSetEditor
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.names import check_brick_path
 from nasclustergui.ui.theme import manager as theme
@@ -40,32 +40,32 @@ BrickLocations = tuple[tuple[Disk, str], ...]  # disk and brick path, in brick o
 
 
 class BrickLayoutDialog(FooterPlanDialog):
-    """A dialog for assigning disks to sets. `plan` builds the plan from it and may raise NasError."""
+    """A dialog for assigning disks to sets. `plan_factory` builds the plan from it and may raise NasError."""
 
     def __init__(
         self,
         title: str,
         description: str,
         draft: LayoutDraft,
-        plan: PlanBuilder,
+        plan_factory: PlanFactory,
         profile: Profile | None,
         parent: QWidget | None,
     ) -> None:
         super().__init__(title=title, description=description, profile=profile, size=DIALOG_SIZE, parent=parent)
         self.draft = draft
-        self._plan_builder = plan
+        self._plan_builder = plan_factory
         self._all_disks: tuple[Disk, ...] = ()
         self._existing_bricks: frozenset[str] = frozenset()
-        self.set_editor = SetEditor(draft)
-        self.disks = DiskTree()
+        self.set_editor = BrickSetEditor(draft)
+        self.disk_tree = DiskTree()
         self.summary = LayoutSummary(draft)
         self.notes = NoteList()
         self.directory_inspector = DirectoryInspector(self)
         self.force_box = QCheckBox(_("Reuse old bricks"))
         tip = _("Use directories that were previously bricks (“force”). Existing files in them may be damaged.")
         self.force_box.setToolTip(tip)
-        self.set_aside_box = QCheckBox(_("Set old directories aside"))
-        self.set_aside_box.setToolTip(_("They are renamed on their disks. Nothing in them is deleted."))
+        self.set_aside_box = QCheckBox(_("Rename old directories"))
+        self.set_aside_box.setToolTip(_("Existing brick directories are renamed. Nothing in them is deleted."))
         self.set_aside_box.hide()
         self.thin_box = thin_lvm_checkbox()
         self.thin_box.toggled.connect(self._on_changed)
@@ -74,26 +74,26 @@ class BrickLayoutDialog(FooterPlanDialog):
         self._asked_to_discard = False
         self.set_editor.changed.connect(self._on_changed)
         self.set_editor.disk_requested.connect(self._on_disk_requested)
-        self.set_editor.refused.connect(self.show_error)
-        self.set_editor.current_moved.connect(self._scroll_to_slot)
+        self.set_editor.disk_rejected.connect(self.show_error)
+        self.set_editor.current_slot_changed.connect(self._scroll_to_slot)
         self.directory_inspector.changed.connect(self.refresh)
         self.force_box.toggled.connect(lambda checked: self._on_exclusive_option(self.set_aside_box, checked))
         self.set_aside_box.toggled.connect(lambda checked: self._on_exclusive_option(self.force_box, checked))
-        self.disks.chosen.connect(self._on_disk_chosen)
-        self.disks.unassign_requested.connect(self._on_disk_freed)
+        self.disk_tree.disk_activated.connect(self._on_disk_chosen)
+        self.disk_tree.unassign_requested.connect(self._on_disk_freed)
 
     # ---- Layout helpers for subclasses
 
     def _disk_card(self) -> QWidget:
         self._free_label = Label("", "caption", "text_muted")
         self.filter = SearchField(_("Filter disks"), DISKS_WIDTH - 26)
-        self.filter.textChanged.connect(self.disks.set_filter)
-        self.filter.down_pressed.connect(self.disks.setFocus)
+        self.filter.textChanged.connect(self.disk_tree.set_filter)
+        self.filter.down_pressed.connect(self.disk_tree.setFocus)
         head = row(stretched(Label(_("Disks"), "heading")), self._free_label, margins=(14, 10, 14, 8))
         tip = Label(_("Drag, or select and press Enter"), "caption", "text_muted")
         foot = row(Icon("info", "text_muted", 14), stretched(tip), gap=6, margins=(14, 7, 10, 7))
         tools = row(stretched(self.filter), margins=(12, 0, 12, 8))
-        card = Panel(col(head, tools, stretched(self.disks), Separator(), foot, gap=0, margins=(1, 1, 1, 1)))
+        card = Panel(col(head, tools, stretched(self.disk_tree), Separator(), foot, gap=0, margins=(1, 1, 1, 1)))
         card.setFixedWidth(theme.px(DISKS_WIDTH))
         return card
 
@@ -126,10 +126,10 @@ class BrickLayoutDialog(FooterPlanDialog):
     # ---- Editing
 
     def auto_assign(self) -> None:
-        if self.draft.arrange(self._all_disks):
+        if self.draft.auto_assign(self._all_disks):
             self._on_changed()
             return
-        size = self.draft.shape.size
+        size = self.draft.shape.bricks_per_set
         text = _("No free disks")
         if size > 1:
             text = _("Cannot fill a set: free disks on {n} nodes are required")
@@ -153,7 +153,7 @@ class BrickLayoutDialog(FooterPlanDialog):
         self._scroll_to_slot(self.set_editor.slot_rect(self.set_editor.current_slot))
 
     def _on_disk_requested(self, position: SlotPosition) -> None:
-        disk = self.disks.current_disk()
+        disk = self.disk_tree.current_disk()
         if disk is None or self.draft.position_of(disk) is not None:
             self.show_error(_("Select a free disk on the left first"))
         else:
@@ -183,16 +183,16 @@ class BrickLayoutDialog(FooterPlanDialog):
         occupied = bool(self.directory_inspector.occupied_paths())
         self.set_aside_box.setVisible(occupied)
         self.set_editor.refresh()
-        self.disks.show_disks(self._all_disks, [disk.key for _position, disk in self.draft.assigned()])
-        n = self.disks.free_count()
+        self.disk_tree.show_disks(self._all_disks, [disk.key for _position, disk in self.draft.assignments()])
+        n = self.disk_tree.free_count()
         self._free_label.set_text(ngettext("{n} free", "{n} free", n).format(n=n))
-        self.clear_button.set_enabled(any(self.draft.assigned()))
+        self.clear_button.set_enabled(any(self.draft.assignments()))
         self.summary.refresh()
         directory_notes = self.directory_inspector.notes(occupied and self.set_aside_box.isChecked())
         self.notes.show_notes(sort_notes([*directory_notes, *layout_warnings(self.draft)]))
         self.update_footer()
 
-    def missing_input(self) -> str:
+    def missing_input_text(self) -> str:
         directory_error = self.directory_inspector.blocking_reason(self.is_forced(), self.set_aside_box.isChecked())
         return self.path_error() or describe_missing_disks(self.draft) or directory_error
 
@@ -239,7 +239,7 @@ class BrickLayoutDialog(FooterPlanDialog):
 
     def make_plan(self) -> Plan:
         plan = self._plan_builder(self)
-        return prepare_blank_disks_first(plan, self.draft.added_disks(), thin=self.thin_box.isChecked())
+        return with_disk_preparation_steps(plan, self.draft.added_disks(), thin=self.thin_box.isChecked())
 
     def has_unsaved_input(self) -> bool:
         """Return whether closing the dialog would discard any input."""

@@ -30,7 +30,7 @@ class DirectoryInspector(QObject):
     """Inspects planned brick directories in the background and caches the results.
 
     Attributes:
-        inspect: Starts the query as `inspect(paths, done, failed)` and returns at once. If it is None, nothing is
+        inspect_callback: Starts the query with `(paths, done, failed)` and returns at once. If it is None, nothing is
             checked.
         volumes: The pool's volumes, used to name the one that an old brick belongs to.
 
@@ -42,7 +42,7 @@ class DirectoryInspector(QObject):
 
     def __init__(self, parent: QObject) -> None:
         super().__init__(parent)
-        self.inspect: InspectFunction | None = None
+        self.inspect_callback: InspectFunction | None = None
         self.volumes: tuple[Volume, ...] = ()
         self._wanted: tuple[NodePath, ...] = ()
         self._results: dict[NodePath, BrickPath] = {}
@@ -66,7 +66,7 @@ class DirectoryInspector(QObject):
         return [self._results[node_path] for node_path in self._wanted if node_path in self._results]
 
     def occupied_paths(self) -> list[BrickPath]:
-        return [brick_path for brick_path in self.inspected_paths() if brick_path.occupied]
+        return [brick_path for brick_path in self.inspected_paths() if brick_path.has_old_content]
 
     def notes(self, set_aside: bool) -> list[LayoutNote]:
         """Return the notes about the directories. `set_aside` means that old directories will be renamed."""
@@ -78,7 +78,7 @@ class DirectoryInspector(QObject):
         ]
         for brick_path in self.inspected_paths():
             issue = describe_path_problem(brick_path, self.volumes)
-            if issue is not None and not (set_aside and brick_path.occupied):
+            if issue is not None and not (set_aside and brick_path.has_old_content):
                 severity, description = issue
                 notes.append(LayoutNote(THEME_STATES[severity], description))
         return notes
@@ -94,15 +94,15 @@ class DirectoryInspector(QObject):
             if is_unusable(brick_path):
                 _severity, description = issue
                 return description
-            if brick_path.needs_force and not force and not (set_aside and brick_path.occupied):
+            if brick_path.needs_force and not force and not (set_aside and brick_path.has_old_content):
                 text = _("{path} on {node} is itself a mount point; choose a subdirectory")
-                if brick_path.occupied:
-                    text = _("Old bricks found: set them aside, reuse them or choose a different directory")
+                if brick_path.has_old_content:
+                    text = _("Old bricks found: rename them, reuse them or choose a different directory")
                 return text.format(path=brick_path.path, node=brick_path.node)
         return ""
 
     def _pending_paths(self) -> list[NodePath]:
-        if self.inspect is None:
+        if self.inspect_callback is None:
             return []
         return [
             (node, path)
@@ -116,12 +116,12 @@ class DirectoryInspector(QObject):
 
     def _inspect_pending(self) -> None:
         wanted = [node_path for node_path in self._pending_paths() if node_path not in self._in_flight]
-        if self.inspect is None or not wanted:
+        if self.inspect_callback is None or not wanted:
             return
         self._in_flight |= set(wanted)
         paths_by_node = group_by_key(wanted)
         on_result = partial(self._on_result, wanted)
-        self.inspect(paths_by_node, on_result, lambda error: on_result(dict.fromkeys(paths_by_node, error)))
+        self.inspect_callback(paths_by_node, on_result, lambda error: on_result(dict.fromkeys(paths_by_node, error)))
 
     def _on_result(self, requested: Sequence[NodePath], paths_by_node: BrickPathsByNode) -> None:
         self._in_flight -= set(requested)

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
@@ -25,16 +25,16 @@ class DiskTree(Tree):
     """The disks of the cluster, grouped by node.
 
     Signals:
-        chosen: A free `Disk` was activated with Enter or a double click.
+        disk_activated: A free `Disk` was activated with Enter or a double click.
         unassign_requested: Delete was pressed on an assigned `Disk`.
     """
 
-    chosen = Signal(object)
+    disk_activated = Signal(object)
     unassign_requested = Signal(object)
 
     def __init__(self) -> None:
         headers = [(_("Disk"), STRETCH), (_("Size"), 92)]
-        super().__init__(headers, right_aligned=(1,), name=_("Disks by node"), severity_first=False)
+        super().__init__(headers, right_aligned=(1,), accessible_name=_("Disks by node"), sort_by_severity=False)
         self._disks: dict[str, Disk] = {}
         self._assigned: frozenset[str] = frozenset()
         self._pressed: tuple[QPointF, Disk] | None = None
@@ -62,11 +62,11 @@ class DiskTree(Tree):
         free = sum(map(self.is_free, disks))
         text = ngettext("{n} free", "{n} free", free).format(n=free) if free else _("none free")
         cells = (
-            Cell(name, CellKind.NAME, "server", secondary_text=disks[0].rack, strong=True),
-            Cell(text, CellKind.NUMBER, role="text_muted"),
+            Cell(name, CellKind.NAME, "server", secondary_text=disks[0].rack, bold=True),
+            Cell(text, CellKind.NUMBER, color_role="text_muted"),
         )
         ordered = sorted(disks, key=lambda disk: (not disk.usable, natural_sort_key(disk.label)))
-        return Row(NODE_KEY_PREFIX + name, cells, tuple(map(self._disk_row, ordered)), open=True)
+        return Row(NODE_KEY_PREFIX + name, cells, tuple(map(self._disk_row, ordered)), initially_expanded=True)
 
     def _disk_row(self, disk: Disk) -> Row:
         role = "" if self.is_free(disk) else "text_muted"
@@ -82,14 +82,16 @@ class DiskTree(Tree):
             tip = "\n".join((tip, disk.unusable_reason))
         elif disk.warning:
             icon = "triangle-alert"
-        name = Cell(disk.label, CellKind.NAME, icon, secondary_text=secondary_text, role=role, tip=tip)
+        name = Cell(disk.label, CellKind.NAME, icon, secondary_text=secondary_text, color_role=role, tip=tip)
         return Row(
-            disk.key, (name, Cell(size(disk.size), CellKind.NUMBER, role=role)), sort=(disk.label, float(disk.size))
+            disk.key,
+            (name, Cell(format_size(disk.size), CellKind.NUMBER, color_role=role)),
+            sort_values=(disk.label, float(disk.size)),
         )
 
     def _on_activated(self, key: str) -> None:
         if (disk := self._disks.get(key)) is not None and self.is_free(disk):
-            self.chosen.emit(disk)
+            self.disk_activated.emit(disk)
 
     def _on_delete(self, key: str) -> None:
         if (disk := self._disks.get(key)) is not None and key in self._assigned:
@@ -97,7 +99,7 @@ class DiskTree(Tree):
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
         super().mousePressEvent(event)
-        disk = self._disks.get(self.rows.key(self.indexAt(event.position().toPoint())))
+        disk = self._disks.get(self.tree_model.key(self.indexAt(event.position().toPoint())))
         grab = event.button() == _LEFT and disk is not None and disk.usable
         self._pressed = (event.position(), disk) if grab and disk is not None else None
 
@@ -121,25 +123,25 @@ def _disk_tooltip(disk: Disk) -> str:
     lines = [", ".join(part for part in (disk.device, disk.filesystem, disk.kind) if part)]
     if disk.mount:
         lines.append(_("mounted at {path}").format(path=disk.mount))
-        lines.append(_("{free} of {size} free").format(free=size(disk.free), size=size(disk.size)))
+        lines.append(_("{free} of {size} free").format(free=format_size(disk.free), size=format_size(disk.size)))
     if disk.is_blank:
         lines.append(_("will be formatted and mounted at {path}").format(path=disk.planned_mount))
-    if disk.used_by:
-        lines.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by)))
+    if disk.used_by_volumes:
+        lines.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by_volumes)))
     return "\n".join(filter(None, (*lines, disk.warning)))
 
 
 def _disk_summary(disk: Disk) -> str:
     """Summarise the disk's type and use, e.g. "HDD, empty" or "SSD, holds data, 3.5 TiB free"."""
     parts = [disk.kind] if disk.kind else []
-    if disk.used_by:
-        parts.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by)))
+    if disk.used_by_volumes:
+        parts.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by_volumes)))
     if disk.warning:
         parts.append(disk.warning)
     elif disk.is_blank:
         parts.append(_("blank"))
     elif disk.free < 0.9 * disk.size:
-        parts.append(_("{size} free").format(size=size(disk.free)))
-    elif not disk.used_by:
+        parts.append(_("{size} free").format(size=format_size(disk.free)))
+    elif not disk.used_by_volumes:
         parts.append(_("empty"))
     return ", ".join(parts)

@@ -17,37 +17,37 @@ SIZE_TOLERANCE = 0.05  # relative difference below which disks count as equal; f
 
 
 @dataclass(frozen=True)
-class SetShape:
+class BrickSetShape:
     """The structure of one set.
 
     Attributes:
         type: The volume type.
-        size: Bricks per set including the arbiter; 1 for a distributed volume.
+        bricks_per_set: Bricks per set including the arbiter; 1 for a distributed volume.
         redundancy: How many fragments of a disperse set may be lost.
         thin_arbiter: "host:/path" of the thin arbiter of a replica 2 volume, or "".
     """
 
     type: VolumeType
-    size: int
+    bricks_per_set: int
     redundancy: int = 0
     thin_arbiter: str = ""
 
     @property
     def risks_split_brain(self) -> bool:
         """Whether the set has two replicas and no arbiter, so that both could be written during a partition."""
-        return self.type is VolumeType.REPLICATE and self.size == 2 and not self.thin_arbiter
+        return self.type is VolumeType.REPLICATE and self.bricks_per_set == 2 and not self.thin_arbiter
 
     @property
-    def data_bricks(self) -> int:
+    def data_brick_count(self) -> int:
         """The capacity of a set, in multiples of one brick."""
-        return self.size - self.redundancy if self.type is VolumeType.DISPERSE else 1
+        return self.bricks_per_set - self.redundancy if self.type is VolumeType.DISPERSE else 1
 
     def tolerated_failures(self, nodes: Sequence[str] = ()) -> int:
         """Return how many node failures the set tolerates while staying writable.
 
         `nodes` gives the node of each brick. By default they are all different.
         """
-        names = nodes or [str(slot) for slot in range(self.size)]
+        names = nodes or [str(slot) for slot in range(self.bricks_per_set)]
         return tolerated_failures(self.as_volume(tuple(Brick(node, path="") for node in names)), set_index=0)
 
     def as_volume(self, bricks: tuple[Brick, ...] = ()) -> Volume:
@@ -59,15 +59,15 @@ class SetShape:
             type=self.type,
             status=VolumeStatus.STARTED,
             bricks=bricks,
-            replica=self.size if replicated else 1,
+            replica=self.bricks_per_set if replicated else 1,
             arbiter=int(self.type is VolumeType.ARBITER),
-            disperse=self.size if self.type is VolumeType.DISPERSE else 0,
+            disperse=self.bricks_per_set if self.type is VolumeType.DISPERSE else 0,
             redundancy=self.redundancy,
         )
 
     def is_arbiter(self, slot: int) -> bool:
         """Return whether the slot is the arbiter, which is the last brick of its set and stores only metadata."""
-        return self.type is VolumeType.ARBITER and slot == self.size - 1
+        return self.type is VolumeType.ARBITER and slot == self.bricks_per_set - 1
 
 
 @dataclass(frozen=True)
@@ -91,27 +91,27 @@ class LayoutDraft:
 
     can_add_sets = True
 
-    def __init__(self, shape: SetShape, first_set_number: int = 1) -> None:
+    def __init__(self, shape: BrickSetShape, first_set_number: int = 1) -> None:
         self.shape = shape
         self.first_set_number = first_set_number
         self.sets: list[list[Disk | None]] = [self._empty_set()]
 
     def _empty_set(self) -> list[Disk | None]:
-        return [None] * self.shape.size
+        return [None] * self.shape.bricks_per_set
 
     def disk_at(self, position: SlotPosition) -> Disk | None:
         """Return the disk in the slot, or None if it is empty or beyond the last set."""
         return self.sets[position.set_index][position.slot] if position.set_index < len(self.sets) else None
 
-    def is_fixed(self, position: SlotPosition) -> bool:
+    def holds_existing_brick(self, position: SlotPosition) -> bool:
         """Return whether the slot holds an existing brick, which cannot be removed."""
         return False
 
     def position_of(self, disk: Disk) -> SlotPosition | None:
         """Return the disk's slot, or None if it is unassigned."""
-        return next((position for position, assigned_disk in self.assigned() if assigned_disk.key == disk.key), None)
+        return next((position for position, assigned_disk in self.assignments() if assigned_disk.key == disk.key), None)
 
-    def assigned(self) -> Iterator[tuple[SlotPosition, Disk]]:
+    def assignments(self) -> Iterator[tuple[SlotPosition, Disk]]:
         """Yield every assigned disk with its position, in brick order."""
         for set_index, brick_set in enumerate(self.sets):
             for i, disk in enumerate(brick_set):
@@ -120,18 +120,18 @@ class LayoutDraft:
 
     def added_disks(self) -> list[Disk]:
         """Return the newly assigned disks, in brick order."""
-        return [disk for position, disk in self.assigned() if not self.is_fixed(position)]
+        return [disk for position, disk in self.assignments() if not self.holds_existing_brick(position)]
 
-    def members(self, set_index: int) -> list[Disk]:
+    def disks_in_set(self, set_index: int) -> list[Disk]:
         return [disk for disk in self.sets[set_index] if disk is not None]
 
-    def complete_sets(self) -> list[int]:
+    def complete_set_indices(self) -> list[int]:
         """Return the indices of the sets that have no empty slot."""
-        return [n for n in range(len(self.sets)) if len(self.members(n)) == self.shape.size]
+        return [n for n in range(len(self.sets)) if len(self.disks_in_set(n)) == self.shape.bricks_per_set]
 
-    def partial_sets(self) -> list[int]:
+    def partial_set_indices(self) -> list[int]:
         """Return the indices of the partly filled sets."""
-        return [n for n in range(len(self.sets)) if 0 < len(self.members(n)) < self.shape.size]
+        return [n for n in range(len(self.sets)) if 0 < len(self.disks_in_set(n)) < self.shape.bricks_per_set]
 
     def rejection_reason(self, disk: Disk, position: SlotPosition) -> str:
         """Return why the disk cannot be put in the slot, as a clause, or ""."""
@@ -158,7 +158,7 @@ class LayoutDraft:
 
     def clear_slot(self, position: SlotPosition) -> None:
         """Empty the slot, and remove its set if that is now empty."""
-        if position.set_index < len(self.sets) and not self.is_fixed(position):
+        if position.set_index < len(self.sets) and not self.holds_existing_brick(position):
             self.sets[position.set_index][position.slot] = None
             self._drop_empty_sets()
 
@@ -174,25 +174,25 @@ class LayoutDraft:
         Fixed disks and those that have disappeared keep their old data.
         """
         current = {disk.key: disk for disk in disks}
-        for position, disk in list(self.assigned()):
-            if not self.is_fixed(position):
+        for position, disk in list(self.assignments()):
+            if not self.holds_existing_brick(position):
                 self.sets[position.set_index][position.slot] = current.get(disk.key, disk)
 
     def clear(self) -> None:
         self.sets = [self._empty_set()]
 
-    def reshape(self, shape: SetShape) -> None:
+    def reshape(self, shape: BrickSetShape) -> None:
         """Change the set structure, refilling the new sets with the assigned disks in order."""
-        disks = [disk for _position, disk in self.assigned()]
-        same_size = shape.size == self.shape.size
+        disks = [disk for _position, disk in self.assignments()]
+        same_size = shape.bricks_per_set == self.shape.bricks_per_set
         self.shape = shape
         if same_size:
             return
         self.sets = [self._empty_set()]
         for n, disk in enumerate(disks):
-            if n and n % shape.size == 0:
+            if n and n % shape.bricks_per_set == 0:
                 self.sets.append(self._empty_set())
-            self.sets[-1][n % shape.size] = disk
+            self.sets[-1][n % shape.bricks_per_set] = disk
 
     def next_position(self, disk: Disk) -> SlotPosition | None:
         """Return the first empty slot of a set without this disk's node, or a new set if all are complete.
@@ -202,29 +202,29 @@ class LayoutDraft:
         if disk.unusable_reason or self.position_of(disk) is not None:
             return None
         for set_index, brick_set in enumerate(self.sets):
-            if disk.node not in {member.node for member in self.members(set_index)} and None in brick_set:
+            if disk.node not in {member.node for member in self.disks_in_set(set_index)} and None in brick_set:
                 return SlotPosition(set_index, brick_set.index(None))
-        grows = self.can_add_sets and self.complete_sets() and not self.partial_sets()
+        grows = self.can_add_sets and self.complete_set_indices() and not self.partial_set_indices()
         return SlotPosition(len(self.sets), 0) if grows else None
 
-    def arrange(self, disks: tuple[Disk, ...]) -> int:
+    def auto_assign(self, disks: tuple[Disk, ...]) -> int:
         """Fill sets automatically, spreading each over nodes and racks and matching disk sizes.
 
         Existing assignments are kept. Disks that are blank, host other volumes, or of which less than half would be
         usable, are used only if the others cannot form any set. Return the number of disks assigned.
         """
         eligible = [disk for disk in disks if disk.usable and not disk.warning and self.position_of(disk) is None]
-        empty = [disk for disk in eligible if not disk.used_by]
+        empty = [disk for disk in eligible if not disk.used_by_volumes]
         formatted = [disk for disk in empty if not disk.is_blank]
         for free, max_ratio in ((formatted, 2.0), (empty, 2.0), (empty, math.inf), (eligible, math.inf)):
             placed = self._arrange(list(free), max_ratio)
-            if placed or self.complete_sets():
+            if placed or self.complete_set_indices():
                 return placed
         return 0
 
     def _arrange(self, free: list[Disk], max_ratio: float) -> int:
         placed = sum(self._fill_set(set_index, free, max_ratio) for set_index in range(len(self.sets)))
-        while self.can_add_sets and self.complete_sets() and not self.partial_sets():
+        while self.can_add_sets and self.complete_set_indices() and not self.partial_set_indices():
             self.sets.append(self._empty_set())
             added = self._fill_set(len(self.sets) - 1, free, max_ratio)
             self._drop_empty_sets()
@@ -275,21 +275,22 @@ class LayoutDraft:
         candidates = (disk for disk in free if disk.node not in nodes and disk.free * max_ratio >= target_size)
         return min(candidates, key=rank, default=None)
 
-    def usable_bytes(self, numbers: list[int] | None = None) -> int:
+    def usable_bytes(self, set_indices: list[int] | None = None) -> int:
         """Return the usable bytes of these sets; by default of all complete ones. A set's smallest disk limits it."""
         return sum(
-            self.usable_bytes_of_set(set_index) for set_index in (self.complete_sets() if numbers is None else numbers)
+            self.usable_bytes_of_set(set_index)
+            for set_index in (self.complete_set_indices() if set_indices is None else set_indices)
         )
 
     def usable_bytes_of_set(self, set_index: int) -> int:
         """Return the bytes that the set will provide once it is complete."""
         free = (None if disk is None else disk.free for disk in self.sets[set_index])
         bricks = (Brick("", path="", arbiter=self.shape.is_arbiter(n), free=space) for n, space in enumerate(free))
-        return self.shape.as_volume(tuple(bricks)).available or 0
+        return self.shape.as_volume(tuple(bricks)).available_bytes or 0
 
     def raw_bytes(self) -> int:
         """Return the raw disk space that the complete sets occupy."""
-        return sum(disk.free for set_index in self.complete_sets() for disk in self.members(set_index))
+        return sum(disk.free for set_index in self.complete_set_indices() for disk in self.disks_in_set(set_index))
 
 
 class ReplicaDraft(LayoutDraft):
@@ -306,7 +307,7 @@ class ReplicaDraft(LayoutDraft):
         super().__init__(_shape_with(replica_spec))
         self.clear()
 
-    def is_fixed(self, position: SlotPosition) -> bool:
+    def holds_existing_brick(self, position: SlotPosition) -> bool:
         return position.slot < self._existing_slots
 
     def rejection_reason(self, disk: Disk, position: SlotPosition) -> str:
@@ -314,12 +315,14 @@ class ReplicaDraft(LayoutDraft):
         if position.set_index >= len(self.sets):
             return _("the number of sets cannot change")
         return (
-            _("occupied by an existing brick") if self.is_fixed(position) else super().rejection_reason(disk, position)
+            _("occupied by an existing brick")
+            if self.holds_existing_brick(position)
+            else super().rejection_reason(disk, position)
         )
 
     def clear(self) -> None:
-        empty: list[Disk | None] = [None] * (self.shape.size - self._existing_slots)
-        self.sets = [[*map(_as_disk, brick_set), *empty] for brick_set in self._volume.sets]
+        empty: list[Disk | None] = [None] * (self.shape.bricks_per_set - self._existing_slots)
+        self.sets = [[*map(_as_disk, brick_set), *empty] for brick_set in self._volume.brick_sets]
 
     def set_replica_count(self, replica_spec: ReplicaSpec) -> None:
         """Change the replica count, keeping the assigned disks as far as they fit."""
@@ -327,14 +330,16 @@ class ReplicaDraft(LayoutDraft):
         self.shape = _shape_with(replica_spec)
         self.clear()
         new_slots = (
-            (brick_set, slot) for brick_set in self.sets for slot in range(self._existing_slots, self.shape.size)
+            (brick_set, slot)
+            for brick_set in self.sets
+            for slot in range(self._existing_slots, self.shape.bricks_per_set)
         )
         for (brick_set, slot), disk in zip(new_slots, disks, strict=False):
             brick_set[slot] = disk
 
 
-def _shape_with(replica_spec: ReplicaSpec) -> SetShape:
-    return SetShape(VolumeType.ARBITER if replica_spec.arbiter else VolumeType.REPLICATE, replica_spec.replica)
+def _shape_with(replica_spec: ReplicaSpec) -> BrickSetShape:
+    return BrickSetShape(VolumeType.ARBITER if replica_spec.arbiter else VolumeType.REPLICATE, replica_spec.replica)
 
 
 def _as_disk(brick: Brick) -> Disk:
@@ -353,13 +358,13 @@ def _as_disk(brick: Brick) -> Disk:
 
 def describe_missing_disks(draft: LayoutDraft) -> str:
     """Return what the sets still need, as a sentence without a full stop, or "" if all are complete."""
-    unfinished = draft.partial_sets() or ([] if draft.complete_sets() else [0])
+    unfinished = draft.partial_set_indices() or ([] if draft.complete_set_indices() else [0])
     if not unfinished:
         return ""
-    if draft.shape.size == 1:
+    if draft.shape.bricks_per_set == 1:
         return _("At least 1 disk is required")
-    members = draft.members(unfinished[0])
-    missing = draft.shape.size - len(members)
+    members = draft.disks_in_set(unfinished[0])
+    missing = draft.shape.bricks_per_set - len(members)
     *names, last = dict.fromkeys(disk.node for disk in members) or [""]
     text = ngettext("Set {set} needs {n} disk", "Set {set} needs {n} disks, each on a different node", missing)
     if members:

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, size, size_parts
+from nasclustergui.core.units import DASH, format_size, format_size_pair
 from nasclustergui.subsystems.gluster.dialogs.assessment import (
     FailureOutcome,
     LayoutNote,
-    critical_pairs,
+    critical_node_pairs_text,
     has_racks,
     worst_outcome,
 )
@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     Panel,
-    box,
+    as_widget,
     col,
     row,
     state_icon,
@@ -44,15 +44,15 @@ class SummaryTile(Panel):
         foot = row(self._icon, stretched(self._foot, factor=100), FLEXIBLE_SPACE, gap=6)
         super().__init__(col(self._title, top, foot, gap=4, margins=(14, 10, 14, 10)), fill="inset", radius=8)
 
-    def set_content(self, value: str, unit: str, foot: str, state: str = "") -> None:
+    def set_content(self, value: str, unit: str, footer: str, state: str = "") -> None:
         """Set the tile's contents. An empty `state` hides the icon."""
         self._value.set_text(value)
         self._unit.set_text(unit)
-        self._foot.set_text(foot)
+        self._foot.set_text(footer)
         self._icon.setVisible(bool(state))
         if state:
             self._icon.set_state(state)
-        self.setAccessibleName(" ".join(part for part in (self._title.text(), value, unit, foot) if part))
+        self.setAccessibleName(" ".join(part for part in (self._title.text(), value, unit, footer) if part))
 
 
 class LayoutSummary(QWidget):
@@ -72,39 +72,39 @@ class LayoutSummary(QWidget):
 
     def _show_usable(self) -> None:
         draft = self._draft
-        complete = draft.complete_sets()
-        unfinished = draft.partial_sets()
+        complete = draft.complete_set_indices()
+        unfinished = draft.partial_set_indices()
         if not complete:
-            self.usable.set_content(DASH, unit="", foot=_("no set is complete"))
+            self.usable.set_content(DASH, unit="", footer=_("no set is complete"))
             return
-        value, raw = size_parts(draft.usable_bytes(), draft.raw_bytes())
+        value, raw = format_size_pair(draft.usable_bytes(), draft.raw_bytes())
         foot = ngettext("in {n} set", "in {n} sets", len(complete)).format(n=len(complete))
-        if draft.shape.size == 1:
+        if draft.shape.bricks_per_set == 1:
             foot = ngettext("on {n} disk", "on {n} disks", len(complete)).format(n=len(complete))
         if unfinished:
-            total = size(draft.usable_bytes([*complete, unfinished[0]]))
+            total = format_size(draft.usable_bytes([*complete, unfinished[0]]))
             foot = _("{size} including set {set}").format(size=total, set=draft.first_set_number + unfinished[0])
         self.usable.set_content(value, _("of {size} raw").format(size=raw), foot)
 
     def _show_tolerance(self, tile: SummaryTile, losses: int) -> None:
         draft = self._draft
-        critical_nodes = critical_pairs(self._draft) if losses == 2 else ""
+        critical_nodes = critical_node_pairs_text(self._draft) if losses == 2 else ""
         match worst_outcome(draft, losses):
             case None:
-                tile.set_content(DASH, unit="", foot=_("no set is complete"))
+                tile.set_content(DASH, unit="", footer=_("no set is complete"))
             case FailureOutcome.ACCESSIBLE:
-                disks = [disk for _position, disk in draft.assigned()]
-                rack_outcome = worst_outcome(draft, losses, domain="rack") if has_racks(disks) else None
+                disks = [disk for _position, disk in draft.assignments()]
+                rack_outcome = worst_outcome(draft, losses, failure_domain="rack") if has_racks(disks) else None
                 more = ngettext("and any {n} rack", "and any {n} racks", losses).format(n=losses)
                 unit = more if rack_outcome is FailureOutcome.ACCESSIBLE else ""
                 tile.set_content(_("Yes"), unit, _("reads and writes continue"), "ok")
             case FailureOutcome.INACCESSIBLE:
-                foot = _("no access until it is back") if losses == 1 else _("no access until one is back")
+                foot = _("no access during the outage") if losses == 1 else _("no access until one node is back")
                 foot = _("no access without {node}").format(node=critical_nodes) if critical_nodes else foot
-                tile.set_content(_("Data only"), unit="", foot=foot, state="warn")
+                tile.set_content(_("Data only"), unit="", footer=foot, state="warn")
             case _:
                 foot = _("data loss if {node} fails").format(node=critical_nodes) if critical_nodes else _("data loss")
-                tile.set_content(_("No"), unit="", foot=foot, state="critical")
+                tile.set_content(_("No"), unit="", footer=foot, state="critical")
 
 
 MAX_NOTE_LINES = 3
@@ -117,7 +117,7 @@ class NoteList(QWidget):
         for _n in range(MAX_NOTE_LINES):
             icon = state_icon(DisplayState.INFO)
             text = Label("", wrap=True)
-            line = box(row(icon, stretched(text), gap=8))
+            line = as_widget(row(icon, stretched(text), gap=8))
             self._lines.append((line, icon, text))
         self.setLayout(col(*(line for line, _icon, _text in self._lines), gap=5))
         self._notes: list[LayoutNote] = []

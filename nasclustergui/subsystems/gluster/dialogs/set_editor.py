@@ -21,7 +21,7 @@ from PySide6.QtWidgets import QApplication, QToolTip, QWidget
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.dialogs.assessment import brick_set_badge, drop_hint
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SlotPosition
@@ -31,21 +31,21 @@ from nasclustergui.ui.widgets.drag_and_drop import draw_drop_target
 _LEFT_BUTTON = Qt.MouseButton.LeftButton
 
 
-class SetEditor(QWidget):
+class BrickSetEditor(QWidget):
     """Displays and edits a `LayoutDraft`.
 
     Signals:
         changed: The draft was edited here.
         disk_requested: Enter was pressed on the empty slot at this `SlotPosition`, asking for the disk selected in the
             list.
-        refused: The reason why a dropped disk was rejected.
-        current_moved: The QRectF to scroll into view.
+        disk_rejected: The reason why a dropped disk was rejected.
+        current_slot_changed: The QRectF to scroll into view.
     """
 
     changed = Signal()
     disk_requested = Signal(object)
-    refused = Signal(str)
-    current_moved = Signal(object)
+    disk_rejected = Signal(str)
+    current_slot_changed = Signal(object)
 
     def __init__(self, draft: LayoutDraft) -> None:
         super().__init__()
@@ -90,7 +90,7 @@ class SetEditor(QWidget):
 
     def _removable_disk_at(self, position: SlotPosition) -> Disk | None:
         """Return the disk in the slot, unless it is fixed."""
-        return None if self.draft.is_fixed(position) else self.draft.disk_at(position)
+        return None if self.draft.holds_existing_brick(position) else self.draft.disk_at(position)
 
     def _position_at(self, point: QPointF) -> SlotPosition | None:
         return self.slot_geometry.position_at(point, self.draft)
@@ -135,7 +135,7 @@ class SetEditor(QWidget):
         """Assign the disk and emit `changed`. Return False if it was rejected."""
         reason = self.draft.rejection_reason(disk, position)
         if reason:
-            self.refused.emit(_("{node} {disk}: {reason}").format(node=disk.node, disk=disk.label, reason=reason))
+            self.disk_rejected.emit(_("{node} {disk}: {reason}").format(node=disk.node, disk=disk.label, reason=reason))
             return False
         self.draft.assign(disk, position)
         self.current_slot = self.draft.position_of(disk) or position
@@ -235,7 +235,7 @@ class SetEditor(QWidget):
     def _move_to(self, position: SlotPosition) -> None:
         self.current_slot = position
         self._update_accessible_description()
-        self.current_moved.emit(self.slot_rect(position))
+        self.current_slot_changed.emit(self.slot_rect(position))
         self.update()
 
     # ---- Descriptions
@@ -262,12 +262,12 @@ class SetEditor(QWidget):
         return _("Drop a disk here to start set {set}: more space, same redundancy").format(set=number)
 
     def _capacity_text(self, number: int) -> str:
-        if self.draft.shape.size == 1:
-            return _("{size} usable").format(size=size(self.draft.usable_bytes()))
-        if not self.draft.members(number):
+        if self.draft.shape.bricks_per_set == 1:
+            return _("{size} usable").format(size=format_size(self.draft.usable_bytes()))
+        if not self.draft.disks_in_set(number):
             return ""
-        text = _("{size} usable") if number in self.draft.complete_sets() else _("{size} when complete")
-        return text.format(size=size(self.draft.usable_bytes_of_set(number)))
+        text = _("{size} usable") if number in self.draft.complete_set_indices() else _("{size} when complete")
+        return text.format(size=format_size(self.draft.usable_bytes_of_set(number)))
 
     # ---- Painting
 
@@ -285,12 +285,12 @@ class SetEditor(QWidget):
                 slot_paint.draw_focus_frame(painter, rect.adjusted(3, 3, -3, -3) if rect == new_set_area else rect)
 
     def _paint_box(self, painter: QPainter, box: SetBox) -> None:
-        title = _("Set {n}").format(n=self.draft.first_set_number + box.number)
-        note = brick_set_badge(self.draft, box.number)
-        if self.draft.shape.size == 1:
-            n = len(list(self.draft.assigned()))
+        title = _("Set {n}").format(n=self.draft.first_set_number + box.set_index)
+        note = brick_set_badge(self.draft, box.set_index)
+        if self.draft.shape.bricks_per_set == 1:
+            n = len(list(self.draft.assignments()))
             title = ngettext("{n} brick", "{n} bricks", n).format(n=n)
-        slot_paint.draw_box(painter, box.rect, title, note, capacity_text=self._capacity_text(box.number))
+        slot_paint.draw_box(painter, box.rect, title, note, capacity_text=self._capacity_text(box.set_index))
         for slot in box.slots:
             self._paint_slot(painter, slot)
 
@@ -301,15 +301,19 @@ class SetEditor(QWidget):
         if self._dragged is not None and position == self._drop_target:
             note = drop_hint(self.draft, self._dragged, position)
             draw_drop_target(painter, slot.rect, note.state, note.text)
-        elif disk is not None and self.draft.is_fixed(position):
-            slot_paint.draw_fixed(painter, slot.rect, disk)
+        elif disk is not None and self.draft.holds_existing_brick(position):
+            slot_paint.draw_existing_brick(painter, slot.rect, disk)
         elif disk is not None:
             slot_paint.draw_disk(
-                painter, slot.rect, disk, arbiter, hover_remove=slot.remove_rect if position == self._hover else None
+                painter,
+                slot.rect,
+                disk,
+                arbiter,
+                hovered_remove_rect=slot.remove_rect if position == self._hover else None,
             )
         else:
             foot = _("metadata only; a small disk is enough") if arbiter else ""
-            slot_paint.draw_empty(painter, slot.rect, _("Arbiter") if arbiter else _("Drop a disk here"), foot)
+            slot_paint.draw_empty_slot(painter, slot.rect, _("Arbiter") if arbiter else _("Drop a disk here"), foot)
 
     def _paint_new_set_area(self, painter: QPainter, rect: QRectF) -> None:
         position = SlotPosition(len(self.draft.sets), 0)

@@ -36,7 +36,7 @@ class SlotGeometry:
 class SetBox:
     """The frame and slots of one set. A distributed volume has a single box for all bricks."""
 
-    number: int
+    set_index: int
     rect: QRectF
     slots: tuple[SlotGeometry, ...]
 
@@ -74,16 +74,16 @@ class EditorGeometry:
 
 def lay_out(draft: LayoutDraft, width: int) -> EditorGeometry:
     """Compute the geometry for this width, in device-independent pixels scaled to the user's text size."""
-    if draft.shape.size == 1:
-        positions = [SlotPosition(n, 0) for n in range(len(draft.sets)) if draft.members(n)]
+    if draft.shape.bricks_per_set == 1:
+        positions = [SlotPosition(n, 0) for n in range(len(draft.sets)) if draft.disks_in_set(n)]
         positions.append(SlotPosition(len(positions), 0))
         box = _lay_out_box(0, positions, 0.0, width, columns=max(1, min(3, _max_columns(width))))
         return EditorGeometry((box,), new_set_area=None, height=round(box.rect.bottom()))
     boxes: list[SetBox] = []
     y = 0.0
     for number in range(len(draft.sets)):
-        positions = [SlotPosition(number, i) for i in range(draft.shape.size)]
-        box = _lay_out_box(number, positions, y, width, columns=_column_count(draft.shape.size, width))
+        positions = [SlotPosition(number, i) for i in range(draft.shape.bricks_per_set)]
+        box = _lay_out_box(number, positions, y, width, columns=_column_count(draft.shape.bricks_per_set, width))
         boxes.append(box)
         y = box.rect.bottom() + BOX_SPACING
     new_set_area = QRectF(0, y, width, theme.px(NEW_SET_HEIGHT)) if draft.can_add_sets and any(draft.sets[-1]) else None

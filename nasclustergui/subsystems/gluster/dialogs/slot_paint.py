@@ -8,7 +8,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size, size_parts
+from nasclustergui.core.units import format_size, format_size_pair
 from nasclustergui.subsystems.gluster.dialogs.assessment import LayoutNote
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets import drag_and_drop
@@ -26,13 +26,13 @@ _ICON_ROLES = {"text": "text_secondary", "text_secondary": "text_muted"}  # the 
 def format_disk_space(disk: Disk) -> str:
     """Format a disk's space as "8.0 TiB", or as "3.5 of 8.0 TiB free" if it is partly used."""
     if disk.free >= 0.9 * disk.size:
-        return size(disk.free)
-    free, total = size_parts(disk.free, disk.size)
+        return format_size(disk.free)
+    free, total = format_size_pair(disk.free, disk.size)
     return _("{free} of {total} free").format(free=free, total=total)
 
 
 def draw_box(painter: QPainter, rect: QRectF, title: str, note: LayoutNote, capacity_text: str) -> None:
-    theme.draw_round_rect(painter, rect, radius=8, fill=theme.role_color("inset"), line=theme.role_color("line"))
+    theme.draw_round_rect(painter, rect, radius=8, fill=theme.role_color("inset"), border=theme.role_color("line"))
     line = QRectF(rect.x() + 12, rect.y() + theme.px(8), rect.width() - 24, theme.px(22))
     _draw_text(painter, rect=line, text=title, style="strong", role="text")
     x = line.x() + theme.text_width(title, "strong") + 8
@@ -42,7 +42,7 @@ def draw_box(painter: QPainter, rect: QRectF, title: str, note: LayoutNote, capa
         center_y=line.center().y() + 0.5,
         state=note.state,
         label=note.text,
-        tint=note.state not in ("ok", "info"),
+        tinted_background=note.state not in ("ok", "info"),
     )
     _draw_text(
         painter,
@@ -54,8 +54,8 @@ def draw_box(painter: QPainter, rect: QRectF, title: str, note: LayoutNote, capa
     )
 
 
-def draw_disk(painter: QPainter, rect: QRectF, disk: Disk, arbiter: bool, hover_remove: QRectF | None) -> None:
-    theme.draw_round_rect(painter, rect, radius=6, fill=theme.role_color("surface"), line=theme.role_color("control"))
+def draw_disk(painter: QPainter, rect: QRectF, disk: Disk, arbiter: bool, hovered_remove_rect: QRectF | None) -> None:
+    theme.draw_round_rect(painter, rect, radius=6, fill=theme.role_color("surface"), border=theme.role_color("control"))
     _draw_title(
         painter,
         rect=rect.adjusted(0, 0, -28, 0),
@@ -67,7 +67,7 @@ def draw_disk(painter: QPainter, rect: QRectF, disk: Disk, arbiter: bool, hover_
     )
     side = theme.px(24)
     cross = QRectF(rect.right() - side - 5, rect.y() + 5, side, side)
-    if hover_remove is not None:
+    if hovered_remove_rect is not None:
         theme.draw_round_rect(painter, cross, 6, theme.role_color("hover"))
     center = cross.center()
     glyph = theme.px(14)
@@ -83,16 +83,16 @@ def draw_disk(painter: QPainter, rect: QRectF, disk: Disk, arbiter: bool, hover_
     _draw_caption(painter, rect, " · ".join(part for part in parts if part))
 
 
-def draw_fixed(painter: QPainter, rect: QRectF, disk: Disk) -> None:
-    theme.draw_round_rect(painter, rect, radius=6, fill=theme.role_color("inset"), line=theme.role_color("line"))
+def draw_existing_brick(painter: QPainter, rect: QRectF, disk: Disk) -> None:
+    theme.draw_round_rect(painter, rect, radius=6, fill=theme.role_color("inset"), border=theme.role_color("line"))
     _draw_title(painter, rect, "hard-drive", f"{disk.node}  {disk.label}")
     _draw_caption(painter, rect, _("existing brick"))
 
 
-def draw_empty(painter: QPainter, rect: QRectF, text: str, foot: str) -> None:
+def draw_empty_slot(painter: QPainter, rect: QRectF, text: str, caption: str) -> None:
     _draw_dashed_frame(painter, rect, 6)
     _draw_title(painter, rect, "plus", text)
-    _draw_caption(painter, rect, foot)
+    _draw_caption(painter, rect, caption)
 
 
 def draw_new_set_area(painter: QPainter, rect: QRectF, text: str) -> None:
@@ -111,7 +111,12 @@ def draw_new_set_area(painter: QPainter, rect: QRectF, text: str) -> None:
 
 def draw_focus_frame(painter: QPainter, rect: QRectF) -> None:
     theme.draw_round_rect(
-        painter, rect=rect.adjusted(-3, -3, 3, 3), radius=8, fill=None, line=theme.role_color("accent"), width=2
+        painter,
+        rect=rect.adjusted(-3, -3, 3, 3),
+        radius=8,
+        fill=None,
+        border=theme.role_color("accent"),
+        border_width=2,
     )
 
 
@@ -174,4 +179,4 @@ def dragged_disk_key(data: QMimeData) -> str:
 
 
 def start_drag(source: QWidget, disk: Disk) -> None:
-    drag_and_drop.start_drag(source, disk_mime_data(disk), f"{disk.node}  {disk.label}", size(disk.free))
+    drag_and_drop.start_drag(source, disk_mime_data(disk), f"{disk.node}  {disk.label}", format_size(disk.free))

@@ -22,10 +22,10 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
 def blank_disks_for_same_path(diagnosis: BrickDiagnosis, disks: Iterable[Disk]) -> list[BlankDisk]:
     """Return the blank disks that could take over the mount point of a brick whose disk is not mounted."""
     storage = diagnosis.storage
-    if diagnosis.fault is not BrickFault.NOT_MOUNTED or storage.fstab_mount in ("", storage.path):
+    if diagnosis.fault is not BrickFault.NOT_MOUNTED or storage.fstab_mount_point in ("", storage.path):
         return []
     return [
-        replace(disk, planned_mount=storage.fstab_mount)
+        replace(disk, planned_mount=storage.fstab_mount_point)
         for disk in disks
         if isinstance(disk, BlankDisk) and disk.node == storage.node and disk.usable
     ]
@@ -41,9 +41,11 @@ def expected_storage(disk: BlankDisk, path: str, *, thin: bool) -> BrickStorage:
     return BrickStorage(
         node=disk.node,
         path=path,
-        directory=DirectoryState.ABSENT,
-        mount=MountEntry(device=filesystem_device(device, preparation), point=disk.planned_mount, filesystem="xfs"),
-        fstab_mount=disk.planned_mount,
+        directory_state=DirectoryState.ABSENT,
+        mount=MountEntry(
+            device=filesystem_device(device, preparation), mount_point=disk.planned_mount, filesystem="xfs"
+        ),
+        fstab_mount_point=disk.planned_mount,
         size=usable_bytes,
         free=usable_bytes,
     )

@@ -12,7 +12,7 @@ from nasclustergui.console.table import pick_fields, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import raise_if_bricks_in_place, run_query
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     recommend_remedy,
     remedy_label,
 )
-from nasclustergui.subsystems.gluster.disk_replacement.text import disk_label
+from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 
 
@@ -41,8 +41,8 @@ def failed_disk(session: Session, options: Namespace) -> Exit:
             raise InvalidInput(_("Specify which brick to replace."), field="brick", hint="--brick NODE:/PATH")
         return _print_diagnosis(findings, options)
     diagnosis = _require_brick(findings, options.brick)
-    remedy = BrickRemedy.ELSEWHERE if destination else recommend_remedy(findings, diagnosis)
-    if remedy is BrickRemedy.ELSEWHERE and destination is None:
+    remedy = BrickRemedy.REPLACE_BRICK if destination else recommend_remedy(findings, diagnosis)
+    if remedy is BrickRemedy.REPLACE_BRICK and destination is None:
         raise InvalidInput(
             diagnosis.description,
             hint=_("{advice} To use a disk at another location, add --to.").format(advice=diagnosis.advice),
@@ -61,7 +61,7 @@ def replace_brick(session: Session, options: Namespace) -> Exit:
         options,
         findings,
         diagnosis=_require_brick(findings, options.old),
-        remedy=BrickRemedy.ELSEWHERE,
+        remedy=BrickRemedy.REPLACE_BRICK,
         destination=destination,
     )
 
@@ -78,9 +78,14 @@ def reset_brick(session: Session, options: Namespace) -> Exit:
     findings, _destination = _diagnose(session, options.name, options.brick, new_brick="")
     diagnosis = _require_brick(findings, options.brick)
     accepted = _accepted_risks(options)
-    only_copy = findings.only_copies.get(diagnosis.brick)
+    only_copy = findings.only_good_copy_by_brick.get(diagnosis.brick)
     plan = plan_reset(
-        diagnosis, findings.state, session.profile.name, only_copy=only_copy, accepted=accepted, phase=phase
+        diagnosis,
+        findings.pool_state,
+        session.profile.name,
+        only_good_copy=only_copy,
+        accepted_risks=accepted,
+        phase=phase,
     )
     return run_plan_command(session, plan, options)
 
@@ -94,7 +99,12 @@ def _run_remedy(
     destination: BrickDestination | None,
 ) -> Exit:
     plan = plan_remedy(
-        findings, diagnosis, remedy, session.profile.name, destination=destination, accepted=_accepted_risks(options)
+        findings,
+        diagnosis,
+        remedy,
+        session.profile.name,
+        destination=destination,
+        accepted_risks=_accepted_risks(options),
     )
     return run_plan_command(session, plan, options)
 
@@ -106,8 +116,8 @@ def _unexpected_arguments(options: Namespace, hint: str) -> InvalidInput:
 def _diagnose(
     session: Session, volume: str, brick: str, new_brick: str
 ) -> tuple[VolumeDiagnosis, BrickDestination | None]:
-    findings = run_query(session, partial(diagnose_volume, also_check=brick), volume)
-    destination = run_query(session, inspect_destination, findings.state, new_brick) if new_brick else None
+    findings = run_query(session, partial(diagnose_volume, brick_to_replace=brick), volume)
+    destination = run_query(session, inspect_destination, findings.pool_state, new_brick) if new_brick else None
     if destination is not None:
         new_brick_spec, _storage = destination
         reject_drained_nodes(session, [new_brick_spec.node])
@@ -139,8 +149,8 @@ def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
         (
             diagnosis.brick,
             online[diagnosis.online],
-            disk_label(diagnosis.fault),
-            count(diagnosis.pending_entries),
+            disk_status_label(diagnosis.fault),
+            format_count(diagnosis.pending_heal_count),
         )
         for diagnosis in findings.bricks
     )
@@ -149,7 +159,7 @@ def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
         print_line(f"{diagnosis.brick}: {diagnosis.description}")
         for line in diagnosis.storage.kernel_messages:
             print_line(f"  | {line}")
-        if (only_copy := findings.only_copies.get(diagnosis.brick)) is not None:
+        if (only_copy := findings.only_good_copy_by_brick.get(diagnosis.brick)) is not None:
             print_line(f"  {only_copy.reason}")
         if diagnosis.advice:
             print_line(f"  {diagnosis.advice}")
@@ -166,7 +176,7 @@ def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
 
 def _diagnosis_json(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dict[str, Any]:
     storage = diagnosis.storage
-    only_copy = findings.only_copies.get(diagnosis.brick)
+    only_copy = findings.only_good_copy_by_brick.get(diagnosis.brick)
     return {
         "brick": diagnosis.brick,
         "set": diagnosis.set_number,
@@ -174,8 +184,8 @@ def _diagnosis_json(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dic
         **pick_fields(diagnosis, "trouble sentence advice"),  # the JSON keys of `fault`, `description` and `advice`
         "advised": recommend_remedy(findings, diagnosis),
         "only_copy": only_copy.reason if only_copy else "",
-        "to_heal": diagnosis.pending_entries,
-        "mount": storage.mount.point if storage.mount else DASH,
+        "to_heal": diagnosis.pending_heal_count,
+        "mount": storage.mount.mount_point if storage.mount else DASH,
         "device": storage.mount.device if storage.mount else DASH,
         **pick_fields(storage, "directory volume_id size free"),
     }

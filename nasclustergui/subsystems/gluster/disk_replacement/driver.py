@@ -14,10 +14,10 @@ from nasclustergui.core.errors import NasError, OutcomeUnknown, UnexpectedOutput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks.driver import not_only_copy
-from nasclustergui.subsystems.gluster.bricks.only_copy import count_pending_on_disks
+from nasclustergui.subsystems.gluster.bricks.only_copy import count_pending_heals_on_disks
 from nasclustergui.subsystems.gluster.commands.heal import parse_crawls, parse_heal_info
 from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import parse_status
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.follow import (
     QueryErrorLog,
 )
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, PreconditionCheck, TaskWaiter, query_in_parallel, shell_command
 
 START_POLL_INTERVAL = 1.0  # seconds between polls while waiting for the brick to start
 VERIFY_INTERVAL = 3.0  # seconds between two file counts
@@ -43,14 +43,14 @@ OFFLINE_TIMEOUT = 10.0  # seconds that the brick may be offline before the heal 
 
 def follow_disk_up(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the brick is online. Raises NasError after 30 seconds. Step args: volume, brick."""
-    volume = step.args["volume"]
-    brick = step.args["brick"]
+    volume = step.driver_args["volume"]
+    brick = step.driver_args["brick"]
     error_log = QueryErrorLog(job)
     deadline = time.monotonic() + BRICK_START_TIMEOUT
     while time.monotonic() < deadline:
-        if error_log.attempt(lambda: _is_brick_online(pool, volume, brick, job)):
+        if error_log.try_query(lambda: _is_brick_online(pool, volume, brick, job)):
             return
-        job.report(_("Waiting for {bricks}").format(bricks=brick))
+        job.report_progress(_("Waiting for {bricks}").format(bricks=brick))
         job.sleep(START_POLL_INTERVAL)
     hint = _("See its log in /var/log/glusterfs/bricks on its node, and check its disk again.")
     raise NasError(_("Brick {brick} did not come online.").format(brick=brick), hint=hint)
@@ -61,12 +61,12 @@ def follow_disk_heal(pool: Pool, step: Step, job: Job) -> None:
 
     Step args: volume, brick, full ("yes" or "").
     """
-    name = step.args["volume"]
-    brick = step.args["brick"]
-    follower = _BrickHealFollower(pool=pool, volume=name, brick=brick, full=bool(step.args.get("full")), job=job)
+    name = step.driver_args["volume"]
+    brick = step.driver_args["brick"]
+    follower = _BrickHealFollower(pool=pool, volume=name, brick=brick, full=bool(step.driver_args.get("full")), job=job)
     while not follower.poll():
         job.sleep(HEAL_POLL_INTERVAL)
-    job.write("", _("The set of {brick} has no pending heals.").format(brick=brick))
+    job.write_output("", _("The set of {brick} has no pending heals.").format(brick=brick))
 
 
 class _BrickHealFollower:
@@ -86,18 +86,18 @@ class _BrickHealFollower:
 
     def poll(self) -> bool:
         """Poll once and return whether the heal is complete."""
-        state = self._error_log.attempt(lambda: self._pool.read(self._job))
+        state = self._error_log.try_query(lambda: self._pool.read_full_state(self._job))
         if state is None:
             return False
         volume = state.volume(self._volume)
-        brick_set = volume.set_of(self._brick) if volume is not None else ()
+        brick_set = volume.brick_set_of(self._brick) if volume is not None else ()
         if volume is None or not brick_set:
             text = _("{brick} is no longer a brick of {volume}.")
             raise NasError(text.format(brick=self._brick, volume=self._volume))
-        if state.status_error or state.status_at <= self._started_at:
+        if state.status_error or state.status_read_at <= self._started_at:
             return False
         self._require_online(state, brick_set)
-        counted = self._error_log.attempt(lambda: _with_pending_from_disks(self._pool, brick_set, self._job))
+        counted = self._error_log.try_query(lambda: _with_pending_from_disks(self._pool, brick_set, self._job))
         if counted is None:
             return False
         newer = {brick.name: brick for brick in counted}
@@ -109,8 +109,8 @@ class _BrickHealFollower:
         known = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
         pending = max(known, default=None)
         estimate = self._meter.add(time.monotonic(), volume, pending or 0)
-        self._job.report(_progress_text(self._brick, pending, brick_set), estimate.progress)
-        self._job.seconds_left = estimate.seconds_left
+        self._job.report_progress(_progress_text(self._brick, pending, brick_set), estimate.progress)
+        self._job.seconds_left_range = estimate.seconds_left_range
         self._require_progress(healed_fraction(volume, self._brick) or 0.0, pending or 0, brick_set)
         clean = pending == 0 and len(known) == len(brick_set) and all(brick.online for brick in brick_set)
         self._clean_polls = self._clean_polls + 1 if clean else 0
@@ -136,7 +136,7 @@ class _BrickHealFollower:
         if progress != self._last_progress:
             self._last_progress = progress
             self._progressed_at = time.monotonic()
-        split = max((brick.split_brain or 0 for brick in brick_set), default=0)
+        split = max((brick.split_brain_count or 0 for brick in brick_set), default=0)
         if split and 0 < pending <= split:
             text = ngettext(
                 "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
@@ -145,7 +145,7 @@ class _BrickHealFollower:
                 "GlusterFS cannot decide which replica is correct. Select a source for each file. "
                 "Everything else has been healed."
             )
-            raise NasError(text.format(n=count(split), volume=self._volume), hint=hint)
+            raise NasError(text.format(n=format_count(split), volume=self._volume), hint=hint)
         if time.monotonic() - self._progressed_at > HEAL_STALL_TIMEOUT:
             text = _("The heal of {brick} has stalled: nothing was healed for 15 minutes.")
             hint = _("Check for offline bricks, and see /var/log/glusterfs/glustershd.log on their nodes.")
@@ -159,14 +159,14 @@ class _BrickHealFollower:
         if volume.type is VolumeType.DISPERSE:
             return False
         command = commands.volume_heal_statistics(volume.name)
-        crawls = self._error_log.attempt(lambda: self._pool.query(command, parse_crawls, self._job))
+        crawls = self._error_log.try_query(lambda: self._pool.query(command, parse_crawls, self._job))
         return crawls is None or any(crawl.kind == "FULL" and crawl.running for crawl in crawls)
 
 
 def _is_brick_online(pool: Pool, volume: str, brick: str, job: Job) -> bool:
     """Return whether the brick is online. It is matched by peer UUID and path, since a peer can have several names."""
     expected_bricks = {
-        (member.host_uuid, member.path) for member in pool.volume(volume, job).bricks if member.name == brick
+        (member.host_uuid, member.path) for member in pool.read_volume(volume, job).bricks if member.name == brick
     }
     reports = pool.query(commands.volume_status(volume), parse_status, job)
     return any(
@@ -179,7 +179,7 @@ def _is_brick_online(pool: Pool, volume: str, brick: str, job: Job) -> bool:
 def _with_pending_from_disks(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> tuple[Brick, ...]:
     """Return the set with pending heals counted on the disks, which needs no lock and no wait for the next poll."""
     online_bricks = [brick for brick in brick_set if brick.online]
-    counts = count_pending_on_disks(pool, online_bricks, job)
+    counts = count_pending_heals_on_disks(pool, online_bricks, job)
     return tuple(
         replace(brick, heal_pending=counts.get(brick.name)) if brick.node and brick in online_bricks else brick
         for brick in brick_set
@@ -189,7 +189,7 @@ def _with_pending_from_disks(pool: Pool, brick_set: tuple[Brick, ...], job: Job)
 def _progress_text(brick: str, pending: int | None, brick_set: tuple[Brick, ...]) -> str:
     text = _("backlog unknown")
     if pending is not None:
-        text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
+        text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=format_count(pending))
     if down := [brick.name for brick in brick_set if brick.online is False]:
         text += ", " + _("not online: {bricks}").format(bricks=", ".join(down))
     return _("Healing {brick}: {text}").format(brick=brick, text=text)
@@ -204,14 +204,14 @@ def follow_disk_verify(pool: Pool, step: Step, job: Job) -> None:
 
     Raises NasError otherwise. Step args: volume, brick.
     """
-    volume = step.args["volume"]
-    name = step.args["brick"]
+    volume = step.driver_args["volume"]
+    name = step.driver_args["brick"]
     highest_count = -1
     grown_at = time.monotonic()
     while True:
-        state = pool.read(job)
+        state = pool.read_full_state(job)
         current_volume = state.volume(volume)
-        brick_set = current_volume.set_of(name) if current_volume else ()
+        brick_set = current_volume.brick_set_of(name) if current_volume else ()
         if not brick_set:
             raise NasError(_("{brick} is no longer a brick of {volume}.").format(brick=name, volume=volume))
         unhealed = _unhealed_reason(pool, volume, brick_set, job)
@@ -224,9 +224,9 @@ def follow_disk_verify(pool: Pool, step: Step, job: Job) -> None:
             grown_at = time.monotonic()
         if time.monotonic() - grown_at > VERIFY_STALL_TIMEOUT:
             raise _incomplete_error(name, counts, unhealed)
-        shown = ", ".join(f"{brick} {count(n)}" for brick, n in counts.items())
+        shown = ", ".join(f"{brick} {format_count(n)}" for brick, n in counts.items())
         text = _("Verifying {brick}, files and directories: {counts}").format(brick=name, counts=shown)
-        job.report(f"{text}; {unhealed}" if unhealed else text)
+        job.report_progress(f"{text}; {unhealed}" if unhealed else text)
         job.sleep(VERIFY_INTERVAL)
 
 
@@ -241,10 +241,10 @@ def _unhealed_reason(pool: Pool, volume: str, brick_set: tuple[Brick, ...], job:
         brick_info.brick for brick_info in info if brick_info.brick in names and not brick_info.connected
     ]:
         return _("not connected: {bricks}").format(bricks=", ".join(disconnected))
-    pending = max((brick_info.entries or 0 for brick_info in info if brick_info.brick in names), default=0)
+    pending = max((brick_info.entry_count or 0 for brick_info in info if brick_info.brick in names), default=0)
     if not pending:
         return ""
-    return ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
+    return ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=format_count(pending))
 
 
 def _count_entries(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> Mapping[str, int | None]:
@@ -258,9 +258,9 @@ def _count_entries(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> Mappin
             raise UnexpectedOutput(output[:500])
         return int(output)
 
-    counts, failed = query_each([brick for brick in brick_set if brick.node], query_brick)
+    counts, failed = query_in_parallel([brick for brick in brick_set if brick.node], query_brick)
     for brick in failed:
-        job.write(brick.node, _("The files in {path} could not be counted.").format(path=brick.path))
+        job.write_output(brick.node, _("The files in {path} could not be counted.").format(path=brick.path))
     return {brick.name: counts.get(brick) for brick in brick_set}
 
 
@@ -281,7 +281,7 @@ def _counts_match(counts: Mapping[str, int | None], name: str, job: Job) -> bool
     if not min(others) <= own_count <= max(others):
         return False
     text = _("{brick} is complete: {n} files and directories, matching the other bricks of its set.")
-    job.write("", text.format(brick=name, n=count(own_count)))
+    job.write_output("", text.format(brick=name, n=format_count(own_count)))
     return True
 
 
@@ -291,15 +291,15 @@ def _incomplete_error(name: str, counts: Mapping[str, int | None], unhealed: str
         "Run another full heal. If clients are writing constantly, the counts may differ on a healthy "
         "volume; verify again when it is idle."
     )
-    details = "\n".join(f"{brick}: {count(n)}" for brick, n in counts.items())
+    details = "\n".join(f"{brick}: {format_count(n)}" for brick, n in counts.items())
     return NasError(_("{brick} is incomplete: {reason}.").format(brick=name, reason=reason), hint=hint, details=details)
 
 
 def disk_as_seen(pool: Pool, step: Step, job: Job) -> str:
     """Check that the path still has the same disk and content as when the plan was made."""
-    storage = inspect_path(pool, step.args["node"], step.args["path"], job)
-    args = step.args
-    current = (storage.directory.value, storage.volume_id, "yes" if storage.occupied else "")
+    storage = inspect_path(pool, step.driver_args["node"], step.driver_args["path"], job)
+    args = step.driver_args
+    current = (storage.directory_state.value, storage.volume_id, "yes" if storage.has_old_content else "")
     text = _("{path} on {node} has changed since the plan was made.").format(**args)
     return _describe_disk_change(storage, args) or (
         "" if current == (args["directory"], args["volume_id"], args["occupied"]) else text
@@ -308,18 +308,18 @@ def disk_as_seen(pool: Pool, step: Step, job: Job) -> str:
 
 def disk_ready(pool: Pool, step: Step, job: Job) -> str:
     """Check for an empty directory on the planned disk. GlusterFS itself would accept the system disk or old files."""
-    storage = inspect_path(pool, step.args["node"], step.args["path"], job)
-    empty = storage.directory is DirectoryState.PRESENT and not storage.occupied
-    text = _("{path} on {node} is not the empty directory that was prepared.").format(**step.args)
-    return _describe_disk_change(storage, step.args) or ("" if empty else text)
+    storage = inspect_path(pool, step.driver_args["node"], step.driver_args["path"], job)
+    empty = storage.directory_state is DirectoryState.PRESENT and not storage.has_old_content
+    text = _("{path} on {node} is not the empty directory that was prepared.").format(**step.driver_args)
+    return _describe_disk_change(storage, step.driver_args) or ("" if empty else text)
 
 
 def _describe_disk_change(storage: BrickStorage, args: Mapping[str, str]) -> str:
     mount = storage.mount
     text = ""
-    if storage.directory is DirectoryState.UNREADABLE:
+    if storage.directory_state is DirectoryState.UNREADABLE:
         text = _("The disk at {path} on {node} returns errors: {error}.")
-    elif mount is None or mount.point != args["mount"]:
+    elif mount is None or mount.mount_point != args["mount"]:
         text = _("There is no longer a disk mounted at {mount} on {node}.")
     elif mount.device != args["device"]:
         text = _("A different disk is now mounted at {mount} on {node}: {device}.")
@@ -330,12 +330,12 @@ def _describe_disk_change(storage: BrickStorage, args: Mapping[str, str]) -> str
 
 def disk_not_only_copy(pool: Pool, step: Step, job: Job) -> str:
     """Check that the brick being replaced (step arg "old") doesn't hold the only good copy of an entry."""
-    return not_only_copy(pool, replace(step, args={**step.args, "bricks": step.args["old"]}), job)
+    return not_only_copy(pool, replace(step, driver_args={**step.driver_args, "bricks": step.driver_args["old"]}), job)
 
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (disk_as_seen, disk_ready, disk_not_only_copy)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (follow_disk_up, follow_disk_heal, follow_disk_verify)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (disk_as_seen, disk_ready, disk_not_only_copy)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (follow_disk_up, follow_disk_heal, follow_disk_verify)

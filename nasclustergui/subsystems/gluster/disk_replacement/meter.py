@@ -22,7 +22,7 @@ def healed_fraction(volume: Volume, brick: str, peak: int = 0) -> float | None:
 
     `peak` is the largest backlog seen so far. The estimate is inaccurate if bricks share a file system.
     """
-    brick_set = volume.set_of(brick)
+    brick_set = volume.brick_set_of(brick)
     target = next((member for member in brick_set if member.name == brick), None)
     others = [member for member in brick_set if member.name != brick and member.online]
     if target is None or not others:
@@ -59,7 +59,7 @@ class BrickHealMeter:
             return ProgressEstimate()
         self._progress = max(self._progress, min(MAX_ESTIMATED_PROGRESS, done))
         self._rates.add(at, done)
-        time_left = self._rates.time_for(max(0.0, 1.0 - done)) if done < 1.0 or not pending else None
+        time_left = self._rates.estimate_seconds_range(max(0.0, 1.0 - done)) if done < 1.0 or not pending else None
         return ProgressEstimate(self._progress, time_left)
 
 

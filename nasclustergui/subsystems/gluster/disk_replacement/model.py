@@ -27,63 +27,64 @@ class MountEntry:
     """A mounted file system. `options` are as in /proc/self/mounts, where "ro" means read-only."""
 
     device: str
-    point: str  # The mount point.
+    mount_point: str  # The mount point.
     filesystem: str
     options: frozenset[str] = frozenset()
 
 
+@stored_as(entry_count="entries", directory_state="directory")
 @dataclass(frozen=True)
 class BrickStorage:
     """The state of a brick's directory and file system, as seen on its node.
 
     Attributes:
         node, path: The brick's location.
-        directory: What exists at the path.
+        directory_state: What exists at the path.
         error: The system's error message if the path is unreadable, e.g. "Input/output error".
         mount: The file system that contains the path; None if unknown.
-        fstab_mount: The mount point that /etc/fstab specifies for the path; "" if only system mounts apply.
+        fstab_mount_point: The mount point that /etc/fstab specifies for the path; "" if only system mounts apply.
         volume_id: The volume ID in the directory's extended attribute, as a lower-case UUID; "" if there is none.
-        entries: Number of directory entries, excluding those of GlusterFS itself.
+        entry_count: Number of directory entries, excluding those of GlusterFS itself.
         size, free: Size and free space of the file system in bytes; None if unknown.
         inodes, inodes_free: Total and free inodes; None if unknown.
         kernel_messages: The latest kernel messages about the device, newest last.
-        unknown_reason: Why the node could not be queried; "" if it could.
+        inspection_error: Why the node could not be queried; "" if it could.
     """
 
     node: str
     path: str
-    directory: DirectoryState = DirectoryState.UNKNOWN
+    directory_state: DirectoryState = DirectoryState.UNKNOWN
     error: str = ""
     mount: MountEntry | None = None
-    fstab_mount: str = ""
+    fstab_mount_point: str = ""
     volume_id: str = ""
-    entries: int = 0
+    entry_count: int = 0
     size: int | None = None
     free: int | None = None
     inodes: int | None = None
     inodes_free: int | None = None
     kernel_messages: tuple[str, ...] = ()
-    unknown_reason: str = ""
+    inspection_error: str = ""
 
     @property
     def read_only(self) -> bool:
         return self.mount is not None and "ro" in self.mount.options
 
     @property
-    def occupied(self) -> bool:
+    def has_old_content(self) -> bool:
         """Whether the path is a file, or a directory that has entries or a volume ID."""
-        used = self.directory is DirectoryState.PRESENT and bool(self.volume_id or self.entries)
-        return used or self.directory is DirectoryState.FILE
+        used = self.directory_state is DirectoryState.PRESENT and bool(self.volume_id or self.entry_count)
+        return used or self.directory_state is DirectoryState.FILE
 
     @property
     def on_system_disk(self) -> bool:
         """Whether the path is currently on the operating system's disk."""
-        return self.mount is not None and self.mount.point in SYSTEM_MOUNTS
+        return self.mount is not None and self.mount.mount_point in SYSTEM_MOUNTS
 
     @property
     def mount_missing(self) -> bool:
         """Whether /etc/fstab specifies a file system for the path that is not mounted."""
-        return bool(self.fstab_mount) and (self.mount is None or self.mount.point != self.fstab_mount)
+        return bool(self.fstab_mount_point) and (self.mount is None or self.mount.mount_point != self.fstab_mount_point)
 
     @property
     def full(self) -> bool:
@@ -98,7 +99,7 @@ class BrickFault(StrEnum):
     NONE = "none"
     PROCESS_DOWN = "process"  # the disk is fine, but the brick process is down
     FULL = "full"
-    PREPARED = "prepared"  # an empty directory exists on a mounted disk
+    EMPTY_DIRECTORY = "prepared"  # an empty directory exists on a mounted disk
     DIRECTORY_MISSING = "directory gone"
     FOREIGN_CONTENT = "foreign"  # the directory's content doesn't belong to this volume
     READ_ONLY = "read-only"
@@ -121,7 +122,7 @@ class BrickDiagnosis:
         advice: What to do about it; "" if nothing.
         storage: The state of the brick's directory and file system.
         online: Whether GlusterFS reports the brick process as online; None if unknown.
-        pending_entries: Number of entries that the rest of the set has pending for this brick; None if unknown.
+        pending_heal_count: Number of entries that the rest of the set has pending for this brick; None if unknown.
     """
 
     volume: str
@@ -132,7 +133,7 @@ class BrickDiagnosis:
     advice: str
     storage: BrickStorage
     online: bool | None
-    pending_entries: int | None = None
+    pending_heal_count: int | None = None
 
     @property
     def failed(self) -> bool:
@@ -145,7 +146,7 @@ class BrickDiagnosis:
         return bool(self.online) and self.fault not in (BrickFault.NONE, BrickFault.FULL, BrickFault.UNKNOWN)
 
     @property
-    def same_path_blocker(self) -> str:
+    def reset_blocking_reason(self) -> str:
         """Why the brick can't be reset at the same path now, as a sentence; "" if it can."""
         return self.advice if self.fault in _FAULTS_BLOCKING_RESET else ""
 

@@ -17,25 +17,26 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster import commands
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.disk_replacement import validation
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorage
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     brick_resources,
-    command_node,
     gluster_step,
     heal_step,
+    pick_command_node,
     require_no_task,
     require_started,
     volume_resources,
 )
-from nasclustergui.subsystems.gluster.pool import change_command, shell_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command, shell_command
 from nasclustergui.subsystems.gluster.postconditions import brick_stopped, directory_exists, has_bricks, lacks_bricks
 from nasclustergui.subsystems.gluster.quorum_rules import brick_set_access
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 # $1: the path. $2: where a disk must be mounted. $3: new name for the existing directory, or "". The script refuses the
 # system disk, so that a missing mount can't fill it up, and finally verifies that the directory is empty and on that
@@ -54,7 +55,7 @@ fi
 UNDO_PREPARE_SCRIPT = 'rmdir -- "$1" && { [ -z "$2" ] || mv -T -- "$2" "$1"; }'
 
 
-def prepare_step(node: str, storage: BrickStorage, backup_path: str) -> Step:
+def create_directory_step(node: str, storage: BrickStorage, backup_path: str) -> Step:
     """Return the step that creates an empty brick directory.
 
     An existing one is renamed to the backup path, if given.
@@ -63,16 +64,30 @@ def prepare_step(node: str, storage: BrickStorage, backup_path: str) -> Step:
     mount = storage.mount
     path = storage.path
     title = _("Rename the old directory and prepare {path} on {node}") if backup_path else _("Prepare {path} on {node}")
-    command = shell_command(PREPARE_SCRIPT, path, mount.point, backup_path)
+    command = shell_command(PREPARE_SCRIPT, path, mount.mount_point, backup_path)
     undo = shell_command(UNDO_PREPARE_SCRIPT, path, backup_path)
     undo_text, risk = (_("Undo: rename it back"), Risk.CAUTION) if backup_path else (_("Undo: remove it"), Risk.SAFE)
-    args = {"node": node, "path": path, "mount": mount.point, "device": mount.device, "volume_id": storage.volume_id}
-    args |= {"directory": storage.directory.value, "occupied": "yes" if storage.occupied else ""}
+    args = {
+        "node": node,
+        "path": path,
+        "mount": mount.mount_point,
+        "device": mount.device,
+        "volume_id": storage.volume_id,
+    }
+    args |= {"directory": storage.directory_state.value, "occupied": "yes" if storage.has_old_content else ""}
     title = title.format(path=path, node=node)
     step = gluster_step(
-        title, node, command, check="disk_as_seen", args=args, undo_text=undo_text, undo=undo, risk=risk, expect=""
+        title,
+        node,
+        command,
+        precondition=Require.DISK_UNCHANGED,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        expected_output="",
     )
-    return step.verified_by(directory_exists(path))
+    return step.with_postconditions(directory_exists(path))
 
 
 def healing_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -> tuple[Step, ...]:
@@ -86,15 +101,32 @@ def healing_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -
     title = _("Start the offline bricks and daemons of {volume}").format(volume=name)
     undo_text = _("Nothing to undo")
     command = commands.volume_start(name, force=True)
-    start = gluster_step(title, node, command, check="volume_started", args=args, undo_text=undo_text, follow="disk_up")
+    start = gluster_step(
+        title,
+        node,
+        command,
+        precondition=Require.VOLUME_STARTED,
+        driver_args=args,
+        undo_text=undo_text,
+        background_task=WaitFor.NEW_BRICK_ONLINE,
+    )
     title = (_("Run a full heal of {volume}") if full else _("Heal {volume}")).format(volume=name)
-    heal = heal_step(volume=name, node=node, title=title, full=full, follow="disk_heal", brick=brick)
+    heal = heal_step(
+        volume=name, node=node, title=title, full=full, background_task=WaitFor.NEW_BRICK_HEALED, brick=brick
+    )
     title = _("Verify {brick}").format(brick=brick)
     command = commands.volume_heal_info(name, "summary")
     undo_text = _("Read-only")
-    follow = "disk_verify"
+    background_task = WaitFor.NEW_BRICK_VERIFIED
     verify = gluster_step(
-        title, node, command, check="volume_started", args=args, undo_text=undo_text, follow=follow, expect=""
+        title,
+        node,
+        command,
+        precondition=Require.VOLUME_STARTED,
+        driver_args=args,
+        undo_text=undo_text,
+        background_task=background_task,
+        expected_output="",
     )
     return start, heal, verify
 
@@ -112,8 +144,8 @@ def plan_reset(
     state: GlusterState,
     cluster: str,
     *,
-    only_copy: OnlyCopy | None = None,
-    accepted: validation.AcceptedRisks | None = None,
+    only_good_copy: OnlyGoodCopy | None = None,
+    accepted_risks: validation.AcceptedRisks | None = None,
     phase: ResetPhase | None = None,
 ) -> Plan:
     """Plan resetting a brick to an empty directory at the same path, followed by a full heal and verification.
@@ -121,39 +153,48 @@ def plan_reset(
     By default the plan covers both phases. With `phase` START, it only takes the brick offline, whatever the state
     of its disk. With COMMIT, it omits that step.
     """
-    accepted = accepted or validation.AcceptedRisks()
+    accepted_risks = accepted_risks or validation.AcceptedRisks()
     storage = diagnosis.storage
     volume, brick = validation.find_diagnosed_brick(state, diagnosis)
     _check_volume(volume)
     name = brick.name
     if phase is ResetPhase.START:
-        return _plan_stop(volume, diagnosis, state, cluster, only_copy=only_copy, accepted=accepted)
+        return _plan_stop(volume, diagnosis, state, cluster, only_copy=only_good_copy, accepted=accepted_risks)
     if phase is ResetPhase.COMMIT and brick.online:
         text = _("Brick {brick} is still running.").format(brick=name)
         hint = _("Take it offline first with “reset-brick … start”.")
         raise InvalidInput(text, hint=hint)
-    if diagnosis.same_path_blocker:
-        raise InvalidInput(diagnosis.description, hint=diagnosis.same_path_blocker)
-    validation.check_not_only_copy(only_copy, accepted)
-    validation.check_size(volume, brick, storage, accepted)
-    backup_path = validation.backup_path_for(storage, accepted)
-    node = command_node(state)
+    if diagnosis.reset_blocking_reason:
+        raise InvalidInput(diagnosis.description, hint=diagnosis.reset_blocking_reason)
+    validation.require_not_only_good_copy(only_good_copy, accepted_risks)
+    validation.require_sufficient_size(volume, brick, storage, accepted_risks)
+    backup_path = validation.backup_path_for(storage, accepted_risks)
+    node = pick_command_node(state)
     title = _("Commit the reset of {brick}").format(brick=name)
     # Without "force", GlusterFS itself refuses the system disk and directories that have a volume ID.
-    command = change_command("volume", "reset-brick", volume.name, name, name, "commit")
+    command = gluster_change_command("volume", "reset-brick", volume.name, name, name, "commit")
     steps = [
-        prepare_step(brick.node or node, storage, backup_path),
-        _brick_change_step(volume, name, node, title, command, only_copy, "disk_ready", **_storage_args(name, storage)),
+        create_directory_step(brick.node or node, storage, backup_path),
+        _brick_change_step(
+            volume,
+            name,
+            node,
+            title,
+            command,
+            only_good_copy,
+            Require.EMPTY_DIRECTORY_ON_PLANNED_DISK,
+            **_storage_args(name, storage),
+        ),
         *_recovery_steps(volume, node, name),
     ]
     if phase is not ResetPhase.COMMIT:
-        steps.insert(0, _stop_step(volume, name, node, only_copy))
+        steps.insert(0, _stop_step(volume, name, node, only_good_copy))
     cancel = _(
         "If cancelled before the heal, the brick stays offline and the rest of its set keeps working; "
         "open “Replace failed disk…” again to continue. During the heal, only the monitoring stops."
     )
     consequences = [
-        *_data_loss_consequences(only_copy),
+        *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, name, diagnosis.set_number),
         *_rename_consequences(backup_path),
     ]
@@ -173,10 +214,10 @@ def _plan_stop(
     diagnosis: BrickDiagnosis,
     state: GlusterState,
     cluster: str,
-    only_copy: OnlyCopy | None,
+    only_copy: OnlyGoodCopy | None,
     accepted: validation.AcceptedRisks,
 ) -> Plan:
-    validation.check_not_only_copy(only_copy, accepted)
+    validation.require_not_only_good_copy(only_copy, accepted)
     title = _("Set {set} continues without {brick}").format(set=diagnosis.set_number, brick=diagnosis.brick)
     text = _("The brick stays offline until it is reset or force-started.")
     quorum_loss = _quorum_loss(volume, diagnosis.brick, diagnosis.set_number)
@@ -188,7 +229,7 @@ def _plan_stop(
         title,
         volume,
         cluster,
-        steps=[_stop_step(volume, diagnosis.brick, command_node(state), only_copy)],
+        steps=[_stop_step(volume, diagnosis.brick, pick_command_node(state), only_copy)],
         consequences=consequences,
         undo=undo,
         cancel=cancel,
@@ -203,14 +244,14 @@ def plan_replace(
     state: GlusterState,
     cluster: str,
     *,
-    only_copy: OnlyCopy | None = None,
-    accepted: validation.AcceptedRisks | None = None,
+    only_good_copy: OnlyGoodCopy | None = None,
+    accepted_risks: validation.AcceptedRisks | None = None,
 ) -> Plan:
     """Plan replacing a brick with `target`, followed by a full heal and verification.
 
     `storage` describes the target.
     """
-    accepted = accepted or validation.AcceptedRisks()
+    accepted_risks = accepted_risks or validation.AcceptedRisks()
     volume, brick = validation.find_diagnosed_brick(state, diagnosis)
     _check_volume(volume)
     if volume.type is VolumeType.DISTRIBUTE:
@@ -223,33 +264,35 @@ def plan_replace(
         )
         raise InvalidInput(text, hint=hint)
     check_bricks(volume.name, [target], state)
-    validation.check_storage(storage)
-    validation.check_not_only_copy(only_copy, accepted)
-    others = [member for member in volume.sets[diagnosis.set_number - 1] if member.name != brick.name]
-    validation.check_separate_nodes(target, others, diagnosis.set_number, accepted)
-    validation.check_size(volume, brick, storage, accepted)
-    backup_path = validation.backup_path_for(storage, accepted)
-    node = command_node(state)
+    validation.require_usable_storage(storage)
+    validation.require_not_only_good_copy(only_good_copy, accepted_risks)
+    others = [member for member in volume.brick_sets[diagnosis.set_number - 1] if member.name != brick.name]
+    validation.require_separate_nodes(target, others, diagnosis.set_number, accepted_risks)
+    validation.require_sufficient_size(volume, brick, storage, accepted_risks)
+    backup_path = validation.backup_path_for(storage, accepted_risks)
+    node = pick_command_node(state)
     new = target.name
     title = _("Replace {brick} with {new}").format(brick=brick.name, new=new)
     # "commit force" is the only form of this command. GlusterFS checks neither the new disk's size nor whether it is
     # the system disk.
-    command = change_command("volume", "replace-brick", volume.name, brick.name, new, "commit", "force")
-    check = "bricks_unused disk_ready" + ("" if only_copy else " disk_not_only_copy")
+    command = gluster_change_command("volume", "replace-brick", volume.name, brick.name, new, "commit", "force")
+    precondition = all_of(
+        Require.BRICKS_UNUSED, Require.EMPTY_DIRECTORY_ON_PLANNED_DISK, "" if only_good_copy else "disk_not_only_copy"
+    )
     replace_step = _brick_change_step(
-        volume, brick.name, node, title, command, only_copy, check, **_storage_args(new, storage)
+        volume, brick.name, node, title, command, only_good_copy, precondition, **_storage_args(new, storage)
     )
     steps = [
-        prepare_step(target.node or node, storage, backup_path),
-        replace_step.verified_by(has_bricks(volume.name, [new]), lacks_bricks(volume.name, [brick.name])),
+        create_directory_step(target.node or node, storage, backup_path),
+        replace_step.with_postconditions(has_bricks(volume.name, [new]), lacks_bricks(volume.name, [brick.name])),
         *_recovery_steps(volume, node, new),
     ]
-    text = _("Nothing in it is deleted. It uses disk space until you remove it.")
+    text = _("Nothing in the directory is deleted. It uses disk space until you remove it.")
     old_directory = Consequence(
         Severity.INFO, _("The directory {brick} is left in place").format(brick=brick.name), text
     )
     consequences = [
-        *_data_loss_consequences(only_copy),
+        *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, new, diagnosis.set_number),
         old_directory,
         *_rename_consequences(backup_path),
@@ -273,7 +316,7 @@ def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: 
     _check_volume(volume)
     if diagnosis.fault not in (BrickFault.PROCESS_DOWN, BrickFault.NONE):
         raise InvalidInput(diagnosis.description, hint=diagnosis.advice)
-    steps = _recovery_steps(volume, command_node(state), brick.name, full=False)
+    steps = _recovery_steps(volume, pick_command_node(state), brick.name, full=False)
     consequences = Consequence(
         Severity.INFO, _("The brick starts with its existing data, and the changes it missed are healed"), _load_note()
     )
@@ -290,7 +333,7 @@ def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluste
     if volume.type is VolumeType.DISTRIBUTE:
         text = _("Volume {volume} has no redundancy, so there is nothing to heal from.")
         raise InvalidInput(text.format(volume=volume.name))
-    steps = healing_steps(volume, command_node(state), brick)
+    steps = healing_steps(volume, pick_command_node(state), brick)
     text = _("This reads the whole volume and increases the load on the bricks.")
     consequences = Consequence(Severity.BUSY, _("All files are compared, and missing ones are copied"), text)
     undo = _("Nothing needs to be undone: healing only synchronises the replicas.")
@@ -320,30 +363,43 @@ def _brick_change_step(
     node: str,
     title: str,
     command: Command,
-    only_copy: OnlyCopy | None,
-    extra_checks: str,
+    only_copy: OnlyGoodCopy | None,
+    extra_preconditions: str,
     /,
     **check_args: str,
 ) -> Step:
     """Return a step that removes the brick `old` or its content. `check_args` are arguments for `extra_checks`."""
-    check = f"volume_started same_volume no_task {extra_checks}".strip()
+    precondition = all_of(
+        Require.VOLUME_STARTED,
+        Require.VOLUME_UUID_UNCHANGED,
+        Require.NO_REBALANCE_OR_REMOVAL_RUNNING,
+        extra_preconditions,
+    )
     args = {"volume": volume.name, "id": volume.uuid, "old": old, **check_args}
     risk = Risk.DESTRUCTIVE if only_copy else Risk.CAUTION
-    return gluster_step(title, node, command, check, args=args, undo_text=_("Cannot be undone"), risk=risk)
+    return gluster_step(
+        title, node, command, precondition, driver_args=args, undo_text=_("Cannot be undone"), risk=risk
+    )
 
 
-def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyCopy | None) -> Step:
+def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyGoodCopy | None) -> Step:
     """Return the step that stops the brick process. It also succeeds if the brick is already offline."""
     title = _("Stop {brick}").format(brick=brick)
-    command = change_command("volume", "reset-brick", volume.name, brick, "start")
+    command = gluster_change_command("volume", "reset-brick", volume.name, brick, "start")
     step = _brick_change_step(volume, brick, node, title, command, only_copy, "" if only_copy else "disk_not_only_copy")
-    return replace(step, undo_text=_("Undo: start it again")).verified_by(brick_stopped(volume.name, brick))
+    return replace(step, undo_text=_("Undo: start the brick")).with_postconditions(brick_stopped(volume.name, brick))
 
 
 def _storage_args(new: str, storage: BrickStorage) -> dict[str, str]:
     assert storage.mount is not None
     mount = storage.mount
-    return {"bricks": new, "node": storage.node, "path": storage.path, "mount": mount.point, "device": mount.device}
+    return {
+        "bricks": new,
+        "node": storage.node,
+        "path": storage.path,
+        "mount": mount.mount_point,
+        "device": mount.device,
+    }
 
 
 def _recovery_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -> tuple[Step, ...]:
@@ -355,14 +411,14 @@ def _recovery_steps(volume: Volume, node: str, brick: str, *, full: bool = True)
 # ---- Consequences
 
 
-def _data_loss_consequences(only_copy: OnlyCopy | None) -> list[Consequence]:
+def _data_loss_consequences(only_copy: OnlyGoodCopy | None) -> list[Consequence]:
     loss_text = _("Data that exists only on this brick is permanently lost")
     return [Consequence(Severity.CRITICAL, loss_text, only_copy.reason)] if only_copy is not None else []
 
 
 def _quorum_loss(volume: Volume, brick: str, set_number: int) -> Consequence | None:
     """Return a warning if the brick's set depends on it, usually because another brick is already offline."""
-    brick_set = volume.set_of(brick)
+    brick_set = volume.brick_set_of(brick)
     online_now = [member.online is not False for member in brick_set]
     online_afterwards = [member.online is not False and member.name != brick for member in brick_set]
     if len(brick_set) < 2 or brick_set_access(volume, online_afterwards) >= brick_set_access(volume, online_now):
@@ -390,7 +446,7 @@ def _heal_consequences(volume: Volume, brick: Brick, new: str, set_number: int) 
             Consequence(Severity.WARN, _("The brick starts empty: its files must be restored from a backup")),
         ]
     needed_bytes = validation.required_bytes(volume, brick)
-    text = _("Up to about {size}.").format(size=size(needed_bytes)) if needed_bytes is not None else ""
+    text = _("Up to about {size}.").format(size=format_size(needed_bytes)) if needed_bytes is not None else ""
     title = _("All files of set {set} are copied to {brick}").format(set=set_number, brick=new)
     if not quorum_loss:
         text = f"{text} {_load_note()}".strip()
@@ -402,7 +458,7 @@ def _load_note() -> str:
 
 
 def _rename_consequences(backup_path: str) -> list[Consequence]:
-    text = _("It keeps using disk space as {name} until you remove it.").format(name=backup_path)
+    text = _("The renamed directory {name} uses disk space until you remove it.").format(name=backup_path)
     title = _("The existing directory is renamed; nothing is deleted")
     return [Consequence(Severity.INFO, title, text)] if backup_path else []
 
@@ -429,10 +485,10 @@ def _build_brick_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=None,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=None,
+        cancel_effect_text=cancel,
         icon="hard-drive",
     )

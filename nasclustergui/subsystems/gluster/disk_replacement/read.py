@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy, only_good_copies, read_pending
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy, only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
@@ -29,16 +29,16 @@ class VolumeDiagnosis:
     """The diagnoses of all bricks of a volume, in volume order.
 
     Attributes:
-        state: The pool's state at the time of the diagnosis.
-        only_copies: The bricks that hold the only good copy of some entries, by name.
-        checked_for_only_copy: The bricks that were checked for that: the failed ones and the one explicitly requested.
+        pool_state: The pool's state at the time of the diagnosis.
+        only_good_copy_by_brick: The bricks that hold the only good copy of some entries, by name.
+        bricks_checked_for_only_copy: The failed bricks and the one explicitly requested.
     """
 
-    state: GlusterState
+    pool_state: GlusterState
     volume: Volume
     bricks: tuple[BrickDiagnosis, ...]
-    only_copies: dict[str, OnlyCopy]
-    checked_for_only_copy: frozenset[str] = frozenset()
+    only_good_copy_by_brick: dict[str, OnlyGoodCopy]
+    bricks_checked_for_only_copy: frozenset[str] = frozenset()
 
     @property
     def failed_bricks(self) -> tuple[BrickDiagnosis, ...]:
@@ -51,14 +51,14 @@ class VolumeDiagnosis:
         return next((diagnosis for diagnosis in self.bricks if diagnosis.brick == brick), None)
 
 
-def diagnose_volume(pool: Pool, volume: str, job: Job, also_check: str = "") -> VolumeDiagnosis:
-    """Diagnose all bricks of a volume. `also_check` names a brick that may be replaced although it is healthy.
+def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "") -> VolumeDiagnosis:
+    """Diagnose all bricks of a volume. `brick_to_replace` names a brick that may be replaced although it is healthy.
 
     Raises InvalidInput for an unknown volume and NasError if GlusterFS can't be queried. An unreachable node is
     reported in its bricks' diagnoses.
     """
-    job.report(_("Checking the bricks of {volume}").format(volume=volume))
-    state = pool.read(job)
+    job.report_progress(_("Checking the bricks of {volume}").format(volume=volume))
+    state = pool.read_full_state(job)
     volume_info = state.volume(volume)
     if volume_info is None:
         raise InvalidInput(_("Volume {volume} does not exist.").format(volume=volume), field="volume")
@@ -71,19 +71,19 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, also_check: str = "") -> 
     candidates = [
         diagnosis.brick
         for diagnosis in diagnoses
-        if diagnosis.failed or diagnosis.online is False or diagnosis.brick == also_check
+        if diagnosis.failed or diagnosis.online is False or diagnosis.brick == brick_to_replace
     ]
-    only_copies: dict[str, OnlyCopy] = {}
-    pending = read_pending(pool, volume_info, job) if candidates else {}
+    only_copies: dict[str, OnlyGoodCopy] = {}
+    pending = read_pending_heals(pool, volume_info, job) if candidates else {}
     for candidate in candidates:  # check each brick separately, since they are replaced one at a time
         if copies := only_good_copies(volume_info, [candidate], pending):
             only_copies[candidate] = copies[0]
     return VolumeDiagnosis(
-        state=state,
+        pool_state=state,
         volume=volume_info,
         bricks=tuple(diagnoses),
-        only_copies=only_copies,
-        checked_for_only_copy=frozenset(candidates),
+        only_good_copy_by_brick=only_copies,
+        bricks_checked_for_only_copy=frozenset(candidates),
     )
 
 
@@ -105,14 +105,14 @@ def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -
         hint = _("The disk must be checked first, so the application has to be able to log in to its node.")
         raise InvalidInput(text, field="host", hint=hint)
     storage = inspect_path(pool, node, path, job)
-    mount = storage.mount.point if storage.mount else ""
-    return BrickSpec(host, path, node, mount=mount, size=storage.size, free=storage.free), storage
+    mount = storage.mount.mount_point if storage.mount else ""
+    return BrickSpec(host, path, node, mount_point=mount, size=storage.size, free=storage.free), storage
 
 
 def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorage) -> BrickDiagnosis:
     """Diagnose a brick, reporting its most severe known fault."""
-    brick_set = volume.set_of(brick.name)
-    number = volume.sets.index(brick_set) + 1 if brick_set else 1
+    brick_set = volume.brick_set_of(brick.name)
+    number = volume.brick_sets.index(brick_set) + 1 if brick_set else 1
     fault = _find_fault(state, volume, brick, storage)
     description, advice = _describe_fault(fault, brick, storage)
     others = [
@@ -129,26 +129,26 @@ def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: B
         advice=advice,
         storage=storage,
         online=brick.online,
-        pending_entries=pending_entries,
+        pending_heal_count=pending_entries,
     )
 
 
 def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorage) -> BrickFault:
     if brick.online is not True and brick.host_uuid in state.disconnected_uuids:
         return BrickFault.NODE_OFFLINE
-    if storage.unknown_reason or storage.directory is DirectoryState.UNKNOWN:
+    if storage.inspection_error or storage.directory_state is DirectoryState.UNKNOWN:
         return BrickFault.UNKNOWN
-    if storage.directory is DirectoryState.UNREADABLE:
+    if storage.directory_state is DirectoryState.UNREADABLE:
         return BrickFault.DISK_ERRORS
-    is_own_brick = storage.directory is DirectoryState.PRESENT and storage.volume_id == volume.uuid
+    is_own_brick = storage.directory_state is DirectoryState.PRESENT and storage.volume_id == volume.uuid
     if storage.mount_missing or (storage.on_system_disk and not is_own_brick):
         return BrickFault.NOT_MOUNTED
     if storage.read_only:
         return BrickFault.READ_ONLY
-    if storage.directory is DirectoryState.ABSENT:
+    if storage.directory_state is DirectoryState.ABSENT:
         return BrickFault.DIRECTORY_MISSING
     if not is_own_brick:
-        return BrickFault.FOREIGN_CONTENT if storage.occupied else BrickFault.PREPARED
+        return BrickFault.FOREIGN_CONTENT if storage.has_old_content else BrickFault.EMPTY_DIRECTORY
     if storage.full:
         return BrickFault.FULL
     return BrickFault.PROCESS_DOWN if brick.online is False else BrickFault.NONE
@@ -158,10 +158,10 @@ def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorage) -> t
     names = {
         "node": brick.node_or_host,
         "path": brick.path,
-        "mount": storage.fstab_mount or brick.path.rsplit("/", 1)[0] or "/",
+        "mount": storage.fstab_mount_point or brick.path.rsplit("/", 1)[0] or "/",
         "device": storage.mount.device if storage.mount else "",
         "error": storage.error,
-        "reason": storage.unknown_reason,
+        "reason": storage.inspection_error,
     }
     description, advice = _fault_texts()[fault]
     if fault is BrickFault.FULL and brick.online is False:
@@ -185,7 +185,7 @@ def _fault_texts() -> dict[BrickFault, tuple[str, str]]:
             _("The disk has not failed, but its file system is full."),
             _("Free up disk space on {node}, or add bricks to the volume."),
         ),
-        BrickFault.PREPARED: (_("The new disk is mounted, and an empty directory is ready at {path}."), ""),
+        BrickFault.EMPTY_DIRECTORY: (_("The new disk is mounted, and an empty directory is ready at {path}."), ""),
         BrickFault.DIRECTORY_MISSING: (_("A disk is mounted, but it does not contain the brick directory {path}."), ""),
         BrickFault.FOREIGN_CONTENT: (
             _("The content of {path} does not belong to this volume."),

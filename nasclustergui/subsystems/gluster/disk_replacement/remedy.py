@@ -25,8 +25,8 @@ class BrickRemedy(StrEnum):
     """What to do about a brick. The values appear in JSON output and must not change."""
 
     RESTART = "take back"  # restart the brick with its existing data
-    SAME_PATH = "same place"  # reset-brick
-    ELSEWHERE = "elsewhere"  # replace-brick
+    RESET_BRICK = "same place"  # reset-brick
+    REPLACE_BRICK = "elsewhere"  # replace-brick
     HEAL_AND_VERIFY = "finish"
     NOTHING = "nothing"
 
@@ -36,14 +36,14 @@ def recommend_remedy(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> Br
         return BrickRemedy.RESTART
     if diagnosis.fault in (BrickFault.NONE, BrickFault.FULL):
         return BrickRemedy.HEAL_AND_VERIFY if findings.volume.heal_pending else BrickRemedy.NOTHING
-    return BrickRemedy.ELSEWHERE if diagnosis.same_path_blocker else BrickRemedy.SAME_PATH
+    return BrickRemedy.REPLACE_BRICK if diagnosis.reset_blocking_reason else BrickRemedy.RESET_BRICK
 
 
 def remedy_label(remedy: BrickRemedy) -> str:
     return {
         BrickRemedy.RESTART: _("Restart the brick with its existing data"),
-        BrickRemedy.SAME_PATH: _("Use a new disk at the same path"),
-        BrickRemedy.ELSEWHERE: _("Use a disk at another location"),
+        BrickRemedy.RESET_BRICK: _("Use a new disk at the same path"),
+        BrickRemedy.REPLACE_BRICK: _("Use a disk at another location"),
         BrickRemedy.HEAL_AND_VERIFY: _("Run a full heal and verify"),
         BrickRemedy.NOTHING: _("Nothing to do"),
     }[remedy]
@@ -56,23 +56,31 @@ def plan_remedy(
     cluster: str,
     *,
     destination: BrickDestination | None = None,
-    accepted: AcceptedRisks | None = None,
+    accepted_risks: AcceptedRisks | None = None,
 ) -> Plan:
     """Build the plan for a remedy.
 
     Raises InvalidInput if it is impossible or unsafe. ELSEWHERE requires `destination`.
     """
-    only_copy = findings.only_copies.get(diagnosis.brick)
+    only_copy = findings.only_good_copy_by_brick.get(diagnosis.brick)
     match remedy:
         case BrickRemedy.RESTART:
-            return plan_restart_brick(diagnosis, findings.state, cluster)
-        case BrickRemedy.SAME_PATH:
-            return plan_reset(diagnosis, findings.state, cluster, only_copy=only_copy, accepted=accepted)
-        case BrickRemedy.ELSEWHERE if destination is not None:
+            return plan_restart_brick(diagnosis, findings.pool_state, cluster)
+        case BrickRemedy.RESET_BRICK:
+            return plan_reset(
+                diagnosis, findings.pool_state, cluster, only_good_copy=only_copy, accepted_risks=accepted_risks
+            )
+        case BrickRemedy.REPLACE_BRICK if destination is not None:
             target, storage = destination
             return plan_replace(
-                diagnosis, target, storage, findings.state, cluster, only_copy=only_copy, accepted=accepted
+                diagnosis,
+                target,
+                storage,
+                findings.pool_state,
+                cluster,
+                only_good_copy=only_copy,
+                accepted_risks=accepted_risks,
             )
         case BrickRemedy.HEAL_AND_VERIFY:
-            return plan_heal_and_verify(findings.volume, diagnosis.brick, findings.state, cluster)
+            return plan_heal_and_verify(findings.volume, diagnosis.brick, findings.pool_state, cluster)
     raise InvalidInput(_("{brick} needs no action.").format(brick=diagnosis.brick), hint=diagnosis.advice)

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
     DirectoryState,
     MountEntry,
 )
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 # Prints one tab-separated line per directory: state, error, volume ID in hex, number of entries (up to 1,000), block
 # size, blocks, free blocks, inodes and free inodes. The mounts, fstab and recent kernel disk errors follow, then "end".
@@ -69,10 +69,10 @@ def inspect_paths(
     For a node that can't be queried, the result contains the reason.
     """
     known = [node for node in paths_by_node if node in pool.nodes]
-    results, errors = query_each(known, lambda node: _inspect_on_node(pool, node, paths_by_node[node], job))
+    results, errors = query_in_parallel(known, lambda node: _inspect_on_node(pool, node, paths_by_node[node], job))
     errors |= {node: _("This node is not in the profile.") for node in paths_by_node if node not in known}
     unknown = {
-        (node, path): BrickStorage(node, path, unknown_reason=reason)
+        (node, path): BrickStorage(node, path, inspection_error=reason)
         for node, reason in errors.items()
         for path in paths_by_node[node]
     }
@@ -129,9 +129,9 @@ def _parse_path_line(
         DirectoryState(state),
         error="" if error == "-" else error,
         mount=mount,
-        fstab_mount=find_mount_point(path, [point for point in fstab if point not in SYSTEM_MOUNTS]) or "",
+        fstab_mount_point=find_mount_point(path, [point for point in fstab if point not in SYSTEM_MOUNTS]) or "",
         volume_id="" if volume_id_hex == "-" else str(UUID(hex=volume_id_hex)),
-        entries=int(entries),
+        entry_count=int(entries),
         size=None if block is None or total is None else block * total,
         free=None if block is None or free is None else block * free,
         inodes=inodes,

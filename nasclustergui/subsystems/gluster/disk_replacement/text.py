@@ -6,13 +6,13 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 
 
-def disk_label(fault: BrickFault) -> str:
+def disk_status_label(fault: BrickFault) -> str:
     """Return the state of the brick's disk in at most 16 characters, regardless of the brick process."""
     return {
         BrickFault.NONE: _("Healthy"),
         BrickFault.PROCESS_DOWN: _("Healthy"),
         BrickFault.FULL: _("Full"),
-        BrickFault.PREPARED: _("Prepared"),
+        BrickFault.EMPTY_DIRECTORY: _("Prepared"),
         BrickFault.DIRECTORY_MISSING: _("Empty disk"),
         BrickFault.FOREIGN_CONTENT: _("Foreign files"),
         BrickFault.READ_ONLY: _("Read-only"),

@@ -13,9 +13,9 @@ from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume, run_query
 from nasclustergui.subsystems.gluster.geo_replication import plans
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, SecondaryVolume, parse_target
 from nasclustergui.subsystems.gluster.geo_replication.read import read_config, read_prerequisites, read_sessions
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState
 
 
 def run(session: Session, options: Namespace) -> Exit:
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     sessions = run_query(session, read_sessions, volume.name)
     first, *rest = options.words
     if first == "status" and not rest:
@@ -58,8 +58,8 @@ def _find_session(sessions: Sequence[GeoSession], target: SecondaryVolume) -> Ge
     if match is None:
         targets = ", ".join(str(geo_session.target) for geo_session in sessions)
         raise NotFound(
-            _("The volume is not replicated to {target}.").format(target=target),
-            hint=_("It is replicated to: {targets}.").format(targets=targets) if targets else "",
+            _("The volume has no geo-replication session to {target}.").format(target=target),
+            hint=_("Existing sessions: {targets}.").format(targets=targets) if targets else "",
         )
     return match
 
@@ -93,7 +93,14 @@ def _print_sessions(sessions: Sequence[GeoSession], options: Namespace) -> Exit:
             crawl = worker.crawl or DASH
             synced = worker.last_synced or DASH
             table.append(
-                (str(geo_session.target), f"{worker.node}:{worker.brick}", state, crawl, synced, count(worker.failures))
+                (
+                    str(geo_session.target),
+                    f"{worker.node}:{worker.brick}",
+                    state,
+                    crawl,
+                    synced,
+                    format_count(worker.failures),
+                )
             )
     data = [session_json(geo_session) for geo_session in sessions]
     return print_result(options, data, table, _("The volume has no geo-replication sessions."))

@@ -26,11 +26,11 @@ class NewSessionDialog(CompactPlanDialog):
         self,
         volume: str,
         check_nodes: PrerequisiteCheck,
-        plan: Callable[[SecondaryVolume, Sequence[GeoPrerequisites], bool], Plan],
+        plan_factory: Callable[[SecondaryVolume, Sequence[GeoPrerequisites], bool], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
-        """`check_nodes` checks the prerequisites. `plan` receives the secondary, the results, and whether to start."""
+        """`check_nodes` checks the prerequisites. `plan_factory` gets the secondary, results and whether to start."""
         subtitle = _("Every change, including deletions, is replicated to a volume in another pool.")
         super().__init__(_("Replicate {volume} to another pool").format(volume=volume), subtitle, profile, parent)
         self._check_nodes = check_nodes
@@ -44,12 +44,14 @@ class NewSessionDialog(CompactPlanDialog):
         hint = _("A node of the other pool. One node of this pool must be able to log in to it without a password.")
         self.fields = {
             "host": Field(_("Host"), self.host, hint),
-            "volume": Field(_("Secondary volume"), self.volume, _("It must exist, be started and be empty.")),
+            "volume": Field(
+                _("Secondary volume"), self.volume, _("The secondary volume must exist, be started and be empty.")
+            ),
             "user": Field(_("Remote user"), self.user),
         }
         self._note = Label("", "caption", "text_muted", wrap=True)
         items = [*self.fields.values(), self.start, self._note]
-        self.set_form(items, lambda: plan(self.target(), self._prerequisites, self.start.isChecked()))
+        self.set_form(items, lambda: plan_factory(self.target(), self._prerequisites, self.start.isChecked()))
         self.host.setFocus()
 
     def target(self) -> SecondaryVolume:
@@ -66,7 +68,7 @@ class NewSessionDialog(CompactPlanDialog):
             super().accept()
             return
         for field in self.fields.values():
-            field.set_invalid("")
+            field.set_error_text("")
         self.review_button.set_enabled(False, _("The nodes are being checked."))
         self._note.set_text(_("Checking whether the nodes can log in to {host}…").format(host=target.host))
         self._check_nodes(
@@ -94,11 +96,11 @@ class SessionSettingDialog(CompactPlanDialog):
         self,
         title: str,
         current_settings: Mapping[str, str],
-        plan: Callable[[str, str, str], Plan],
+        plan_factory: Callable[[str, str, str], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
-        """Create the dialog. `plan` receives the setting's name, new value and current value."""
+        """Create the dialog. `plan_factory` receives the setting's name, new value and current value."""
         super().__init__(title, _("Change one setting at a time, using gluster's option names."), profile, parent)
         self._current_settings = current_settings
         self.option = combo((name, name) for name in sorted(current_settings))
@@ -107,7 +109,7 @@ class SessionSettingDialog(CompactPlanDialog):
         self.option.currentIndexChanged.connect(self._on_option)
         self.set_form(
             list(self.fields.values()),
-            lambda: plan(self._option_name(), self.value.text().strip(), self._current_value()),
+            lambda: plan_factory(self._option_name(), self.value.text().strip(), self._current_value()),
         )
         self._on_option()
 

@@ -13,7 +13,13 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, WorkerStatus, parse_target
 from nasclustergui.subsystems.gluster.geo_replication.read import read_config, read_sessions
-from nasclustergui.subsystems.gluster.pool import Arguments, Check, Follow, Pool, Verifier
+from nasclustergui.subsystems.gluster.pool import (
+    Pool,
+    PostconditionVerifier,
+    PreconditionCheck,
+    TaskWaiter,
+    VerifierArgs,
+)
 from nasclustergui.subsystems.gluster.verification.driver import same_value
 
 MAX_POLLS = 60
@@ -26,21 +32,21 @@ WORKER_STATES = {
 
 
 def _read_session(pool: Pool, step: Step, job: Job) -> GeoSession | None:
-    target = parse_target(step.args["target"])
-    sessions = read_sessions(pool, step.args["volume"], job)
+    target = parse_target(step.driver_args["target"])
+    sessions = read_sessions(pool, step.driver_args["volume"], job)
     return next((session for session in sessions if session.target == target), None)
 
 
 def georep_exists(pool: Pool, step: Step, job: Job) -> str:
     """Check that the geo-replication session still exists."""
-    text = _("{volume} is no longer replicated to {target}.").format(**step.args)
+    text = _("The geo-replication session from {volume} to {target} no longer exists.").format(**step.driver_args)
     return "" if _read_session(pool, step, job) is not None else text
 
 
 def georep_absent(pool: Pool, step: Step, job: Job) -> str:
     """Check that there is no geo-replication session to the secondary volume yet."""
     return (
-        _("A session from {volume} to {target} has been created in the meantime.").format(**step.args)
+        _("A session from {volume} to {target} has been created in the meantime.").format(**step.driver_args)
         if _read_session(pool, step, job)
         else ""
     )
@@ -53,11 +59,11 @@ def _wait_for_workers(pool: Pool, step: Step, job: Job, expected: frozenset[Work
     """
     session: GeoSession | None = None
     for _attempt in range(MAX_POLLS):
-        job.report(progress_text)
+        job.report_progress(progress_text)
         try:
             session = _read_session(pool, step, job)
         except NasError as error:
-            job.write(step.node, str(error))
+            job.write_output(step.node, str(error))
         if session is not None and session.statuses and session.statuses <= expected:
             return
         job.sleep(POLL_INTERVAL)
@@ -89,7 +95,7 @@ def follow_georep_paused(pool: Pool, step: Step, job: Job) -> None:
     )
 
 
-def georep_session_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def georep_session_is(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the session "exists", is "absent", or has all its workers in the given state of `WORKER_STATES`."""
     session = _read_session(pool, step, job)
     if session is None:
@@ -100,9 +106,9 @@ def georep_session_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("The session is not in the requested state: {states}.").format(states=states)
 
 
-def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def georep_setting_is(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that an option of the session has the expected value."""
-    session = GeoSession(step.args["volume"], parse_target(step.args["target"]), workers=())
+    session = GeoSession(step.driver_args["volume"], parse_target(step.driver_args["target"]), workers=())
     actual = read_config(pool, session, job).get(args["option"].replace("-", "_"), "")
     if same_value(actual, args["value"]):
         return ""
@@ -112,8 +118,8 @@ def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 # The names of the functions in these tables are stored in plans and must not change.
 
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
-VERIFIERS: tuple[Verifier, ...] = (georep_session_is, georep_setting_is)
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (georep_exists, georep_absent)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (follow_georep_started, follow_georep_stopped, follow_georep_paused)
+VERIFIERS: tuple[PostconditionVerifier, ...] = (georep_session_is, georep_setting_is)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (georep_exists, georep_absent)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (follow_georep_started, follow_georep_stopped, follow_georep_paused)

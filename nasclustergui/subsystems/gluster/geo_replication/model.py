@@ -8,6 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.names import HOST_PATTERN, NAME_PATTERN
 
 USER_PATTERN = re.compile(r"[a-z_][a-z0-9_-]*")
@@ -62,6 +63,7 @@ def parse_target(spec: str) -> SecondaryVolume:
     return target
 
 
+@stored_as(pending_meta_ops="meta", pending_data_ops="data", pending_entry_ops="entry")
 @dataclass(frozen=True)
 class GeoWorker:
     """The worker that replicates one brick of the primary volume.
@@ -80,9 +82,9 @@ class GeoWorker:
     status: WorkerStatus
     crawl: str = ""
     last_synced: str = ""
-    entry: int | None = None
-    data: int | None = None
-    meta: int | None = None
+    pending_entry_ops: int | None = None
+    pending_data_ops: int | None = None
+    pending_meta_ops: int | None = None
     failures: int | None = None
     raw_status: str = ""
 

@@ -21,14 +21,20 @@ from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoPrerequisites, GeoSession, SecondaryVolume
 from nasclustergui.subsystems.gluster.geo_replication.read import CHANGE_TIMEOUT, session_command
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, require_started, volume_resources
+from nasclustergui.subsystems.gluster.plans.steps import (
+    gluster_step,
+    pick_command_node,
+    require_started,
+    volume_resources,
+)
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 OPTION_PATTERN = re.compile(r"[a-z][a-z0-9_-]*")
 SUBCOMMANDS = {  # gluster subcommand → (icon, risk, name of the follow function that waits for the workers)
-    "start": ("play", Risk.CAUTION, "georep_started"),
-    "stop": ("circle-stop", Risk.CAUTION, "georep_stopped"),
-    "pause": ("pause", Risk.CAUTION, "georep_paused"),
-    "resume": ("play", Risk.CAUTION, "georep_started"),
+    "start": ("play", Risk.CAUTION, WaitFor.GEO_SESSION_STARTED),
+    "stop": ("circle-stop", Risk.CAUTION, WaitFor.GEO_SESSION_STOPPED),
+    "pause": ("pause", Risk.CAUTION, WaitFor.GEO_SESSION_PAUSED),
+    "resume": ("play", Risk.CAUTION, WaitFor.GEO_SESSION_STARTED),
     "config": ("sliders-horizontal", Risk.SAFE, ""),
 }
 
@@ -51,20 +57,24 @@ def plan_create(
     node = _node_with_login(prerequisites, target)
     step = partial(_session_step, volume, target, node)
     args = {"volume": volume.name, "id": volume.uuid}
-    check = "volume_started same_volume"
+    precondition = all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED)
     # The public keys are collected on the node that runs the command.
     command = gluster("system::", "execute", "gsec_create", timeout=CHANGE_TIMEOUT, locks_glusterd=True, xml=False)
     title = _("Generate SSH keys on all nodes")
-    steps = [gluster_step(title, node, command, check, args=args, undo_text=_("Nothing to undo"), expect="")]
+    steps = [
+        gluster_step(
+            title, node, command, precondition, driver_args=args, undo_text=_("Nothing to undo"), expected_output=""
+        )
+    ]
     title = _("Create the session and push the keys to {target}")
-    check = f"{check} georep_absent"
-    steps.append(step(title, ("create", "push-pem"), ("delete",), check=check))
+    precondition = all_of(precondition, Require.GEO_SESSION_ABSENT)
+    steps.append(step(title, ("create", "push-pem"), ("delete",), precondition=precondition))
     without_rsync = [check_result.node for check_result in prerequisites if not check_result.has_rsync]
     if without_rsync:
         steps.append(step(_("Use tar over SSH as the sync method"), ("config", "sync-method", "tarssh")))
     if start:
         title = _("Start replicating {volume} to {target}")
-        steps.append(step(title, ("start",), ("stop",), follow="georep_started"))
+        steps.append(step(title, ("start",), ("stop",), background_task=WaitFor.GEO_SESSION_STARTED))
     title = _("Set up geo-replication of {volume} to {target}").format(volume=volume.name, target=target)
     consequences = _create_consequences(volume, target, node, without_rsync)
     cancel = _("The session is stopped and deleted.")
@@ -78,13 +88,13 @@ def plan_create(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=name,
-        touches=touches,
-        seconds=45.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=45.0,
+        cancel_effect_text=cancel,
         icon="send",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -140,8 +150,8 @@ def _create_consequences(
         ),
         (
             Severity.INFO,
-            _("{node} pushes the keys of all nodes to {host}"),
-            _("They are added to the authorized keys of {user} on every node of that pool."),
+            _("{node} pushes the public SSH keys of all nodes to {host}"),
+            _("The keys are added to the authorized_keys file of {user} on every node of the secondary pool."),
         ),
         (
             Severity.INFO,
@@ -241,7 +251,7 @@ def plan_resume(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
         subcommand=("resume",),
         undo=("pause",),
         consequences=consequences,
-        undo_description=_("Pause it again."),
+        undo_description=_("Pause the session again."),
     )
 
 
@@ -281,7 +291,7 @@ def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sy
     """Plan deleting a session, stopping it first if it is running."""
     volume = _require_volume(session, state)
     target = session.target
-    step = partial(_session_step, volume, target, command_node(state))
+    step = partial(_session_step, volume, target, pick_command_node(state))
     steps = [step(_("Stop replicating {volume} to {target}"), ("stop",), ("start",))] if session.started else []
     subcommand = ("delete", "reset-sync-time") if reset_sync_time else ("delete",)
     steps.append(step(_("Delete the session from {volume} to {target}"), subcommand, risk=Risk.DESTRUCTIVE))
@@ -303,13 +313,13 @@ def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sy
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=name,
-        touches=touches,
-        seconds=8.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=8.0,
+        cancel_effect_text=cancel,
         icon="trash-2",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -341,9 +351,9 @@ def _session_step(
     subcommand: tuple[str, ...],
     undo: tuple[str, ...] = (),
     *,
-    check: str = "georep_exists",
+    precondition: str = Require.GEO_SESSION_EXISTS,
     risk: Risk = Risk.SAFE,
-    follow: str = "",
+    background_task: str = "",
 ) -> Step:
     """Build a geo-replication step. `subcommand` and `undo` are the arguments after the session's name."""
     title = title.format(volume=volume.name, target=target)
@@ -361,10 +371,18 @@ def _session_step(
         undo_text = _("Cannot be undone")
     undo_command = session_command(volume.name, target, *undo) if undo else None
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo_command, risk=risk, follow=follow
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo_command,
+        risk=risk,
+        background_task=background_task,
     )
-    return step.verified_by(
-        *([] if follow else [_postcondition(subcommand)]), undo=[_postcondition(undo)] if undo else []
+    return step.with_postconditions(
+        *([] if background_task else [_postcondition(subcommand)]), after_undo=[_postcondition(undo)] if undo else []
     )
 
 
@@ -401,16 +419,16 @@ def _single_step_plan(
     `undo_description` is a sentence that explains how to undo it.
     """
     volume = _require_volume(session, state)
-    icon, risk, follow = SUBCOMMANDS[subcommand[0]]
+    icon, risk, background_task = SUBCOMMANDS[subcommand[0]]
     step = _session_step(
         volume,
         session.target,
-        node=command_node(state),
+        node=pick_command_node(state),
         title=title,
         subcommand=subcommand,
         undo=undo,
         risk=risk,
-        follow=follow,
+        background_task=background_task,
     )
     name = volume.name
     touches = volume_resources(volume.name, "geo-replication")
@@ -420,10 +438,10 @@ def _single_step_plan(
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=name,
-        touches=touches,
-        seconds=5.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=5.0,
+        cancel_effect_text=cancel,
         icon=icon,
     )

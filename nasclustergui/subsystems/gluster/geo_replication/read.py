@@ -14,10 +14,10 @@ from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    ensure_daemon,
-    parsing,
-    read_xml,
+    raise_if_glusterd_down,
     rejection_error,
+    translate_parse_errors,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import find_all, optional_text, required_text
 from nasclustergui.subsystems.gluster.geo_replication.model import (
@@ -29,7 +29,7 @@ from nasclustergui.subsystems.gluster.geo_replication.model import (
     parse_target,
 )
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 CHANGE_TIMEOUT = 120  # seconds; creating a session was measured at 6 to 16 s
 MAX_ATTEMPTS = 4
@@ -62,8 +62,8 @@ def parse_sessions(response: GlusterResponse) -> tuple[GeoSession, ...] | None:
     _require_installed(response)
     if response.result.status and not response.result.stdout.lstrip().startswith("<"):
         return None
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         try:
             volumes = find_all(root, "geoRep/volume")
             return tuple(
@@ -91,21 +91,21 @@ def parse_no_sessions(response: GlusterResponse) -> bool:
 
 def parse_config(response: GlusterResponse) -> dict[str, str]:
     _require_installed(response)
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return {entry.tag: (entry.text or "").strip() for entry in find_all(root, "geoRep/config/*")}
 
 
 def _require_installed(response: GlusterResponse) -> None:
     """Raise NotInstalled if gsyncd is missing, in which case the CLI does not recognize the subcommand."""
-    ensure_daemon(response)
+    raise_if_glusterd_down(response)
     if NOT_INSTALLED_PATTERN.search(response.result.stdout + response.result.stderr):
         text = _("{node}: geo-replication is not installed").format(node=response.node)
         hint = _("The gsyncd daemon is missing. Install the package glusterfs-geo-replication on all nodes.")
-        raise NotInstalled(text, hint=hint, details=response.result.stdout)
+        raise GsyncdNotInstalled(text, hint=hint, details=response.result.stdout)
 
 
-class NotInstalled(NasError):
+class GsyncdNotInstalled(NasError):
     """gsyncd is not installed on the node."""
 
 
@@ -126,9 +126,9 @@ def _parse_worker(pair: Element) -> GeoWorker:
         status=next((candidate for candidate in WorkerStatus if candidate.value == raw_status), WorkerStatus.UNKNOWN),
         crawl=_optional_text(pair, "crawl_status"),
         last_synced=_optional_text(pair, "last_synced"),
-        entry=_optional_count(pair, "entry"),
-        data=_optional_count(pair, "data"),
-        meta=_optional_count(pair, "meta"),
+        pending_entry_ops=_optional_count(pair, "entry"),
+        pending_data_ops=_optional_count(pair, "data"),
+        pending_meta_ops=_optional_count(pair, "meta"),
         failures=_optional_count(pair, "failures"),
         raw_status=raw_status,
     )
@@ -199,7 +199,7 @@ def read_prerequisites(
     """Check the prerequisites on all connected nodes in parallel. A node that cannot be queried fails all of them."""
     nodes = [peer.node for peer in state.peers if peer.node and peer.state is PeerState.CONNECTED]
     command = shell_command(PREREQUISITES_SCRIPT, f"{target.user}@{target.host}", timeout=20.0)
-    results, errors = query_each(nodes, lambda node: pool.query_node(node, command, parse_prerequisites, job))
+    results, errors = query_in_parallel(nodes, lambda node: pool.query_node(node, command, parse_prerequisites, job))
     return tuple(
         results.get(node)
         or GeoPrerequisites(node=node, has_gsyncd=False, has_rsync=False, can_log_in=False, login_error=errors[node])

@@ -9,21 +9,21 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_result, print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, count, duration, size
+from nasclustergui.core.units import DASH, format_count, format_duration, format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster import commands
-from nasclustergui.subsystems.gluster.cli.pool import read_volume, require_volume, run_query
-from nasclustergui.subsystems.gluster.commands.heal import parse_heal_info
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume, require_volume, run_query
+from nasclustergui.subsystems.gluster.commands.heal import BrickHealInfo, parse_heal_info
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal, is_converging
 from nasclustergui.subsystems.gluster.heal.findings import HealCause, HealFinding
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
-from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbe, can_heal, heal_roles
+from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbe, has_redundancy, heal_roles
 from nasclustergui.subsystems.gluster.heal.plans import require_redundancy
 from nasclustergui.subsystems.gluster.heal.read import read_entries, read_probe
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
@@ -41,7 +41,7 @@ def run(session: Session, options: Namespace) -> Exit:
     if form not in ("", "full", "info", "info summary", "diagnose"):
         text = _("The volume name can only be followed by “full”, “info”, “info summary” or “diagnose”.")
         raise InvalidInput(text, field="form")
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     if form in ("", "full"):
         plan = plan_heal(volume, state, session.profile.name, full=options.full or form == "full")
         return run_plan_command(session, plan, options)
@@ -59,15 +59,15 @@ def _print_entries(session: Session, volume: Volume, options: Namespace) -> Exit
     for entry in listed.entries:
         mark = "" if entry.state is EntryState.PENDING else f"  [{entry_state_label(entry.state)}]"
         print_line(f"{printable(entry.name)}{mark}  {entry_kind_label(entry.kind)}  {', '.join(entry.bricks)}")
-    for brick, n in listed.counts.items():
+    for brick, n in listed.counts_by_brick.items():
         if n is None:
-            print_note(
+            print_stderr(
                 _("No information from {brick}: {reason}").format(
                     brick=brick, reason=listed.brick_errors.get(brick, "") or DASH
                 )
             )
     text = ngettext("{n} entry, listed in {time}", "{n} entries, listed in {time}", len(listed.entries))
-    print_note(text.format(n=count(len(listed.entries)), time=duration(listed.seconds)))
+    print_stderr(text.format(n=format_count(len(listed.entries)), time=format_duration(listed.read_duration_seconds)))
     return Exit.OK
 
 
@@ -80,11 +80,13 @@ def _entries_json(volume: Volume, listed: HealEntryList) -> dict[str, Any]:
     return {
         "volume": volume.name,
         "read_at": listed.read_at,
-        "seconds": round(listed.seconds, 2),
+        "seconds": round(listed.read_duration_seconds, 2),
         "marked": listed.has_entry_states,
-        "bricks": [{"brick": b, "entries": n, "error": reasons.get(b) or None} for b, n in listed.counts.items()],
+        "bricks": [
+            {"brick": b, "entries": n, "error": reasons.get(b) or None} for b, n in listed.counts_by_brick.items()
+        ],
         "entries": [
-            {"path": entry.name if entry.path_known else None, "gfid": entry.gfid or None, "set": entry.number}
+            {"path": entry.name if entry.path_known else None, "gfid": entry.gfid or None, "set": entry.set_number}
             | pick_fields(entry, "state kind size bricks")
             for entry in listed.entries
         ],
@@ -93,7 +95,7 @@ def _entries_json(volume: Volume, listed: HealEntryList) -> dict[str, Any]:
 
 def _print_summary(session: Session, volume: Volume, options: Namespace) -> Exit:
     command = commands.volume_heal_info(volume.name, "summary")
-    bricks = run_query(session, Pool.query, command, parse_heal_info)
+    bricks: tuple[BrickHealInfo, ...] = run_query(session, Pool.query, command, parse_heal_info)
     data = [pick_fields(brick, "brick connected entries pending split_brain healing") for brick in bricks]
     headers = (_("Brick"), _("Connected"), _("Entries"), _("Waiting"), _("Split-brain"), _("Healing"))
     yes_no = {True: _("yes"), False: _("no")}
@@ -101,10 +103,10 @@ def _print_summary(session: Session, volume: Volume, options: Namespace) -> Exit
         (
             brick.brick,
             yes_no[brick.connected],
-            count(brick.entries),
-            count(brick.pending),
-            count(brick.split_brain),
-            count(brick.healing),
+            format_count(brick.entry_count),
+            format_count(brick.pending_count),
+            format_count(brick.split_brain_count),
+            format_count(brick.healing_count),
         )
         for brick in bricks
     ]
@@ -115,11 +117,11 @@ def _run_diagnosis(session: Session, volume: Volume, state: GlusterState, option
     """Diagnose the heal. The exit status is 0 if the backlog is empty or shrinking, otherwise 1."""
     history = HealHistory()
     history.record(state)
-    probe = run_query(session, read_probe, volume) if can_heal(volume) else None
+    probe = run_query(session, read_probe, volume) if has_redundancy(volume) else None
     findings = diagnose_heal(volume, state, history.for_volume(volume), probe=probe)
     if volume.heal_pending and options.watch > 0 and {finding.cause for finding in findings} <= INCONCLUSIVE_CAUSES:
         text = _("No obvious cause found; monitoring the backlog for {time} …")
-        print_note(text.format(time=duration(round(options.watch))))
+        print_stderr(text.format(time=format_duration(round(options.watch))))
         state = run_query(session, _monitor_backlog, history, options.watch)
         volume = require_volume(state, options.name)
         earlier = probe
@@ -136,7 +138,7 @@ def _monitor_backlog(pool: Pool, history: HealHistory, seconds: float, job: Job)
     deadline = time.monotonic() + seconds
     while True:
         job.sleep(POLL_INTERVAL)
-        state = pool.read(job)
+        state = pool.read_full_state(job)
         history.record(state)
         if time.monotonic() >= deadline:
             return state
@@ -147,11 +149,11 @@ def _diagnosis_json(volume: Volume, findings: tuple[HealFinding, ...], probe: He
         "volume": volume.name,
         "heal_pending": volume.heal_pending,
         "converging": is_converging(findings),
-        "findings": [{"cause": finding.cause, **finding_json(finding), "todo": finding.todo} for finding in findings],
+        "findings": [{"cause": finding.cause, **finding_json(finding), "todo": finding.advice} for finding in findings],
         "bricks": [
             {"brick": role.brick.name, "online": role.brick.online, "role": role.role}
             | {"entries": role.brick.heal_pending, "lacks": role.missing_entries, "blamed_by": role.blamed_by}
-            for role in heal_roles(volume, probe.bricks if probe else None)
+            for role in heal_roles(volume, probe.facts_by_brick if probe else None)
         ],
         "unread_nodes": dict(probe.node_errors) if probe else {},
     }
@@ -167,14 +169,19 @@ def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: He
         print_line(f"{finding.severity.name.lower()}: {finding.title}")
         if finding.text:
             print_line(f"  {finding.text}")
-        for advice in finding.todo:
+        for advice in finding.advice:
             print_line(f"  - {advice}")
-    if can_heal(volume):
+    if has_redundancy(volume):
         print_line()
         rows = [
-            (entry.brick.name, role_label(entry.role), count(entry.brick.heal_pending), size(entry.brick.free))
-            for entry in heal_roles(volume, probe.bricks if probe else None)
+            (
+                entry.brick.name,
+                role_label(entry.role),
+                format_count(entry.brick.heal_pending),
+                format_size(entry.brick.free),
+            )
+            for entry in heal_roles(volume, probe.facts_by_brick if probe else None)
         ]
         print_table([(_("Brick"), _("Role"), _("Listed entries"), _("Free")), *rows])
     for node, reason in (probe.node_errors if probe else {}).items():
-        print_note(_("Could not query {node}: {reason}").format(node=node, reason=reason))
+        print_stderr(_("Could not query {node}: {reason}").format(node=node, reason=reason))

@@ -7,11 +7,17 @@ from collections.abc import Mapping
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, duration, estimate_text
+from nasclustergui.core.units import estimate_text, format_count, format_duration
 from nasclustergui.subsystems.gluster.heal import rules
 from nasclustergui.subsystems.gluster.heal.findings import HealAction, HealCause, HealContext, HealFinding, HealRule
 from nasclustergui.subsystems.gluster.heal.history import VolumeHealHistory
-from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbe, can_heal, crawl_interval
+from nasclustergui.subsystems.gluster.heal.model import (
+    EntryState,
+    HealEntryList,
+    HealProbe,
+    crawl_interval,
+    has_redundancy,
+)
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 
 STALL_TIMEOUT = 20.0  # seconds without progress after which an unobstructed heal counts as stalled
@@ -67,7 +73,7 @@ def diagnose_heal(
         entries=entries,
         previous_probe=previous_probe,
     )
-    if not can_heal(volume):
+    if not has_redundancy(volume):
         title = _("{volume} has nothing to heal").format(volume=volume.name)
         text = _("A distributed volume has no redundancy: the files on a lost brick cannot be healed.")
         return (HealFinding(HealCause.HEALTHY, Severity.INFO, title, text),)
@@ -91,35 +97,37 @@ def is_converging(findings: tuple[HealFinding, ...]) -> bool | None:
 
 def _split_brain_finding(context: HealContext) -> HealFinding | None:
     split = context.volume.split_brain_count
-    if context.entries is not None and context.pending:
+    if context.entries is not None and context.heal_pending:
         split = max(split, sum(entry.state is EntryState.SPLIT_BRAIN for entry in context.entries.entries))
-    if not split or not context.pending:
+    if not split or not context.heal_pending:
         return None
-    title = ngettext("{n} entry is in split-brain", "{n} entries are in split-brain", split).format(n=count(split))
+    title = ngettext("{n} entry is in split-brain", "{n} entries are in split-brain", split).format(
+        n=format_count(split)
+    )
     text = _(
         "The replicas differ and GlusterFS cannot determine which is correct. Clients get errors until you select one."
     )
     others = _("No other heals are pending.")
-    if other_count := max(0, context.pending - split):
+    if other_count := max(0, context.heal_pending - split):
         others = ngettext("{n} other entry is pending.", "{n} other entries are pending.", other_count).format(
-            n=count(other_count)
+            n=format_count(other_count)
         )
-    todo = (_("Compare the replicas and select one for each file. Split-brain does not heal automatically."),)
+    advice = (_("Compare the replicas and select one for each file. Split-brain does not heal automatically."),)
     return HealFinding(
         cause=HealCause.SPLIT_BRAIN,
         severity=Severity.CRITICAL,
         title=title,
         text=f"{text} {others}",
-        todo=todo,
-        offers=(HealAction.SPLIT_BRAIN,),
+        advice=advice,
+        offered_actions=(HealAction.SPLIT_BRAIN,),
     )
 
 
 def _trend_finding(context: HealContext) -> HealFinding:
     """Describe the backlog's trend when no fault is known."""
-    if context.pending is None or context.state.status_error:
+    if context.heal_pending is None or context.state.status_error:
         return _unknown_finding(context)
-    if not context.pending:
+    if not context.heal_pending:
         return _healthy_finding(context)
     if any(brick.online is not True for brick in context.volume.bricks):
         return _unknown_finding(context)
@@ -134,7 +142,7 @@ def _unknown_finding(context: HealContext) -> HealFinding:
         severity=Severity.UNKNOWN,
         title=_("The heal progress is unknown"),
         text=text,
-        todo=context.unknown_status_advice,
+        advice=context.unknown_status_advice,
     )
 
 
@@ -153,32 +161,32 @@ def _healthy_finding(context: HealContext) -> HealFinding:
 def _locked_finding(context: HealContext) -> HealFinding | None:
     """Report a stalled heal in which all pending entries are locked."""
     listed = context.entries.entries if context.entries else ()
-    if not listed or context.history.stalled_for(context.now) < STALL_TIMEOUT:
+    if not listed or context.history.seconds_stalled(context.now) < STALL_TIMEOUT:
         return None
     if any(entry.state is not EntryState.HEALING for entry in listed):
         return None
-    title = ngettext("{n} entry is locked", "{n} entries are locked", len(listed)).format(n=count(len(listed)))
+    title = ngettext("{n} entry is locked", "{n} entries are locked", len(listed)).format(n=format_count(len(listed)))
     text = _(
         "No daemon can heal them while the locks are held. The cause may be a hung client or daemon, or a "
         "very large file."
     )
-    todo = (
+    advice = (
         _("Find and terminate hung clients to release their locks."),
         _("For a very large file, such as a VM image, wait: it is healed in one piece."),
     )
-    return HealFinding(cause=HealCause.LOCKED, severity=Severity.WARN, title=title, text=text, todo=todo)
+    return HealFinding(cause=HealCause.LOCKED, severity=Severity.WARN, title=title, text=text, advice=advice)
 
 
 def _growth_finding(context: HealContext) -> HealFinding | None:
-    growth = context.history.growth(GROWTH_WINDOW)
-    if growth < MIN_GROWTH or context.history.stalled_for(context.now) < STALL_TIMEOUT:
+    growth = context.history.backlog_growth(GROWTH_WINDOW)
+    if growth < MIN_GROWTH or context.history.seconds_stalled(context.now) < STALL_TIMEOUT:
         return None
     text = _(
         "{n} entries were added in {time} although all bricks are online: "
         "some client writes are not reaching every replica."
     )
-    text = text.format(n=count(growth), time=duration(round(GROWTH_WINDOW)))
-    todo = (
+    text = text.format(n=format_count(growth), time=format_duration(round(GROWTH_WINDOW)))
+    advice = (
         _(
             "Check that every client can reach every brick (firewall, name resolution). "
             "A client that cannot creates pending heals."
@@ -190,27 +198,27 @@ def _growth_finding(context: HealContext) -> HealFinding | None:
         severity=Severity.WARN,
         title=_("The backlog is growing faster than it is healed"),
         text=text,
-        todo=todo,
+        advice=advice,
     )
 
 
 def _stall_finding(context: HealContext) -> HealFinding | None:
-    stalled_for = context.history.stalled_for(context.now)
+    stalled_for = context.history.seconds_stalled(context.now)
     interval = crawl_interval(context.volume)
     if stalled_for < STALL_TIMEOUT:
         return None
-    values = {"duration": duration(round(stalled_for)), "interval": duration(round(interval))}
+    values = {"duration": format_duration(round(stalled_for)), "interval": format_duration(round(interval))}
     if stalled_for < interval:
         title = _("Waiting for the next self-heal crawl")
-        todo = (_("Start a heal now instead of waiting."),)
+        advice = (_("Start a heal now instead of waiting."),)
         text = _("Nothing has been healed for {duration}. The self-heal daemons crawl every {interval}.")
         return HealFinding(
             cause=HealCause.WAITING_FOR_CRAWL,
             severity=Severity.INFO,
             title=title,
             text=text.format(**values),
-            todo=todo,
-            offers=(HealAction.HEAL,),
+            advice=advice,
+            offered_actions=(HealAction.HEAL,),
         )
     text = _(
         "Nothing has been healed for {duration}, and no cause was found: "
@@ -218,27 +226,32 @@ def _stall_finding(context: HealContext) -> HealFinding | None:
     )
     checks = (
         _("List the pending files to see which are in split-brain or locked."),
-        _("Check /var/log/glusterfs/glustershd.log on the nodes that list them."),
+        _("Check /var/log/glusterfs/glustershd.log on the nodes that report pending heals."),
     )
     title = _("The heal has stalled")
     text = text.format(**values)
     return HealFinding(
-        cause=HealCause.STALLED, severity=Severity.WARN, title=title, text=text, todo=checks, offers=(HealAction.LIST,)
+        cause=HealCause.STALLED,
+        severity=Severity.WARN,
+        title=title,
+        text=text,
+        advice=checks,
+        offered_actions=(HealAction.LIST_ENTRIES,),
     )
 
 
 def _progress_finding(context: HealContext) -> HealFinding:
     estimate = context.history.estimate
-    pending = context.pending or 0
-    title = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
-    if estimate.seconds_left is None or not estimate.rate:
+    pending = context.heal_pending or 0
+    title = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=format_count(pending))
+    if estimate.seconds_left_range is None or not estimate.rate:
         return HealFinding(HealCause.HEALING, Severity.BUSY, title, _("No estimate yet. Clients keep working."))
     text = _("{rate} entries per minute, {time} left. Clients keep working.")
-    text = text.format(rate=count(estimate.rate * 60), time=estimate_text(*estimate.seconds_left))
+    text = text.format(rate=format_count(estimate.rate * 60), time=estimate_text(*estimate.seconds_left_range))
     return HealFinding(
         cause=HealCause.HEALING,
         severity=Severity.BUSY,
         title=title,
         text=text,
-        todo=(_("Do not reboot other nodes until the heal has finished."),),
+        advice=(_("Do not reboot other nodes until the heal has finished."),),
     )

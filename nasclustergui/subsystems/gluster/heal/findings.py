@@ -42,25 +42,25 @@ class HealAction(StrEnum):
 
     START_BRICKS = "start-bricks"
     HEAL = "heal"
-    ENABLE = "enable"
+    ENABLE_SELF_HEAL = "enable"
     SPLIT_BRAIN = "split-brain"
-    LIST = "list"
+    LIST_ENTRIES = "list"
     FAILED_DISK = "failed-disk"
 
 
 @dataclass(frozen=True)
 class HealFinding:
-    """One result of the diagnosis. `title` has no full stop, `text` explains it, and `todo` lists steps in order.
+    """One result of the diagnosis. `title` has no full stop, `text` explains it, and `advice` lists steps in order.
 
-    `offers` are the actions that are shown as buttons.
+    `offered_actions` are the actions that are shown as buttons.
     """
 
     cause: HealCause
     severity: Severity
     title: str
     text: str = ""
-    todo: tuple[str, ...] = ()
-    offers: tuple[HealAction, ...] = ()
+    advice: tuple[str, ...] = ()
+    offered_actions: tuple[HealAction, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -85,14 +85,14 @@ class HealContext:
     previous_probe: HealProbe | None = None
 
     @property
-    def pending(self) -> int | None:
+    def heal_pending(self) -> int | None:
         """The number of entries pending heal; None if unknown."""
         return self.volume.heal_pending
 
     @property
-    def nodes(self) -> Mapping[str, HealDaemonFacts]:
+    def daemon_facts_by_node(self) -> Mapping[str, HealDaemonFacts]:
         """The self-heal daemon status of each node that was probed."""
-        return self.probe.nodes if self.probe else {}
+        return self.probe.daemon_facts_by_node if self.probe else {}
 
     @property
     def unknown_status_advice(self) -> tuple[str, ...]:
@@ -101,14 +101,16 @@ class HealContext:
 
     def brick_facts(self, brick: Brick) -> BrickHealFacts:
         """Return the probe result for a brick. All values are unknown if its node wasn't probed."""
-        return (self.probe.bricks.get(brick.name) if self.probe else None) or BrickHealFacts()
+        return (self.probe.facts_by_brick.get(brick.name) if self.probe else None) or BrickHealFacts()
 
-    def daemon_on(self, name: str) -> HealDaemonFacts:
+    def daemon_facts(self, name: str) -> HealDaemonFacts:
         """Return the probe result for a node's daemon. All values are unknown if the node wasn't probed."""
-        return self.nodes.get(name) or HealDaemonFacts()
+        return self.daemon_facts_by_node.get(name) or HealDaemonFacts()
 
-    def previous_daemon_on(self, name: str) -> HealDaemonFacts:
-        return (self.previous_probe.nodes.get(name) if self.previous_probe else None) or HealDaemonFacts()
+    def previous_daemon_facts(self, name: str) -> HealDaemonFacts:
+        return (
+            self.previous_probe.daemon_facts_by_node.get(name) if self.previous_probe else None
+        ) or HealDaemonFacts()
 
     def is_peer_disconnected(self, brick: Brick) -> bool:
         return brick.host_uuid in self.state.disconnected_uuids

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.series import Series
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, ProgressEstimate
-from nasclustergui.subsystems.gluster.heal.model import can_heal
+from nasclustergui.subsystems.gluster.heal.model import has_redundancy
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 
 CAPACITY = 2400  # readings per brick: over an hour at one every two seconds
@@ -26,14 +26,14 @@ class VolumeHealHistory:
     """The backlog history of one volume. Only `HealHistory.record` modifies it.
 
     Attributes:
-        bricks: The backlog over time by brick name; NaN where it could not be read.
+        backlog_by_brick: The backlog over time by brick name; NaN where it could not be read.
         points: The total backlog, oldest first. It is cleared whenever the backlog is unknown.
         estimate: The heal progress. Empty while a brick is offline, since that brick can't be healed.
         progressed_at: Unix time when the backlog last shrank or first appeared; 0.0 without a backlog.
         peak, peak_at: The largest backlog since it was last empty, and its time.
     """
 
-    bricks: dict[str, Series] = field(default_factory=dict)
+    backlog_by_brick: dict[str, Series] = field(default_factory=dict)
     points: deque[BacklogPoint] = field(default_factory=lambda: deque(maxlen=MAX_BACKLOG_POINTS))
     estimate: ProgressEstimate = field(default_factory=ProgressEstimate)
     progressed_at: float = 0.0
@@ -41,11 +41,11 @@ class VolumeHealHistory:
     peak_at: float = 0.0
     meter: BacklogMeter | None = None
 
-    def stalled_for(self, now: float) -> float:
+    def seconds_stalled(self, now: float) -> float:
         """Return the seconds since the backlog last shrank, or 0 without a backlog."""
         return max(0.0, now - self.progressed_at) if self.progressed_at else 0.0
 
-    def growth(self, seconds: float) -> int:
+    def backlog_growth(self, seconds: float) -> int:
         """Return the change in the backlog over the last `seconds` of known readings."""
         if len(self.points) < 2:
             return 0
@@ -72,15 +72,15 @@ class HealHistory:
 
         If its brick status is not newer than the last one, nothing is added, except NaN if reading the status failed.
         """
-        healable = {volume.uuid: volume for volume in state.volumes if can_heal(volume)}
+        healable = {volume.uuid: volume for volume in state.volumes if has_redundancy(volume)}
         self._volumes = {uuid: history for uuid, history in self._volumes.items() if uuid in healable}
-        if state.status_at <= self._read_at:
+        if state.status_read_at <= self._read_at:
             if state.status_error:
                 self.record_gap(state.read_at)
             return
-        self._read_at = state.status_at
+        self._read_at = state.status_read_at
         for volume in healable.values():
-            _record_volume(self.for_volume(volume), volume, state.status_at)
+            _record_volume(self.for_volume(volume), volume, state.status_read_at)
 
     def clear(self) -> None:
         """Discard the history, as needed when playback jumps to another time."""
@@ -90,18 +90,18 @@ class HealHistory:
     def record_gap(self, at: float) -> None:
         """Record that nothing could be read at Unix time `at`."""
         for history in self._volumes.values():
-            for series in history.bricks.values():
-                if not math.isnan(series.last):
+            for series in history.backlog_by_brick.values():
+                if not math.isnan(series.last_value):
                     series.append(at, math.nan)
 
 
 def _record_volume(history: VolumeHealHistory, volume: Volume, at: float) -> None:
     started = volume.status is VolumeStatus.STARTED
     backlogs = {brick.name: brick.heal_pending for brick in volume.bricks}
-    if list(backlogs) != list(history.bricks):
-        history.bricks = {name: history.bricks.get(name) or Series(CAPACITY) for name in backlogs}
+    if list(backlogs) != list(history.backlog_by_brick):
+        history.backlog_by_brick = {name: history.backlog_by_brick.get(name) or Series(CAPACITY) for name in backlogs}
     for name, backlog in backlogs.items():
-        history.bricks[name].append(at, backlog if started and backlog is not None else math.nan)
+        history.backlog_by_brick[name].append(at, backlog if started and backlog is not None else math.nan)
     pending = volume.heal_pending if started else None
     if pending is None:
         history.points.clear()

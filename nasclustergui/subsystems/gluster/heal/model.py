@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
 from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES
 
@@ -33,13 +34,14 @@ class EntryKind(StrEnum):
     UNKNOWN = "unknown"
 
 
+@stored_as(set_number="number")
 @dataclass(frozen=True)
 class HealEntry:
     """A file or directory that is pending heal.
 
     Attributes:
         name: Its path in the volume (non-UTF-8 bytes use surrogateescape), or "<gfid:…>" if the path is unknown.
-        number: The number of its set, starting at 1.
+        set_number: The number of its set, starting at 1.
         bricks: The names of the bricks that list it.
         gfid: "" if the list doesn't include it.
         size: Its size in bytes on the brick that was queried; None if unknown.
@@ -47,7 +49,7 @@ class HealEntry:
     """
 
     name: str
-    number: int
+    set_number: int
     bricks: tuple[str, ...]
     state: EntryState = EntryState.PENDING
     kind: EntryKind = EntryKind.UNKNOWN
@@ -62,19 +64,19 @@ class HealEntry:
 
 @dataclass(frozen=True)
 class HealEntryList:
-    """The result of `heal V info`, read at Unix time `read_at` and taking `seconds`.
+    """The result of `heal V info`, read at Unix time `read_at` and taking `read_duration_seconds`.
 
     Attributes:
         entries: Each entry once per set, however many bricks list it.
-        counts: Number of entries per brick; None for a brick that reported nothing because it is offline.
+        counts_by_brick: Number of entries per brick; None for a brick that reported nothing because it is offline.
         brick_errors: The status of each brick that reported nothing.
         has_entry_states: False if the entries have no states, because a name with a line break required the XML format.
     """
 
     read_at: float
-    seconds: float
+    read_duration_seconds: float
     entries: tuple[HealEntry, ...]
-    counts: Mapping[str, int | None]
+    counts_by_brick: Mapping[str, int | None]
     brick_errors: Mapping[str, str] = field(default_factory=dict)
     has_entry_states: bool = True
 
@@ -151,12 +153,12 @@ class HealProbe:
     """
 
     read_at: float
-    bricks: Mapping[str, BrickHealFacts] = field(default_factory=dict)
-    nodes: Mapping[str, HealDaemonFacts] = field(default_factory=dict)
+    facts_by_brick: Mapping[str, BrickHealFacts] = field(default_factory=dict)
+    daemon_facts_by_node: Mapping[str, HealDaemonFacts] = field(default_factory=dict)
     node_errors: Mapping[str, str] = field(default_factory=dict)
 
 
-def can_heal(volume: Volume) -> bool:
+def has_redundancy(volume: Volume) -> bool:
     """Return whether the volume has redundancy, without which there is nothing to heal from."""
     return volume.type in HEALABLE_TYPES
 
@@ -182,7 +184,7 @@ class HealRole(StrEnum):
     IN_SYNC = "in step"  # its set has no pending heals
     SOURCE = "source"  # it lists entries that others lack
     BEHIND = "behind"  # others list entries that it lacks
-    BOTH = "both"  # source for some entries and behind on others, after bricks were offline in turn
+    SOURCE_AND_BEHIND = "both"  # source for some entries and behind on others, after bricks were offline in turn
     UNKNOWN = "unknown"
 
 
@@ -211,7 +213,7 @@ def heal_roles(volume: Volume, facts: Mapping[str, BrickHealFacts] | None = None
     """
     known = facts or {}
     brick_roles: list[BrickRole] = []
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         max_pending = max((brick.heal_pending for brick in brick_set if brick.heal_pending is not None), default=None)
         for brick in brick_set:
             others = [(other.name, known.get(other.name)) for other in brick_set if other is not brick]
@@ -235,5 +237,5 @@ def _heal_role(brick: Brick, max_pending: int | None, blamed_by: tuple[str, ...]
     if max_pending == 0:
         return HealRole.IN_SYNC if brick.heal_pending == 0 else HealRole.UNKNOWN
     if brick.heal_pending:
-        return HealRole.BOTH if blamed_by else HealRole.SOURCE
+        return HealRole.SOURCE_AND_BEHIND if blamed_by else HealRole.SOURCE
     return HealRole.BEHIND

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, 
 from nasclustergui.subsystems.gluster.heal.model import BrickHealFacts, HealDaemonError, HealDaemonFacts
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
 
 SAMPLE_SIZE = 40  # entries per brick whose AFR attributes are read
 MAX_ERROR_AGE = 900.0  # seconds; older daemon errors are ignored
@@ -85,7 +85,7 @@ def probe_command(volume: Volume, node: str) -> Command:
 
 
 def parse_probe(volume: Volume, response: GlusterResponse) -> tuple[dict[str, BrickHealFacts], HealDaemonFacts]:
-    lines = [line.split(" ") for line in script_output(response).splitlines()]
+    lines = [line.split(" ") for line in checked_script_output(response).splitlines()]
     if not lines or lines[0][0] != "now" or lines[-1] != ["end"]:
         raise unexpected_output_error(response, _("the output is truncated"))
     by_keyword: ProbeLines = defaultdict(list, group_by_key((word, rest) for word, *rest in lines))

@@ -16,9 +16,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.heal import HEALING_MARK, SPLIT_BRAIN_MARK, parse_heal_info
 from nasclustergui.subsystems.gluster.commands.response import (
-    PLAIN_FAILURE,
+    PLAIN_FAILURE_PATTERN,
     GlusterResponse,
-    read_plain,
+    plain_text_or_raise,
     rejection_error,
     unexpected_output_error,
 )
@@ -33,7 +33,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
 from nasclustergui.subsystems.gluster.heal.probing import parse_probe, probe_command
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import resolve_gfids
 
 ListedEntry = tuple[str, EntryState]  # (name as reported by GlusterFS, state)
@@ -57,12 +57,12 @@ KINDS = {"f": EntryKind.FILE, "d": EntryKind.DIRECTORY, "l": EntryKind.LINK}
 
 def parse_listing(response: GlusterResponse) -> Listing | None:
     """Parse plain-text `heal V info`, in which names can be any bytes. None if line breaks in names are ambiguous."""
-    text = read_plain(response)
+    text = plain_text_or_raise(response)
     blocks = BRICK_HEADER.split(text)
     if len(blocks) < 2:
         raise (
             rejection_error(response)
-            if PLAIN_FAILURE.search(text)
+            if PLAIN_FAILURE_PATTERN.search(text)
             else unexpected_output_error(response, _("it lists no bricks"))
         )
     listing: Listing = {}
@@ -106,7 +106,7 @@ def entry_kinds_command(brick: str, names: Sequence[str]) -> Command:
 def parse_kinds(response: GlusterResponse) -> dict[str, tuple[EntryKind, int]]:
     """Return the type and size in bytes of each name. Names that don't exist on the brick are omitted."""
     kinds_by_name = {}
-    for record in script_output(response).split("\0")[:-1]:
+    for record in checked_script_output(response).split("\0")[:-1]:
         match = re.fullmatch(r"(\S) (\d{1,19}) (\./.*)", record, re.DOTALL)
         if match is None:
             raise unexpected_output_error(response, _("a line has an unexpected format"))
@@ -117,7 +117,7 @@ def parse_kinds(response: GlusterResponse) -> dict[str, tuple[EntryKind, int]]:
 
 def parse_crawl_statistics(response: GlusterResponse, bricks: Sequence[str]) -> tuple[CrawlStatistics, ...]:
     """Parse `heal V statistics`. `bricks` are the names in `volume info` order, to which its brick numbers refer."""
-    text = read_plain(response)
+    text = plain_text_or_raise(response)
     if "unsuccessful" in text or "successful" not in text:
         raise (
             rejection_error(response)
@@ -172,9 +172,9 @@ def read_entries(pool: Pool, volume: Volume, job: Job) -> HealEntryList:
     reasons = {brick: status for brick, (status, rows) in listing.items() if rows is None}
     return HealEntryList(
         read_at=wall_time(),
-        seconds=time.monotonic() - started_at,
+        read_duration_seconds=time.monotonic() - started_at,
         entries=entries,
-        counts=counts,
+        counts_by_brick=counts,
         brick_errors=reasons,
         has_entry_states=has_entry_states,
     )
@@ -189,7 +189,7 @@ def _read_xml_listing(pool: Pool, volume: Volume, job: Job) -> tuple[Listing, di
     listing: Listing = {}
     gfids = {}
     for brick in bricks:
-        rows = [(name, EntryState.UNKNOWN) for _gfid, name in brick.files] if brick.entries is not None else None
+        rows = [(name, EntryState.UNKNOWN) for _gfid, name in brick.files] if brick.entry_count is not None else None
         listing[brick.brick] = ("", rows)
         gfids.update({(brick.brick, name): gfid for gfid, name in brick.files})
     return listing, gfids
@@ -198,7 +198,7 @@ def _read_xml_listing(pool: Pool, volume: Volume, job: Job) -> tuple[Listing, di
 def _merge_listings(volume: Volume, listing: Listing, gfids: Mapping[tuple[str, str], str]) -> tuple[HealEntry, ...]:
     """Merge the listings into one entry per set, with all bricks that list it and its most severe state."""
     merged: dict[tuple[int, str], HealEntry] = {}
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         for brick in brick_set:
             _status, listed = listing.get(brick.name, ("", None))
             for name, state in listed or ():
@@ -226,7 +226,7 @@ def _with_paths(pool: Pool, volume: Volume, entries: tuple[HealEntry, ...], job:
     """Resolve the paths of entries that GlusterFS listed only by GFID. Unresolved entries keep their GFID."""
     unnamed = ((brick, GFID_NAME.fullmatch(entry.name)) for brick, entry in _with_queryable_brick(volume, entries))
     gfids_by_brick = group_by_key((brick, match["gfid"]) for brick, match in unnamed if match)
-    resolved_by_brick, _errors = query_each(
+    resolved_by_brick, _errors = query_in_parallel(
         gfids_by_brick, lambda brick: resolve_gfids(pool, volume, brick, gfids=gfids_by_brick[brick], job=job)
     )
     paths = {gfid: path for resolved in resolved_by_brick.values() for gfid, path in resolved.items()}
@@ -259,7 +259,7 @@ def _with_kinds(pool: Pool, volume: Volume, entries: tuple[HealEntry, ...], job:
             job,
         )
 
-    known, _errors = query_each(names_by_brick, query_brick)
+    known, _errors = query_in_parallel(names_by_brick, query_brick)
     return tuple(_with_kind(entry, known) for entry in entries)
 
 
@@ -279,6 +279,8 @@ def read_probe(pool: Pool, volume: Volume, job: Job) -> HealProbe:
     """Probe the bricks' nodes in parallel, without a lock. Unreachable nodes are listed in `node_errors`."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node)
     parse = partial(parse_probe, volume)
-    results, errors = query_each(nodes, lambda node: pool.query_node(node, probe_command(volume, node), parse, job))
+    results, errors = query_in_parallel(
+        nodes, lambda node: pool.query_node(node, probe_command(volume, node), parse, job)
+    )
     bricks = {name: facts for node_bricks, _daemon in results.values() for name, facts in node_bricks.items()}
     return HealProbe(wall_time(), bricks, {node: daemon for node, (_bricks, daemon) in results.items()}, errors)

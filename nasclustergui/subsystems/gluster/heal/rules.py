@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import short_time, size
+from nasclustergui.core.units import format_size, short_time
 from nasclustergui.subsystems.gluster.heal.findings import (
     HealAction,
     HealCause,
@@ -14,7 +14,7 @@ from nasclustergui.subsystems.gluster.heal.findings import (
 )
 from nasclustergui.subsystems.gluster.model import Brick
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
-from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES, daemon_option
+from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES, heal_daemon_option
 
 MIN_FREE_BYTES = 4 * 2**20  # below this, not even small entries heal and the brick's health check fails
 DISK_ERRORS = ("Input/output error", "Read-only file system", "Structure needs cleaning")
@@ -23,7 +23,7 @@ DISK_ERRORS = ("Input/output error", "Read-only file system", "Structure needs c
 def no_quorum(context: HealContext) -> HealFinding | None:
     inaccessible_sets = [
         (number, brick_set)
-        for number, brick_set in enumerate(context.volume.sets, 1)
+        for number, brick_set in enumerate(context.volume.brick_sets, 1)
         if brick_set_access(context.volume, [brick.online is not False for brick in brick_set]) is Access.NONE
     ]
     if not inaccessible_sets:
@@ -37,10 +37,15 @@ def no_quorum(context: HealContext) -> HealFinding | None:
         title = _("{n} sets have too few bricks online").format(n=len(inaccessible_sets))
     text = _("The affected files are inaccessible and cannot be healed until more bricks are online.")
     down = [brick for _number, members in inaccessible_sets for brick in members if brick.online is False]
-    todo = (_("Bring these bricks back online: {bricks}.").format(bricks=join_brick_names(down)),)
+    advice = (_("Bring these bricks back online: {bricks}.").format(bricks=join_brick_names(down)),)
     offers = (HealAction.START_BRICKS,) if any(_is_startable(context, brick) for brick in down) else ()
     return HealFinding(
-        cause=HealCause.NO_QUORUM, severity=Severity.CRITICAL, title=title, text=text, todo=todo, offers=offers
+        cause=HealCause.NO_QUORUM,
+        severity=Severity.CRITICAL,
+        title=title,
+        text=text,
+        advice=advice,
+        offered_actions=offers,
     )
 
 
@@ -58,9 +63,9 @@ def directory_missing(context: HealContext) -> HealFinding | None:
     text = _("The brick cannot start in this state.")
     if first.online is True:
         text = _("The brick process will notice within a minute and exit.")
-    text += " " + _("It cannot be healed, so only the other replicas have the data.")
+    text += " " + _("The brick cannot be healed, so only the other replicas have the data.")
     check_mount = _("Check whether the disk is mounted on {node}. If not, mount it and start the offline bricks.")
-    todo = (
+    advice = (
         check_mount.format(node=first.node_or_host),
         _("If the directory or disk is lost, reset or replace the brick, then run a full heal."),
         _("Do not reboot the nodes that hold the other replicas."),
@@ -71,8 +76,8 @@ def directory_missing(context: HealContext) -> HealFinding | None:
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=todo,
-        offers=(HealAction.FAILED_DISK,),
+        advice=advice,
+        offered_actions=(HealAction.FAILED_DISK,),
     )
 
 
@@ -92,17 +97,17 @@ def disk_full(context: HealContext) -> HealFinding | None:
     title = _("The disk of brick {brick} is full").format(brick=first.name)
     if len(full) > 1:
         title = _("The disks of {n} bricks are full").format(n=len(full))
-    text = _("Only {free} is free. Missing data cannot be healed onto it, and the brick may shut down.")
+    text = _("Only {free} is free. Self-heal cannot write the missing data, and the brick may shut down.")
     if first.online is False:
         text = _("Only {free} is free, so GlusterFS shut the brick down. It will shut down again if restarted.")
-    text = text.format(free=size(_free_bytes(context, first)))
+    text = text.format(free=format_size(_free_bytes(context, first)))
     free_space = _("Free up space on the disk by removing files that do not belong to the brick ({bricks}).")
-    todo = (
+    advice = (
         free_space.format(bricks=join_brick_names(full)),
         _("Then start the offline bricks and run a heal."),
         _("Never delete files inside the brick directory; delete them through a client."),
     )
-    return HealFinding(cause=HealCause.DISK_FULL, severity=Severity.CRITICAL, title=title, text=text, todo=todo)
+    return HealFinding(cause=HealCause.DISK_FULL, severity=Severity.CRITICAL, title=title, text=text, advice=advice)
 
 
 def _is_full(context: HealContext, brick: Brick) -> bool:
@@ -122,22 +127,25 @@ def _free_bytes(context: HealContext, brick: Brick) -> int | None:
 def disk_error(context: HealContext) -> HealFinding | None:
     """Detect disk errors that the self-heal daemons logged while reading or writing a brick."""
     errors = [
-        (error, node) for node, facts in context.nodes.items() for error in facts.errors if error.error in DISK_ERRORS
+        (error, node)
+        for node, facts in context.daemon_facts_by_node.items()
+        for error in facts.errors
+        if error.error in DISK_ERRORS
     ]
     if not errors:
         return None
     daemon_error, node = max(errors, key=lambda pair: pair[0].last_seen_at)
     title = _("The disk of brick {brick} is failing").format(brick=daemon_error.brick)
-    text = _("The self-heal daemon on {node} received “{error}” from it in the last 15 minutes.")
+    text = _("The self-heal daemon on {node} received “{error}” from the brick in the last 15 minutes.")
     text = text.format(node=node, error=daemon_error.error)
-    todo = (_("Check the kernel log on its node (dmesg). If the disk is failing, replace the brick."),)
+    advice = (_("Check the kernel log on its node (dmesg). If the disk is failing, replace the brick."),)
     return HealFinding(
         cause=HealCause.DISK_ERROR,
         severity=Severity.CRITICAL,
         title=title,
         text=text,
-        todo=todo,
-        offers=(HealAction.FAILED_DISK,),
+        advice=advice,
+        offered_actions=(HealAction.FAILED_DISK,),
     )
 
 
@@ -165,7 +173,7 @@ def peer_disconnected(context: HealContext) -> HealFinding | None:
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=(bring_back.format(nodes=nodes), no_reboot),
+        advice=(bring_back.format(nodes=nodes), no_reboot),
     )
 
 
@@ -182,14 +190,14 @@ def brick_down(context: HealContext) -> HealFinding | None:
             "New changes remain pending until they are."
         )
     log = _("If it goes offline again, check its log in /var/log/glusterfs/bricks on {node}.")
-    todo = (_("Start the offline bricks. Healing then starts automatically."), log.format(node=down[0].node_or_host))
+    advice = (_("Start the offline bricks. Healing then starts automatically."), log.format(node=down[0].node_or_host))
     return HealFinding(
         cause=HealCause.BRICK_DOWN,
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=todo,
-        offers=(HealAction.START_BRICKS,),
+        advice=advice,
+        offered_actions=(HealAction.START_BRICKS,),
     )
 
 
@@ -207,34 +215,34 @@ def glusterd_hangs(context: HealContext) -> HealFinding | None:
         return None
     title = _("GlusterFS is waiting for {nodes}").format(nodes=", ".join(context.state.blocking_nodes))
     status_age = _("The brick status has not been read yet.")
-    if context.state.status_at:
-        status_age = _("Brick status as of {time}.").format(time=short_time(context.state.status_at))
+    if context.state.status_read_at:
+        status_age = _("Brick status as of {time}.").format(time=short_time(context.state.status_read_at))
     text = _("Healing continues between the other bricks, but cannot be triggered or monitored in the meantime.")
     return HealFinding(
         cause=HealCause.GLUSTERD_HANGS,
         severity=Severity.WARN,
         title=title,
         text=f"{text} {status_age}",
-        todo=context.unknown_status_advice,
+        advice=context.unknown_status_advice,
     )
 
 
 def daemon_off(context: HealContext) -> HealFinding | None:
-    option = daemon_option(context.volume)
+    option = heal_daemon_option(context.volume)
     if context.options.get(option, "on").casefold() not in OFF_VALUES:
         return None
     title = _("The self-heal daemon is disabled for {volume}").format(volume=context.volume.name)
     text = _("After a failure, the replicas would not be healed automatically.")
-    if context.pending:
+    if context.heal_pending:
         text = _("Automatic self-heal is not running.")
-    todo = (_("Enable it again ({option}).").format(option=option),)
+    advice = (_("Enable the self-heal daemon again ({option}).").format(option=option),)
     return HealFinding(
         cause=HealCause.DAEMON_DISABLED,
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=todo,
-        offers=(HealAction.ENABLE,),
+        advice=advice,
+        offered_actions=(HealAction.ENABLE_SELF_HEAL,),
     )
 
 
@@ -254,7 +262,7 @@ def daemon_down(context: HealContext) -> HealFinding | None:
         for brick in context.volume.bricks
     ):
         text = _("The daemons on other nodes heal the entries that their own bricks list; the rest remain pending.")
-    todo = (
+    advice = (
         _("Start the volume's offline bricks and daemons. Running ones are unaffected."),
         _("If it exits again, check /var/log/glusterfs/glustershd.log."),
     )
@@ -263,8 +271,8 @@ def daemon_down(context: HealContext) -> HealFinding | None:
         severity=Severity.WARN,
         title=title,
         text=text,
-        todo=todo,
-        offers=(HealAction.START_BRICKS,),
+        advice=advice,
+        offered_actions=(HealAction.START_BRICKS,),
     )
 
 
@@ -275,8 +283,8 @@ def _nodes_without_daemon(context: HealContext) -> list[str]:
     """
 
     def lacks_daemon(node: str) -> bool:
-        running = context.daemon_on(node).running
-        was_running = context.previous_daemon_on(node).running
+        running = context.daemon_facts(node).running
+        was_running = context.previous_daemon_facts(node).running
         return (running is False and was_running is False) or (
             context.volume.shd_online.get(node) is False and running is not True
         )
@@ -289,20 +297,22 @@ def _nodes_without_daemon(context: HealContext) -> list[str]:
 
 def daemon_suspended(context: HealContext) -> HealFinding | None:
     """Detect suspended daemons, which keep the locks on the entries they were healing."""
-    suspended = [node for node, facts in context.nodes.items() if facts.suspended]
+    suspended = [node for node, facts in context.daemon_facts_by_node.items() if facts.suspended]
     if not suspended:
         return None
     title = _("The self-heal daemon on {nodes} is suspended").format(nodes=", ".join(suspended))
     text = _("Its process was suspended by a stop signal or a debugger. The entries it was healing remain locked.")
-    todo = (_("Resume it (kill -CONT), or kill it (kill -9) and start the volume's offline bricks and daemons."),)
-    return HealFinding(cause=HealCause.DAEMON_SUSPENDED, severity=Severity.WARN, title=title, text=text, todo=todo)
+    advice = (_("Resume it (kill -CONT), or kill it (kill -9) and start the volume's offline bricks and daemons."),)
+    return HealFinding(cause=HealCause.DAEMON_SUSPENDED, severity=Severity.WARN, title=title, text=text, advice=advice)
 
 
 def no_network(context: HealContext) -> HealFinding | None:
     """Detect a daemon that had no connection to an online brick in two probes, due to a firewall or a wrong name."""
-    working = {node: facts for node, facts in context.nodes.items() if facts.running and not facts.suspended}
+    working = {
+        node: facts for node, facts in context.daemon_facts_by_node.items() if facts.running and not facts.suspended
+    }
     disconnected = {
-        node: facts.disconnected_bricks & context.previous_daemon_on(node).disconnected_bricks
+        node: facts.disconnected_bricks & context.previous_daemon_facts(node).disconnected_bricks
         for node, facts in working.items()
     }
     pairs = (
@@ -316,11 +326,14 @@ def no_network(context: HealContext) -> HealFinding | None:
         return None
     values = {"node": node, "brick": brick.name, "host": brick.host, "other": brick.node_or_host, "port": brick.port}
     title = _("The self-heal daemon on {node} has no connection to brick {brick}").format(**values)
-    text = _("The brick is online, but its port {port} is unreachable from that node, so they cannot heal each other.")
-    todo = (
+    text = _(
+        "The brick is online, but the self-heal daemon cannot reach its port {port}, so it cannot heal files to or "
+        "from this brick."
+    )
+    advice = (
         _("Check the firewall and network between {node} and {other}, port {port}.").format(**values),
         _("Check that {node} resolves {host} to the correct address.").format(**values),
     )
     return HealFinding(
-        cause=HealCause.NO_NETWORK, severity=Severity.WARN, title=title, text=text.format(**values), todo=todo
+        cause=HealCause.NO_NETWORK, severity=Severity.WARN, title=title, text=text.format(**values), advice=advice
     )

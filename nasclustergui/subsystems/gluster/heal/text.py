@@ -11,7 +11,7 @@ def role_label(role: HealRole) -> str:
         HealRole.IN_SYNC: _("In sync"),
         HealRole.SOURCE: _("Source"),
         HealRole.BEHIND: pgettext("heal role", "Behind"),
-        HealRole.BOTH: _("Partly behind"),
+        HealRole.SOURCE_AND_BEHIND: _("Partly behind"),
         HealRole.UNKNOWN: _("Unknown"),
     }[role]
 
@@ -29,7 +29,7 @@ def entry_kind_label(kind: EntryKind) -> str:
     return {
         EntryKind.FILE: _("File"),
         EntryKind.DIRECTORY: _("Directory"),
-        EntryKind.LINK: _("Link"),
+        EntryKind.LINK: _("Symlink"),
         EntryKind.OTHER: _("Special file"),
         EntryKind.UNKNOWN: _("Unknown"),
     }[kind]

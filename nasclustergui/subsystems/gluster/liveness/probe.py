@@ -12,11 +12,15 @@ from enum import StrEnum
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.gluster.clients.read import bare_address
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, unexpected_output_error
+from nasclustergui.subsystems.gluster.commands.response import (
+    GlusterResponse,
+    translate_parse_errors,
+    unexpected_output_error,
+)
 from nasclustergui.subsystems.gluster.model import Brick
-from nasclustergui.subsystems.gluster.pool import script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
 
 PING_TIMEOUT = 5  # seconds
 # The ONC RPC call that clients send as their own ping: program GF-DUMP (123451501), version 1, procedure 2.
@@ -111,13 +115,13 @@ def probe_command(bricks: Sequence[Brick], *, local: bool) -> Command:
     command = shell_command(
         PROBE_SCRIPT,
         PING_SCRIPT,
-        compact_script("gluster", "ping_bricks.pl"),
+        load_compact_script("gluster", "ping_bricks.pl"),
         "local" if local else "remote",
         f"( {ports} )",
         *arguments,
         timeout=PING_TIMEOUT + 5.0,
     )
-    return replace(command, recorded=False)
+    return replace(command, include_in_recording=False)
 
 
 def parse_probe(response: GlusterResponse, bricks: Sequence[Brick]) -> ProbeResult:
@@ -126,8 +130,8 @@ def parse_probe(response: GlusterResponse, bricks: Sequence[Brick]) -> ProbeResu
     addresses: list[str] = []
     connections: list[tuple[int, str]] = []
     disk_waits: dict[str, DiskWait] = {}
-    lines = script_output(response).splitlines()
-    with parsing(response):
+    lines = checked_script_output(response).splitlines()
+    with translate_parse_errors(response):
         for line in lines:
             match line.split():
                 case ["addresses", *own]:
@@ -140,5 +144,5 @@ def parse_probe(response: GlusterResponse, bricks: Sequence[Brick]) -> ProbeResu
                 case ["blocked", number, age, *threads] if int(number) < len(bricks):
                     disk_waits[bricks[int(number)].name] = DiskWait(frozenset(threads), int(age))
     if any(brick.name not in replies for brick in bricks):
-        raise unexpected_output_error(response, _("it is incomplete"))
+        raise unexpected_output_error(response, _("the output is incomplete"))
     return ProbeResult(replies, frozenset(addresses), tuple(connections), disk_waits)

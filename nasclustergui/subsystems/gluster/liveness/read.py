@@ -20,9 +20,9 @@ from nasclustergui.subsystems.gluster.liveness.probe import (
     parse_probe,
     probe_command,
 )
-from nasclustergui.subsystems.gluster.model import Brick, PartialClient, Volume
+from nasclustergui.subsystems.gluster.model import Brick, PartlyConnectedClient, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_each
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 RECONNECT_SECONDS = 4.0  # seconds; clients try to reconnect every 3 s
 HEALTH_CHECK_INTERVAL = 30  # seconds, the default of storage.health-check-interval
@@ -83,7 +83,7 @@ def survey_bricks(pool: Pool, volumes: Sequence[Volume], job: Job, *, fallback_n
     bricks = listening_bricks(volumes)
     reachable = set(pool.nodes.online_names())
     by_node = group_by_key((brick.node, brick) for brick in bricks if brick.node in reachable)
-    probes, errors = query_each(by_node, lambda node: ping_from(pool, node, by_node[node], job, local=True))
+    probes, errors = query_in_parallel(by_node, lambda node: ping_from(pool, node, by_node[node], job, local=True))
     replies = {name: reply for probe in probes.values() for name, reply in probe.ping_results.items()}
     owners = {address: node for node, probe in probes.items() for address in probe.addresses}
     connections = {
@@ -94,7 +94,7 @@ def survey_bricks(pool: Pool, volumes: Sequence[Volume], job: Job, *, fallback_n
     }
     remaining = [brick for brick in bricks if brick.name not in replies]
     if remaining and fallback_node:
-        remote, remote_errors = query_each([fallback_node], lambda node: ping_from(pool, node, remaining, job))
+        remote, remote_errors = query_in_parallel([fallback_node], lambda node: ping_from(pool, node, remaining, job))
         errors |= remote_errors
         for probe in remote.values():
             replies |= probe.ping_results
@@ -111,28 +111,28 @@ def _count_connections(brick: Brick, probe: ProbeResult, owners: Mapping[str, st
     return Counter(machine(address) for port, address in probe.connections if port == brick.port)
 
 
-def partial_clients(clients: Iterable[VolumeClient], bricks: Collection[str]) -> tuple[PartialClient, ...]:
+def partial_clients(clients: Iterable[VolumeClient], bricks: Collection[str]) -> tuple[PartlyConnectedClient, ...]:
     """Return the clients that are not connected to all of the given bricks."""
     found = []
     for client in clients:
         missing = tuple(brick for brick in bricks if brick not in client.bricks)
         if missing:
-            found.append(PartialClient(client.host, client.mount_point or client.name, missing))
+            found.append(PartlyConnectedClient(client.host, client.mount_point or client.name, missing))
     return tuple(dict.fromkeys(found))
 
 
-def partial_clients_from_tcp(volume: Volume, survey: BrickSurvey) -> tuple[PartialClient, ...]:
+def partial_clients_from_tcp(volume: Volume, survey: BrickSurvey) -> tuple[PartlyConnectedClient, ...]:
     """Like `partial_clients`, but based on TCP connections only. Used while gluster cannot be queried."""
     found = []
     for machine, counts in survey.connection_counts(volume).items():
         if missing := tuple(brick for brick, count in counts.items() if not count):
-            found.append(PartialClient(machine, process="", missing=missing))
+            found.append(PartlyConnectedClient(machine, process="", disconnected_bricks=missing))
     return tuple(found)
 
 
 def find_partial_clients(
     pool: Pool, volumes: Sequence[Volume], survey: BrickSurvey, job: Job, *, test_new_connections: bool = False
-) -> dict[str, tuple[PartialClient, ...]]:
+) -> dict[str, tuple[PartlyConnectedClient, ...]]:
     """Return the clients that are missing a brick, by volume name. Takes the volume locks. Raises a NasError.
 
     A connection that was cut silently appears established for up to a minute. With `test_new_connections`, clients on
@@ -146,7 +146,7 @@ def find_partial_clients(
         clients = listing.without_daemons
         if test_new_connections:
             clients = _without_unreachable_bricks(pool, volume, clients, job)
-        by_volume[volume.name] = partial_clients(clients, listing.bricks)
+        by_volume[volume.name] = partial_clients(clients, listing.reporting_bricks)
     return by_volume
 
 
@@ -155,7 +155,7 @@ def _without_unreachable_bricks(
 ) -> tuple[VolumeClient, ...]:
     bricks = listening_bricks([volume])
     nodes = {client.host for client in clients if client.pid is not None}  # PIDs are known only on profile nodes
-    probes, _errors = query_each(nodes, lambda node: ping_from(pool, node, bricks, job))
+    probes, _errors = query_in_parallel(nodes, lambda node: ping_from(pool, node, bricks, job))
 
     def reachable(client: VolumeClient) -> tuple[str, ...]:
         replies = probes[client.host].ping_results if client.host in probes else {}
@@ -164,7 +164,7 @@ def _without_unreachable_bricks(
     return tuple(replace(client, bricks=reachable(client)) for client in clients)
 
 
-def with_liveness(volume: Volume, hung: Collection[str], clients: Iterable[PartialClient]) -> Volume:
+def with_liveness(volume: Volume, hung: Collection[str], clients: Iterable[PartlyConnectedClient]) -> Volume:
     """Return the volume with the named bricks marked as hung and with the clients that are missing an online brick."""
     bricks = tuple(
         replace(brick, online=False, hung=True) if brick.online and brick.name in hung else brick
@@ -172,7 +172,12 @@ def with_liveness(volume: Volume, hung: Collection[str], clients: Iterable[Parti
     )
     online = {brick.name for brick in bricks if brick.online}
     current = (
-        replace(client, missing=tuple(brick for brick in client.missing if brick in online)) for client in clients
+        replace(client, disconnected_bricks=tuple(brick for brick in client.disconnected_bricks if brick in online))
+        for client in clients
     )
-    changed = replace(volume, bricks=bricks, partial_clients=tuple(client for client in current if client.missing))
+    changed = replace(
+        volume,
+        bricks=bricks,
+        partly_connected_clients=tuple(client for client in current if client.disconnected_bricks),
+    )
     return volume if changed == volume else changed

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import LockBusy, NasError
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.liveness.probe import PingResult
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.thin_arbiter import thin_arbiter_endpoint
 
 
-def check_liveness(pool: Pool, state: GlusterState, nodes: frozenset[str], job: Job) -> Iterator[Effect]:
+def probe_liveness_effects(pool: Pool, state: GlusterState, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:
     """Yield the effects that fresh probes reveal in addition to those of `failure_effects`."""
     volumes = _volumes_on(state, nodes)
     if not volumes or state.status_error:  # `failure_effects` has already reported that the status is unknown
@@ -37,7 +37,7 @@ def check_liveness(pool: Pool, state: GlusterState, nodes: frozenset[str], job: 
 
     known_effects = list(failure_effects(state, FailureScenario(nodes)))
 
-    def new_blocking_effects() -> list[Effect]:
+    def new_blocking_effects() -> list[FailureEffect]:
         clients = find_partial_clients(pool, volumes, survey, job, test_new_connections=True)
         hung = {brick.name for volume in volumes for brick in survey.hung_bricks(volume)}
         probed = tuple(with_liveness(volume, hung, clients[volume.name]) for volume in volumes)
@@ -52,7 +52,9 @@ def check_liveness(pool: Pool, state: GlusterState, nodes: frozenset[str], job: 
             blocking_effects = new_blocking_effects()
     except NasError as error:
         title = _("It is unknown whether all clients are connected to all bricks")
-        blocking_effects = [Effect(Harm.UNKNOWN, title, str(error), error.hint, temporary=isinstance(error, LockBusy))]
+        blocking_effects = [
+            FailureEffect(Harm.UNKNOWN, title, str(error), error.hint, temporary=isinstance(error, LockBusy))
+        ]
     yield from blocking_effects
 
 
@@ -73,12 +75,12 @@ def clients_not_reconnected(
             if survey.ping_results.get(brick.name) is not PingResult.ANSWERED:
                 yield _("a response from brick {brick}").format(brick=brick.name)
             already_disconnected = (
-                {client.host for client in earlier.partial_clients if brick.name in client.missing}
+                {client.host for client in earlier.partly_connected_clients if brick.name in client.disconnected_bricks}
                 if earlier
                 else set()
             )
             for client in clients[volume.name]:
-                if brick.name in client.missing and client.host not in already_disconnected:
+                if brick.name in client.disconnected_bricks and client.host not in already_disconnected:
                     yield _("the connection of client {client} to {brick}").format(client=client.name, brick=brick.name)
 
 
@@ -109,7 +111,7 @@ def _remaining_bricks(volumes: Sequence[Volume], nodes: frozenset[str]) -> list[
     sets = [
         brick_set
         for volume in volumes
-        for brick_set in volume.sets
+        for brick_set in volume.brick_sets
         if volume.thin_arbiter_node in nodes or any(brick.node in nodes for brick in brick_set)
     ]
     return [brick.name for brick_set in sets for brick in brick_set if brick.online and brick.node not in nodes]
@@ -117,7 +119,7 @@ def _remaining_bricks(volumes: Sequence[Volume], nodes: frozenset[str]) -> list[
 
 def _waiting_for_disks(
     pool: Pool, volumes: Sequence[Volume], survey: BrickSurvey, nodes: frozenset[str], job: Job
-) -> Iterator[Effect]:
+) -> Iterator[FailureEffect]:
     """Yield an effect for remaining bricks that have a thread which has been blocked for several seconds."""
     suspects = [name for name in _remaining_bricks(volumes, nodes) if name in survey.disk_waits]
     if not suspects:
@@ -128,10 +130,12 @@ def _waiting_for_disks(
     if stuck:
         title = ngettext("{bricks} is waiting for its disk", "{bricks} are waiting for their disks", len(stuck))
         text = _("The disk is overloaded or hung, or its file system is frozen.")
-        yield Effect(Harm.UNKNOWN, title.format(bricks=summarize_names(stuck)), text, temporary=True)
+        yield FailureEffect(Harm.UNKNOWN, title.format(bricks=summarize_names(stuck)), text, temporary=True)
 
 
-def _unconfirmed_bricks(volumes: Sequence[Volume], survey: BrickSurvey, nodes: frozenset[str]) -> Iterator[Effect]:
+def _unconfirmed_bricks(
+    volumes: Sequence[Volume], survey: BrickSurvey, nodes: frozenset[str]
+) -> Iterator[FailureEffect]:
     """Yield an effect for remaining bricks that neither responded nor are known to be hung."""
     unconfirmed = [
         name
@@ -147,4 +151,4 @@ def _unconfirmed_bricks(volumes: Sequence[Volume], survey: BrickSurvey, nodes: f
     )
     errors = " ".join(dict.fromkeys(survey.errors.values()))
     text = errors or _("Could not connect to the port that glusterd reports. The brick may still be starting.")
-    yield Effect(Harm.UNKNOWN, title.format(bricks=summarize_names(unconfirmed)), text, temporary=not errors)
+    yield FailureEffect(Harm.UNKNOWN, title.format(bricks=summarize_names(unconfirmed)), text, temporary=not errors)

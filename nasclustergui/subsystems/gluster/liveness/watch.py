@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.liveness.read import (
     survey_bricks,
     with_liveness,
 )
-from nasclustergui.subsystems.gluster.model import PartialClient, Volume
+from nasclustergui.subsystems.gluster.model import PartlyConnectedClient, Volume
 from nasclustergui.subsystems.gluster.pool import Pool
 
 PROBE_INTERVAL = 30.0  # seconds
@@ -41,7 +41,7 @@ class LivenessFindings:
     """
 
     hung_bricks: frozenset[tuple[str, int | None]] = frozenset()
-    partial_clients: Mapping[str, tuple[PartialClient, ...]] = field(default_factory=dict)
+    partial_clients: Mapping[str, tuple[PartlyConnectedClient, ...]] = field(default_factory=dict)
     investigated_counts: Mapping[str, ConnectionCounts] = field(default_factory=dict)
     responding_bricks: frozenset[str] = field(default=frozenset(), compare=False)
 
@@ -122,7 +122,7 @@ class LivenessWatch:
 
     def __init__(self, pool: Pool) -> None:
         self._pool = pool
-        self._job = Job("brick liveness", quiet=True)
+        self._job = Job("brick liveness", unlisted=True)
         self._lock = threading.Lock()
         self._idle = threading.Event()
         self._idle.set()
@@ -144,11 +144,11 @@ class LivenessWatch:
     def wait(self, job: Job) -> None:
         """Wait for the current round to finish; each of its commands has a timeout. Raises Cancelled."""
         while not self._idle.wait(0.1):
-            job.check()
+            job.raise_if_cancelled()
 
-    def expire(self) -> None:
+    def mark_due(self) -> None:
         """Make the next round due at once."""
-        self.ports.expire()
+        self.ports.mark_due()
         with self._lock:
             self._ended_at = None
 
@@ -162,7 +162,7 @@ class LivenessWatch:
             else:
                 self.findings = probe_liveness_initially(self._pool, volumes, self._job)
             self._has_run = True
-            self.ports.update(volumes, self.findings.responding_bricks, self._job)
+            self.ports.test_due_ports(volumes, self.findings.responding_bricks, self._job)
         except Cancelled:
             pass
         finally:

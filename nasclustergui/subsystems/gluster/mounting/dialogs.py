@@ -18,13 +18,13 @@ from nasclustergui.ui.pages.section import build_tabs
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
-    CopyLine,
+    CopyableLine,
     Field,
     Label,
     OutputView,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     fixed_space,
@@ -58,7 +58,7 @@ class CopyText(QWidget):
 
     def __init__(self, instruction: str, name: str, lines: int) -> None:
         super().__init__()
-        self.instruction: Label = Label(instruction, "body", select=True)
+        self.instruction: Label = Label(instruction, "body", selectable=True)
         self.copy_button = button(_("Copy"), icon="copy", small=True, on_click=self.copy)
         self.console = _FittedConsole(name, lines)
         panel = Panel(col(self.console, margins=(2, 2, 2, 2)), fill="inset", radius=8)
@@ -89,24 +89,24 @@ class MountDialog(DialogFrame):
         self._field = Field(_("Mount point on the client"), self.mount_point_edit)
         self.fstab_line = CopyText(_("Add this line to /etc/fstab:"), _("fstab line"), lines=3)
         self.unit = CopyText("", _("systemd unit file"), lines=11)
-        self.fstab_command = CopyLine("")
-        self.unit_command = CopyLine("")
+        self.fstab_command = CopyableLine("")
+        self.unit_command = CopyableLine("")
         methods = {_("fstab"): (self.fstab_line, self.fstab_command), _("systemd unit"): (self.unit, self.unit_command)}
         mount_hint = _("Then mount it as root:")
         pages = {
-            title: box(col(text, fixed_space(4), Label(mount_hint, "body"), command, FLEXIBLE_SPACE, gap=6))
+            title: as_widget(col(text, fixed_space(4), Label(mount_hint, "body"), command, FLEXIBLE_SPACE, gap=6))
             for title, (text, command) in methods.items()
         }
         self.tabs, self._pages = build_tabs(_("Mount methods"), pages)
         self.close_button = button(_("Close"), on_click=self.accept)
-        self.compose(self._body(), row(FLEXIBLE_SPACE, self.close_button, margins=(24, 12, 24, 12)))
+        self.set_body_and_footer(self._body(), row(FLEXIBLE_SPACE, self.close_button, margins=(24, 12, 24, 12)))
         self.mount_point_edit.textChanged.connect(lambda _text: self._update_texts())
         self._update_texts()
         self.fstab_line.copy_button.setFocus()
 
     def _body(self) -> QLayout:
         needs = _("A client needs the package {debian} (Debian, Ubuntu) or {others} (Fedora, RHEL, SUSE).")
-        reach = _("It must be able to reach every node of the pool by the names below.")
+        reach = _("The client must be able to reach every node of the pool by the names below.")
         text = f"{needs.format(debian=DEBIAN_PACKAGE, others=RPM_PACKAGE)} {reach}"
         tabs = col(row(self.tabs, FLEXIBLE_SPACE), Separator(), gap=0)
         items = (Label(text, "body", "text_secondary", wrap=True), self._field, tabs, stretched(self._pages))
@@ -117,12 +117,12 @@ class MountDialog(DialogFrame):
         try:
             mount = build_client_mount(self._volume, self._state, self.mount_point_edit.text())
         except InvalidInput as error:
-            self._field.set_invalid(str(error))
+            self._field.set_error_text(str(error))
             self._pages.setEnabled(False)
             for text in (self.fstab_line.console, self.unit.console, self.fstab_command, self.unit_command):
                 text.set_text("")
             return
-        self._field.set_invalid("")
+        self._field.set_error_text("")
         self._pages.setEnabled(True)
         self.fstab_line.console.set_text(mount.fstab_line)
         self.fstab_command.set_text(mount.fstab_command)

@@ -14,9 +14,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import DASH
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_pool_info, require_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_without_status, require_volume, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.model import OP_VERSION, POOL, OptionSet, VolumeOption
+from nasclustergui.subsystems.gluster.options.model import OP_VERSION_OPTION, POOL_SCOPE, OptionSet, VolumeOption
 from nasclustergui.subsystems.gluster.options.plans import plan_op_version, plan_options, plan_reset_all
 from nasclustergui.subsystems.gluster.options.read import read_option_groups, read_options
 
@@ -67,12 +67,12 @@ def set_options(session: Session, options: Namespace) -> Exit:
     """Run `set NAME OPTION VALUE …` or `set NAME group GROUP`."""
     scope = _read_scope(session, options.name)
     title, desired = _parse_assignments(session, scope, options.words)
-    if OP_VERSION in desired and scope.volume is None:
+    if OP_VERSION_OPTION in desired and scope.volume is None:
         if len(desired) > 1:
             raise InvalidInput(
                 _("Raise the op-version in a separate command, because it cannot be undone."), field="words"
             )
-        plan = plan_op_version(desired[OP_VERSION], scope.options, scope.state, session.profile.name)
+        plan = plan_op_version(desired[OP_VERSION_OPTION], scope.options, scope.state, session.profile.name)
     else:
         plan = plan_options(
             scope.volume, desired, options=scope.options, state=scope.state, cluster=session.profile.name, title=title
@@ -94,8 +94,8 @@ def reset(session: Session, options: Namespace) -> Exit:
 
 
 def _read_scope(session: Session, name: str) -> _Scope:
-    state = read_pool_info(session)
-    volume = None if name == POOL else require_volume(state, name)
+    state = read_pool_without_status(session)
+    volume = None if name == POOL_SCOPE else require_volume(state, name)
     return _Scope(state, volume, run_query(session, read_options, name, volume.options if volume else {}))
 
 
@@ -145,7 +145,7 @@ def _find_option(options: OptionSet, name: str) -> VolumeOption:
     option = options.get(_full_name(options, name))
     if option is None:
         text = _("Gluster lists no option “{name}” for {scope}.")
-        if options.scope == POOL:
+        if options.scope == POOL_SCOPE:
             text = _("Gluster lists no option “{name}” for the pool.")
         text = text.format(name=name, scope=options.scope)
         hint = _("To search, run: nasclustergui gluster volume options NAME --search TEXT")

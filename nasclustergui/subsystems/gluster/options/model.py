@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-POOL = "all"  # gluster's name for the scope of pool-wide options
+POOL_SCOPE = "all"  # gluster's name for the scope of pool-wide options
 
 # Set by gluster when it creates a volume. Resetting all options keeps them, so that the result matches a new volume.
 CREATION_DEFAULTS: Mapping[str, frozenset[str]] = {
@@ -17,7 +17,7 @@ CREATION_DEFAULTS: Mapping[str, frozenset[str]] = {
 }
 
 # `volume reset` reports success for these but changes nothing (measured with 10.3).
-NEVER_RESET = frozenset({"nfs.disable", "storage.fips-mode-rchecksum", "transport.address-family"})
+NEVER_RESET_OPTIONS = frozenset({"nfs.disable", "storage.fips-mode-rchecksum", "transport.address-family"})
 
 # Options that `volume set` and `volume reset` reject, each with the dedicated command to use instead.
 DEDICATED_COMMANDS: Mapping[str, str] = {
@@ -30,8 +30,8 @@ DEDICATED_COMMANDS: Mapping[str, str] = {
     "cluster.granular-entry-heal": "volume heal NAME granular-entry-heal enable|disable",
 }
 
-OP_VERSION = "cluster.op-version"
-MAX_OP_VERSION = "cluster.max-op-version"
+OP_VERSION_OPTION = "cluster.op-version"
+MAX_OP_VERSION_OPTION = "cluster.max-op-version"
 
 
 @dataclass(frozen=True)

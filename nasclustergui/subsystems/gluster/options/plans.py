@@ -18,18 +18,19 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.model import (
     CREATION_DEFAULTS,
     DEDICATED_COMMANDS,
-    MAX_OP_VERSION,
-    NEVER_RESET,
-    OP_VERSION,
-    POOL,
+    MAX_OP_VERSION_OPTION,
+    NEVER_RESET_OPTIONS,
+    OP_VERSION_OPTION,
+    POOL_SCOPE,
     OptionSet,
     VolumeOption,
 )
-from nasclustergui.subsystems.gluster.options.read import set_option
+from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.options.risks import OptionChange, option_warnings
 from nasclustergui.subsystems.gluster.options.value_types import infer_value_type, value_warning
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, volume_resources
+from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
 from nasclustergui.subsystems.gluster.postconditions import option_is
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 OptionValues = Mapping[str, str | None]  # option → new value, or None to reset it
 
@@ -47,7 +48,7 @@ def plan_options(
     Options that already have the requested value are skipped. Raises InvalidInput if a value would damage the pool, if
     an option has a dedicated command, or if nothing is left to change.
     """
-    scope = volume.name if volume is not None else POOL
+    scope = volume.name if volume is not None else POOL_SCOPE
     explicit = (
         volume.options if volume is not None else {option.name: option.value for option in options if option.is_set}
     )
@@ -58,7 +59,7 @@ def plan_options(
         raise AlreadyInEffect(
             _("All these options already have the requested values."), hint=_("There is nothing to change.")
         )
-    node = command_node(state)
+    node = pick_command_node(state)
     after = None
     if volume is not None:
         retained = {name: value for name, value in volume.options.items() if name not in pending}
@@ -91,13 +92,13 @@ def plan_options(
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=confirm,
-        touches=volume_resources(scope),
-        seconds=seconds,
-        cancel_effect=cancel,
+        affected_resources=volume_resources(scope),
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel,
         icon=icon,
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -111,7 +112,7 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
         name: None for name, value in volume.options.items() if not reason_not_resettable(name, value)
     }
     if not desired:
-        hint = _("Its remaining options were set by GlusterFS itself or belong to features such as quota.")
+        hint = _("The remaining options were set by GlusterFS itself or belong to features such as quota.")
         raise AlreadyInEffect(_("{volume} has no user-set options.").format(volume=volume.name), hint=hint)
     title = _("Reset all options of {volume}").format(volume=volume.name)
     return plan_options(volume, desired, options=options, state=state, cluster=cluster, title=title)
@@ -120,14 +121,14 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
 def reason_not_resettable(name: str, value: str) -> str:
     """Return why resetting all options keeps this one, or "" if it is reset."""
     if value in CREATION_DEFAULTS.get(name, ()):
-        return _("Gluster set it when the volume was created.")
+        return _("Gluster set this option when the volume was created.")
     if name in DEDICATED_COMMANDS or name.startswith(("features.quota", "changelog.")):
-        return _("It belongs to a feature that is controlled by a dedicated command.")
-    if name in NEVER_RESET:
-        return _("Gluster does not reset it.")
+        return _("This option belongs to a feature that has its own gluster command.")
+    if name in NEVER_RESET_OPTIONS:
+        return _("Gluster does not reset this option.")
     if name.startswith("user."):
-        return _("Gluster cannot reset it individually, only together with all options (gluster volume reset NAME).")
-    return _("It applies to the entire pool.") if name == "cluster.server-quorum-ratio" else ""
+        return _("Gluster can only reset this option together with all others (gluster volume reset NAME).")
+    return _("This option applies to the entire pool.") if name == "cluster.server-quorum-ratio" else ""
 
 
 @replannable
@@ -135,7 +136,7 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
     """Plan raising the op-version, which determines the GlusterFS features that the pool uses. This is
     irreversible.
     """
-    current, maximum = (_int_value(options, name) for name in (OP_VERSION, MAX_OP_VERSION))
+    current, maximum = (_int_value(options, name) for name in (OP_VERSION_OPTION, MAX_OP_VERSION_OPTION))
     if not new_version.isdecimal():
         raise InvalidInput(_("An op-version is a number such as {n}.").format(n=maximum or 100000), field="value")
     if current is not None and int(new_version) <= current:
@@ -145,21 +146,21 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
         text = _("The oldest GlusterFS version in the pool only supports op-version {maximum}.").format(maximum=maximum)
         raise InvalidInput(text, field="value", hint=_("Upgrade the packages on all nodes first."))
     title = _("Raise the pool to op-version {version}").format(version=new_version)
-    command = set_option(POOL, OP_VERSION, new_version)
-    args = {"volume": POOL, "option": OP_VERSION}
+    command = set_option_command(POOL_SCOPE, OP_VERSION_OPTION, new_version)
+    args = {"volume": POOL_SCOPE, "option": OP_VERSION_OPTION}
     args |= {"was_set": "yes", "old": str(current or "")}
-    check = "peers_connected option_unchanged"
+    precondition = all_of(Require.PEERS_CONNECTED, Require.OPTION_UNCHANGED)
     risk = Risk.DESTRUCTIVE
     step = gluster_step(
         title,
-        node=command_node(state),
+        node=pick_command_node(state),
         command=command,
-        check=check,
-        args=args,
+        precondition=precondition,
+        driver_args=args,
         undo_text=_("Cannot be undone"),
         risk=risk,
     )
-    step = step.verified_by(option_is(POOL, OP_VERSION, new_version))
+    step = step.with_postconditions(option_is(POOL_SCOPE, OP_VERSION_OPTION, new_version))
     text = _("Check every client first: older clients fail to mount, and packages can no longer be downgraded.")
     consequences = (
         Consequence(
@@ -174,11 +175,11 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name="",
-        touches=volume_resources(POOL),
-        seconds=STEP_SECONDS,
-        cancel_effect=cancel,
+        affected_resources=volume_resources(POOL_SCOPE),
+        estimated_seconds=STEP_SECONDS,
+        cancel_effect_text=cancel,
         icon="sliders-horizontal",
     )
 
@@ -195,12 +196,12 @@ def _validate_option(name: str, value: str | None) -> None:
     if name in DEDICATED_COMMANDS:
         text = _("{option} must be changed with a dedicated command.").format(option=name)
         raise InvalidInput(text, field="value", hint=f"gluster {DEDICATED_COMMANDS[name]}")
-    if name in (OP_VERSION, MAX_OP_VERSION):
+    if name in (OP_VERSION_OPTION, MAX_OP_VERSION_OPTION):
         raise InvalidInput(_("The op-version of the pool must be changed separately."), field="value")
     malformed = not name or not name.isascii() or not name.isprintable() or " " in name
-    if malformed or name in ("help", "help-xml", "group", POOL):
+    if malformed or name in ("help", "help-xml", "group", POOL_SCOPE):
         raise InvalidInput(_("“{option}” is not a valid option name.").format(option=name), field="option")
-    if value is None and name in NEVER_RESET:
+    if value is None and name in NEVER_RESET_OPTIONS:
         text = _("Gluster does not reset {option}, although it reports success.").format(option=name)
         raise InvalidInput(text, field="value", hint=_("Set the value explicitly instead."))
     if value is None and name.startswith("user."):
@@ -228,25 +229,44 @@ def _option_step(
     value = pending[change.name]
     previous = explicit.get(change.name)
     warnings = option_warnings(change)
-    command = set_option(scope, name, value)
+    command = set_option_command(scope, name, value)
     undo = None
     undo_text = _("Undo: default") if previous is None else _("Undo: {value}").format(value=previous)
-    if previous is None and (name.startswith("user.") or name in NEVER_RESET):
+    if previous is None and (name.startswith("user.") or name in NEVER_RESET_OPTIONS):
         undo_text = _("Cannot be undone individually")
     else:
-        undo = set_option(scope, name, previous)
-    check = "same_volume option_unchanged" if change.volume is not None else "option_unchanged"
+        undo = set_option_command(scope, name, previous)
+    precondition = (
+        all_of(Require.VOLUME_UUID_UNCHANGED, Require.OPTION_UNCHANGED)
+        if change.volume is not None
+        else Require.OPTION_UNCHANGED
+    )
     args = {"volume": scope, "option": name, "was_set": "" if previous is None else "yes", "old": previous or ""}
     # "undo_check" names the preconditions of the undo command, which are checked with "old" and "new" swapped.
-    args |= {"new": value or "", "id": change.volume.uuid if change.volume is not None else "", "undo_check": check}
+    args |= {
+        "new": value or "",
+        "id": change.volume.uuid if change.volume is not None else "",
+        "undo_check": precondition,
+    }
     title = _step_title(options.get(name) or VolumeOption(name), previous, value)
     risk = Risk.worst(*(warning.risk for warning in warnings))
     prompt = next((warning.prompt for warning in warnings), "")
-    follow = "option_applied"  # reads the option back after the command
+    background_task = WaitFor.OPTION_APPLIED  # reads the option back after the command
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, follow=follow, prompt=prompt
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        background_task=background_task,
+        auto_confirmed_prompt=prompt,
     )
-    return step.verified_by(option_is(scope, name, value), undo=[option_is(scope, name, previous)] if undo else [])
+    return step.with_postconditions(
+        option_is(scope, name, value), after_undo=[option_is(scope, name, previous)] if undo else []
+    )
 
 
 def _step_title(option: VolumeOption, previous: str | None, value: str | None) -> str:
@@ -262,7 +282,7 @@ def _step_title(option: VolumeOption, previous: str | None, value: str | None) -
 
 def _plan_title(scope: str, pending: OptionValues) -> str:
     names = list(pending)
-    pool = scope == POOL
+    pool = scope == POOL_SCOPE
     if len(names) > 1:
         text = _("Change {n} pool options") if pool else _("Change {n} options of {scope}")
     elif pending[names[0]] is None:

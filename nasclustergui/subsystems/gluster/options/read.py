@@ -6,24 +6,24 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from nasclustergui.core.clock import collect_response_times, wall_time
+from nasclustergui.core.clock import collect_response_timestamps, wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NodeError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands import gluster, volume_set_help
 from nasclustergui.subsystems.gluster.commands.misc import OptionHelp, parse_option_help
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, read_xml
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
 from nasclustergui.subsystems.gluster.commands.values import find_all, optional_text, required_integer, required_text
 from nasclustergui.subsystems.gluster.options.model import (
-    MAX_OP_VERSION,
-    OP_VERSION,
-    POOL,
+    MAX_OP_VERSION_OPTION,
+    OP_VERSION_OPTION,
+    POOL_SCOPE,
     OptionGroup,
     OptionSet,
     VolumeOption,
 )
-from nasclustergui.subsystems.gluster.pool import Pool, change_command, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, gluster_change_command, shell_command
 
 DEFAULT_MARKER = "(DEFAULT)"
 # Prints all group files of a node, each preceded by a line "== NAME", and "==" at the end.
@@ -44,17 +44,17 @@ class ReportedValue(NamedTuple):
     is_default: bool
 
 
-def set_option(scope: str, option: str, value: str | None) -> Command:
+def set_option_command(scope: str, option: str, value: str | None) -> Command:
     """Build the command that sets an option, or resets it if `value` is None. `scope` is a volume name or POOL."""
     if value is None:
-        return change_command("volume", "reset", scope, option)
-    return change_command("volume", "set", scope, option, value)
+        return gluster_change_command("volume", "reset", scope, option)
+    return gluster_change_command("volume", "set", scope, option, value)
 
 
 def parse_values(response: GlusterResponse) -> Mapping[str, ReportedValue]:
     """Parse `volume get SCOPE all` into values by option name. Gluster's "(null)" becomes ""."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         reported = [
             (required_text(element, "Option"), _parse_value(optional_text(element, "Value")))
             for element in find_all(root, "volGetopts/Opt")
@@ -69,7 +69,7 @@ def parse_groups(result: Result) -> Mapping[str, Mapping[str, str]]:
     lines = result.stdout.splitlines()
     if result.status or not lines or lines[-1] != "==":
         details = f"{result.stdout}\n{result.stderr}".strip()
-        raise UnexpectedOutput(_("Cannot read gluster's group files."), details=details)
+        raise UnexpectedOutput(_("Cannot read gluster's option group files."), details=details)
     _head, *parts = re.split(r"^== (.*)\n", result.stdout, flags=re.MULTILINE)
     return {name: _parse_group(block) for name, block in zip(parts[::2], parts[1::2], strict=True)}
 
@@ -91,9 +91,9 @@ def read_options(pool: Pool, scope: str, explicit: Mapping[str, str], job: Job) 
     `explicit` holds the options that `volume info` lists as set. Raises the same errors as `Pool.query`, and
     CommandFailed if the volume no longer exists.
     """
-    pool_values = pool.query(gluster("volume", "get", POOL, "all"), parse_values, job)
+    pool_values = pool.query(gluster("volume", "get", POOL_SCOPE, "all"), parse_values, job)
     help_by_name = _cached_help(pool, pool_values, job)
-    if scope == POOL:
+    if scope == POOL_SCOPE:
         by_name = {name: _pool_option(name, value, help_by_name) for name, value in pool_values.items()}
     else:
         values = pool.query(gluster("volume", "get", scope, "all"), parse_values, job)
@@ -108,10 +108,10 @@ def _cached_help(pool: Pool, pool_values: Mapping[str, ReportedValue], job: Job)
     """Return the option help, cached per release: it is more expensive than all values and only changes on
     upgrades.
     """
-    release = pool_values[MAX_OP_VERSION].value if MAX_OP_VERSION in pool_values else ""
+    release = pool_values[MAX_OP_VERSION_OPTION].value if MAX_OP_VERSION_OPTION in pool_values else ""
     if not release or release not in pool.option_help:
         # Collect this response's time separately and discard it, or playback would show the values as that old.
-        with collect_response_times():
+        with collect_response_timestamps():
             pool.option_help[release] = {
                 entry.name: entry for entry in pool.query(volume_set_help(), parse_option_help, job)
             }
@@ -143,30 +143,30 @@ def build_option(
 
 def read_option_groups(pool: Pool, job: Job) -> tuple[OptionGroup, ...]:
     """Read the option groups from a node's group files, falling back to the built-in list."""
-    for node in pool.client.candidates():
+    for node in pool.client.nodes_by_preference():
         try:
             return build_option_groups(
                 parse_groups(pool.run_on_node(node, shell_command(GROUPS_SCRIPT, GROUPS_DIRECTORY, timeout=10.0), job)),
                 node,
             )
         except (NodeError, UnexpectedOutput):
-            job.check()
+            job.raise_if_cancelled()
     return build_option_groups({}, node="")
 
 
 def read_explicit_value(pool: Pool, scope: str, name: str, job: Job) -> str | None:
     """Read the explicitly set value of an option, or None if it has its default. Raises NasError."""
-    if scope == POOL:
-        value = pool.query(gluster("volume", "get", POOL, name), parse_values, job)[name]
+    if scope == POOL_SCOPE:
+        value = pool.query(gluster("volume", "get", POOL_SCOPE, name), parse_values, job)[name]
         return None if value.is_default else value.value
-    return pool.volume(scope, job).options.get(name)
+    return pool.read_volume(scope, job).options.get(name)
 
 
 def _pool_option(name: str, value: ReportedValue, help_by_name: Mapping[str, OptionHelp]) -> VolumeOption:
     help_entry = help_by_name.get(name)
     documented_default = help_entry.default if help_entry and help_entry.default != "(null)" else None
     default = value.value if value.is_default else documented_default
-    is_set = not value.is_default and name not in (OP_VERSION, MAX_OP_VERSION)
+    is_set = not value.is_default and name not in (OP_VERSION_OPTION, MAX_OP_VERSION_OPTION)
     return VolumeOption(
         name=name, value=value.value, default=default, is_set=is_set, description=_description(help_entry)
     )

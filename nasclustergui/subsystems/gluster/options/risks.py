@@ -12,7 +12,7 @@ from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.quorum.model import allows_split_brain, effective_quorum_type
-from nasclustergui.subsystems.gluster.quorum_rules import peers_needed
+from nasclustergui.subsystems.gluster.quorum_rules import peers_needed_for_quorum
 
 # The CLI's confirmation prompts, which --mode=script answers with yes.
 NFS_PROMPT = 'Gluster NFS is being deprecated in favor of NFS-Ganesha Enter "yes" to continue using Gluster NFS'
@@ -128,7 +128,7 @@ def _check_server_quorum(change: OptionChange) -> OptionWarning | None:
         pool_options = next(
             (volume.options for volume in change.state.volumes if "cluster.server-quorum-ratio" in volume.options), {}
         )
-        if change.state.peers and up < peers_needed(len(change.state.peers), pool_options):
+        if change.state.peers and up < peers_needed_for_quorum(len(change.state.peers), pool_options):
             text = _("{up} of {total} nodes are online: all bricks of this volume stop immediately.")
             detail = text.format(up=up, total=len(change.state.peers))
             return _warning(Severity.CRITICAL, _("Clients lose access"), detail, Risk.DESTRUCTIVE)
@@ -205,7 +205,9 @@ def _check_client_access(change: OptionChange) -> OptionWarning | None:
     if change.new in harmless.get(change.name, ()):
         return None
     title = (
-        _("Clients with other addresses lose access") if change.name == "auth.allow" else _("These clients lose access")
+        _("Clients whose addresses are not listed lose access")
+        if change.name == "auth.allow"
+        else _("Clients with the listed addresses lose access")
     )
     text = _("Gluster does not validate the addresses, so a typo silently locks clients out.")
     return _warning(Severity.CRITICAL, title, text, Risk.CAUTION)
@@ -272,7 +274,7 @@ def _check_value(change: OptionChange) -> OptionWarning | None:
         case name if name.startswith(("debug.", "delay-gen.")):
             severity = Severity.CRITICAL
             title = _("This option is intended for gluster's own tests")
-            text = _("It injects errors or delays on purpose.")
+            text = _("The option injects errors or delays on purpose.")
         case _ if change.new:
             return _check_boolean(change.name, is_on(change.new))
     return _warning(severity, title, text, risk) if title else None
@@ -296,10 +298,10 @@ def _check_boolean(name: str, enabled: bool) -> OptionWarning | None:
             text = _("After the next failure, only one good replica may be left without anyone noticing.")
         case "server.ssl", True:
             title = _("Clients without a certificate lose access")
-            text = _("It takes effect the next time the volume is started. Set client.ssl as well.")
+            text = _("The option takes effect the next time the volume is started. Set client.ssl as well.")
         case "client.ssl", True:
             title = _("Clients without a certificate lose access")
-            text = _("It takes effect the next time the volume is started. Set server.ssl as well.")
+            text = _("The option takes effect the next time the volume is started. Set server.ssl as well.")
         case "server.root-squash", True:
             severity = Severity.WARN
             title = _("The root user on clients is mapped to “nobody”")
@@ -309,7 +311,10 @@ def _check_boolean(name: str, enabled: bool) -> OptionWarning | None:
             text = _("Users lose access to their private files.")
         case "features.barrier", True:
             title = _("Client writes block until the option is disabled again")
-            text = _("Snapshots enable it briefly. If it is set manually, writes stay blocked.")
+            text = _(
+                "Gluster enables this option briefly while taking a snapshot. "
+                "If it is set manually, writes stay blocked."
+            )
         case "cluster.brick-multiplex", True:
             severity = Severity.WARN
             title = _("One brick process serves many bricks")

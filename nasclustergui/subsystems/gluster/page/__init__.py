@@ -7,12 +7,12 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.storage import StoragePage
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 __all__ = ["StorageContext", "StoragePage"]
 
 
-def make(session: Session, jobs: Jobs) -> StoragePage:
+def make(session: Session, jobs: JobRunner) -> StoragePage:
     profile = session.profile
     page = StoragePage(
         profile.name, context=StorageContext(profile.name, profile, jobs, session.require_manager(GLUSTER).pool)

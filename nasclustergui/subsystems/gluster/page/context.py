@@ -8,7 +8,7 @@ from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
 from nasclustergui.subsystems.gluster.rebalance.history import TaskHistory
 from nasclustergui.ui.jobs import background_reader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 # effectively never: queries that take a volume lock run only on opening, after a change and on request
 ON_DEMAND_INTERVAL_MS = 86_400_000
@@ -18,7 +18,7 @@ class StorageContext(background_reader.BackgroundReader[Pool]):
     """Gives the page's widgets background access to the pool, and holds their shared data. GUI thread only.
 
     Attributes:
-        cluster: The profile name, for plans.
+        cluster_name: The profile name, for plans.
         profile: Provides the cluster's name and colour in dialogs; None in tests.
         disks: The latest reading of the disks available for bricks.
         heal_history: The history of heal backlogs since the application started.
@@ -26,11 +26,11 @@ class StorageContext(background_reader.BackgroundReader[Pool]):
     """
 
     def __init__(
-        self, cluster: str, profile: Profile | None = None, jobs: Jobs | None = None, pool: Pool | None = None
+        self, cluster: str, profile: Profile | None = None, jobs: JobRunner | None = None, pool: Pool | None = None
     ) -> None:
         """Without `jobs` and `pool`, every query fails with a "no connection" error."""
         super().__init__(jobs, None if pool is None else lambda: pool)
-        self.cluster = cluster
+        self.cluster_name = cluster
         self.profile = profile
         self.disks: tuple[Disk, ...] = ()
         self.heal_history = HealHistory()

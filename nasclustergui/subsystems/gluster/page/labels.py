@@ -6,18 +6,18 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
-from nasclustergui.subsystems.gluster.brick_health import online_replicas
-from nasclustergui.subsystems.gluster.heal.model import can_heal
+from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.brick_health import online_and_total_replicas
+from nasclustergui.subsystems.gluster.heal.model import has_redundancy
 from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, volume_access
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
-from nasclustergui.subsystems.gluster.space import fullest_set
+from nasclustergui.subsystems.gluster.space import fullest_set_usage
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 @dataclass(frozen=True)
-class SetHealth:
+class BrickSetHealth:
     """The status of a set's bricks, and its effect on clients.
 
     Attributes:
@@ -26,7 +26,7 @@ class SetHealth:
         unknown_count: The number of bricks with unknown status.
         accessible: Whether clients can read and write.
         tolerated_failures: How many more node failures the set is guaranteed to tolerate.
-        pending: The number of entries pending heal, or None if unknown.
+        heal_pending: The number of entries pending heal, or None if unknown.
         offline_nodes: The nodes of the offline bricks.
     """
 
@@ -36,7 +36,7 @@ class SetHealth:
     unknown_count: int
     accessible: bool
     tolerated_failures: int
-    pending: int | None
+    heal_pending: int | None
     offline_nodes: tuple[str, ...]
 
     @property
@@ -45,21 +45,21 @@ class SetHealth:
         return "warn" if self.tolerated_failures else "critical"
 
 
-def brick_set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
+def brick_set_health(volume: Volume, set_index: int, peers: Sequence[Peer]) -> BrickSetHealth:
     """Return the health of the set with this index. A brick with unknown status is not counted as failed.
 
     `peers` matters for volumes with server quorum.
     """
-    bricks = volume.sets[number]
+    bricks = volume.brick_sets[set_index]
     pending = [brick.heal_pending for brick in bricks if brick.heal_pending is not None]
-    return SetHealth(
-        number,
+    return BrickSetHealth(
+        set_index,
         up=sum(brick.online is True for brick in bricks),
         total=len(bricks),
         unknown_count=sum(brick.online is None for brick in bricks),
         accessible=brick_set_access(volume, [brick.online is not False for brick in bricks]) is Access.FULL,
-        tolerated_failures=tolerated_failures(volume, number, peers),
-        pending=max(pending, default=None),
+        tolerated_failures=tolerated_failures(volume, set_index, peers),
+        heal_pending=max(pending, default=None),
         offline_nodes=tuple(dict.fromkeys(brick.node_or_host for brick in bricks if brick.online is False)),
     )
 
@@ -79,22 +79,22 @@ def volume_type_label(volume: Volume) -> str:
     elif volume.thin_arbiter:
         single_set = _("Replicated {copies} + thin arbiter")
         several_sets = _("Distributed-replicated {n} × {copies} + thin arbiter")
-    sets = len(volume.sets)
+    sets = len(volume.brick_sets)
     copies = volume.replica - volume.arbiter
     text = single_set if sets == 1 else several_sets
-    return text.format(n=sets, copies=copies, data=volume.data_brick_count, parity=volume.redundancy)
+    return text.format(n=sets, copies=copies, data=volume.data_bricks_per_set, parity=volume.redundancy)
 
 
 def brick_set_type_label(volume: Volume) -> str:
     """Return the type label of one set, such as "3 replicas", "2 replicas + arbiter" or "4 + 2 fragments"."""
     if volume.type is VolumeType.DISPERSE:
-        return _("{data} + {parity} fragments").format(data=volume.data_brick_count, parity=volume.redundancy)
+        return _("{data} + {parity} fragments").format(data=volume.data_bricks_per_set, parity=volume.redundancy)
     if volume.type is VolumeType.ARBITER:
         return _("{n} replicas + arbiter").format(n=volume.replica - volume.arbiter)
     return ngettext("{n} replica", "{n} replicas", volume.replica).format(n=volume.replica)
 
 
-def brick_set_tolerance_text(health: SetHealth) -> str:
+def brick_set_tolerance_text(health: BrickSetHealth) -> str:
     """Describe a set's remaining fault tolerance, for display beside its name."""
     if health.tolerated_failures > 0:
         return ngettext("tolerates {n} failure", "tolerates {n} failures", health.tolerated_failures).format(
@@ -103,7 +103,7 @@ def brick_set_tolerance_text(health: SetHealth) -> str:
     return _("no redundancy left") if health.accessible else _("files are inaccessible")
 
 
-def brick_set_outlook_text(health: SetHealth) -> str:
+def brick_set_outlook_text(health: BrickSetHealth) -> str:
     """Describe a set's remaining fault tolerance for the diagram, which has room for the consequence."""
     return (
         _("next failure may stop access")
@@ -112,17 +112,17 @@ def brick_set_outlook_text(health: SetHealth) -> str:
     )
 
 
-def brick_set_badge(volume: Volume, health: SetHealth) -> StatusBadge:
+def brick_set_badge(volume: Volume, health: BrickSetHealth) -> StatusBadge:
     if health.unknown_count:
         return StatusBadge("unknown", _("Unknown"))
     if health.offline_nodes:
-        up, total = online_replicas(volume, volume.sets[health.number])
+        up, total = online_and_total_replicas(volume, volume.brick_sets[health.number])
         label = _("{up} of {n} fragments") if volume.disperse else _("{up} of {n} replicas")
         label = label.format(up=up, n=total) if up < total else _("Arbiter offline")
         return StatusBadge(health.severity, label)
-    if health.pending:
+    if health.heal_pending:
         return StatusBadge("busy", _("Healing"))
-    return _unknown_backlog_badge(volume, [volume.sets[health.number]]) or StatusBadge("ok", _("Healthy"))
+    return _unknown_backlog_badge(volume, [volume.brick_sets[health.number]]) or StatusBadge("ok", _("Healthy"))
 
 
 def brick_badge(brick: Brick, started: bool) -> StatusBadge:
@@ -133,11 +133,11 @@ def brick_badge(brick: Brick, started: bool) -> StatusBadge:
         return StatusBadge("unknown", _("Unknown"))
     if brick.hung:
         return StatusBadge("critical", _("Not responding"))
-    if brick.orphaned:
+    if brick.has_orphaned_process:
         return StatusBadge("warn", _("Orphaned"))
     if not brick.online:
         return StatusBadge("critical", _("Offline"))
-    if brick.split_brain:
+    if brick.split_brain_count:
         return StatusBadge("critical", _("Split-brain"))
     return StatusBadge("ok", _("Online"))
 
@@ -160,7 +160,7 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
         _failure_badge(volume, peers)
         or _unknown_badge(volume)
         or _activity_badge(volume)
-        or _unknown_backlog_badge(volume, volume.sets)
+        or _unknown_backlog_badge(volume, volume.brick_sets)
         or StatusBadge("ok", _("Healthy"))
     )
 
@@ -168,7 +168,7 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
 def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if all(brick.online is None for brick in volume.bricks):
         return StatusBadge("unknown", _("Unknown"))
-    down = [n for n, brick_set in enumerate(volume.sets) if any(brick.online is False for brick in brick_set)]
+    down = [n for n, brick_set in enumerate(volume.brick_sets) if any(brick.online is False for brick in brick_set)]
     degraded = [brick_set_health(volume, number, peers) for number in down]
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
@@ -176,7 +176,7 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     split = volume.split_brain_count
     if split:
         return StatusBadge(
-            "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))
+            "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=format_count(split))
         )
     if volume.thin_arbiter_online is False:
         return StatusBadge("warn", _("Degraded"), _("Thin arbiter"))
@@ -190,7 +190,7 @@ def _access_label(volume: Volume) -> str:
         return _("Degraded")
     if access == {Access.NONE}:
         return _("Offline")
-    return _("Partly offline") if len(volume.sets) > 1 else _("Read-only")
+    return _("Partly offline") if len(volume.brick_sets) > 1 else _("Read-only")
 
 
 def _unknown_badge(volume: Volume) -> StatusBadge | None:
@@ -200,15 +200,15 @@ def _unknown_badge(volume: Volume) -> StatusBadge | None:
 
 
 def _unknown_backlog_badge(volume: Volume, sets: Sequence[Sequence[Brick]]) -> StatusBadge | None:
-    if not can_heal(volume) or all(volume.is_set_backlog_known(brick_set) for brick_set in sets):
+    if not has_redundancy(volume) or all(volume.is_set_backlog_known(brick_set) for brick_set in sets):
         return None
     return StatusBadge("unknown", _("Unknown"), _("Pending heal"))
 
 
-def _failure_detail(volume: Volume, health: SetHealth) -> str:
+def _failure_detail(volume: Volume, health: BrickSetHealth) -> str:
     if volume.set_size == 1:
         return ", ".join(health.offline_nodes)
-    text = _("{up} of {n} up") if len(volume.sets) == 1 else _("set {set}: {up} of {n}")
+    text = _("{up} of {n} up") if len(volume.brick_sets) == 1 else _("set {set}: {up} of {n}")
     return text.format(set=health.number + 1, up=health.up, n=health.total)
 
 
@@ -229,8 +229,10 @@ def _activity_badge(volume: Volume) -> StatusBadge | None:
     if any(task.kind is TaskKind.REMOVE_BRICK for task in volume.tasks):
         return StatusBadge("wait", _("Removal pending"))  # the activity column gives the reason
     if pending := volume.heal_pending:
-        return StatusBadge("busy", _("Healing"), ngettext("{n} file", "{n} files", pending).format(n=count(pending)))
-    usage = fullest_set(volume)
+        return StatusBadge(
+            "busy", _("Healing"), ngettext("{n} file", "{n} files", pending).format(n=format_count(pending))
+        )
+    usage = fullest_set_usage(volume)
     return StatusBadge("warn", _("Nearly full"), usage.brick.name) if usage is not None and usage.nearly_full else None
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar, Unpack
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
@@ -15,10 +15,19 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.ui.pages.section import build_table, tool_button
+from nasclustergui.ui.pages.section import TableOptions, build_table, tool_button
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, ContentStack, ElidedLabel, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import (
+    FLEXIBLE_SPACE,
+    ContentStack,
+    ElidedLabel,
+    as_widget,
+    button,
+    col,
+    row,
+    stretched,
+)
 
 T = TypeVar("T")
 
@@ -28,26 +37,26 @@ class ListSpec(NamedTuple, Generic[T]):
 
     Attributes:
         name: The table's accessible name.
-        rows: Converts the loaded data to table rows.
+        build_rows: Converts the loaded data to table rows.
         load_button: The icon and text of the button that loads the list for the first time.
         refresh_text: The text of the button that reloads it.
         read: Loads the data in a worker thread.
         loading_text: Shown while loading.
-        summary: Returns the text above the table.
-        empty_message: Returns the title and text shown instead of an empty table. It gets None before the first load.
-        slow_text: Shown if loading takes long.
+        format_summary: Returns the text above the table.
+        format_empty_message: Returns the title and text for an empty table. It gets None before the first load.
+        slow_loading_text: Shown if loading takes long.
     """
 
     name: str
     columns: Sequence[Column[Any]]
-    rows: Callable[[T, Volume], list[Row]]
+    build_rows: Callable[[T, Volume], list[Row]]
     load_button: tuple[str, str]
     refresh_text: str
     read: Callable[[Pool, Volume, Job], T]
     loading_text: str
-    summary: Callable[[T, Volume], str]
-    empty_message: Callable[[T | None, Volume | None], tuple[str, str]]
-    slow_text: str = ""
+    format_summary: Callable[[T, Volume], str]
+    format_empty_message: Callable[[T | None, Volume | None], tuple[str, str]]
+    slow_loading_text: str = ""
 
 
 class OnDemandList(QWidget, Generic[T]):
@@ -62,7 +71,7 @@ class OnDemandList(QWidget, Generic[T]):
 
     loaded = Signal(object)
 
-    def __init__(self, context: StorageContext, spec: ListSpec[T], **table_options: bool) -> None:
+    def __init__(self, context: StorageContext, spec: ListSpec[T], **table_options: Unpack[TableOptions]) -> None:
         super().__init__()
         self.loaded_data: T | None = None
         self._context = context
@@ -72,23 +81,24 @@ class OnDemandList(QWidget, Generic[T]):
         self._busy = False
         self._summary = ""
         self._loaded_at = 0.0
-        self.tree = build_table(spec.name, spec.columns, flat=True, **table_options)
+        table_options["flat"] = True
+        self.tree = build_table(spec.name, spec.columns, **table_options)
         self._summary_label = ElidedLabel("", "caption", "text_muted")
-        self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start)
+        self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start_loading)
         load_icon, load_text = spec.load_button
-        self.load_button = button(load_text, icon=load_icon, on_click=self.start)
+        self.load_button = button(load_text, icon=load_icon, on_click=self.start_loading)
         head = row(self._summary_label, FLEXIBLE_SPACE, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
-        self.stack = ContentStack(box(col(head, stretched(self.tree), gap=0)), spec.loading_text, self.cancel)
-        self.stack.retry.connect(self.start)
+        self.stack = ContentStack(as_widget(col(head, stretched(self.tree), gap=0)), spec.loading_text, self.cancel)
+        self.stack.retry_requested.connect(self.start_loading)
         self.setLayout(col(stretched(self.stack), gap=0))
         self._show_empty()
 
     def set_volume(self, volume: Volume) -> None:
         self._volume = volume
-        if self.loaded_data is None and not self._busy and self.stack.showing() == "empty":
+        if self.loaded_data is None and not self._busy and self.stack.current_view_name() == "empty":
             self._show_empty()
 
-    def start(self) -> None:
+    def start_loading(self) -> None:
         """Load the list, unless it is already loading."""
         volume = self._volume
         read = self._spec.read
@@ -96,7 +106,7 @@ class OnDemandList(QWidget, Generic[T]):
             return
         self._busy = True
         self.refresh_button.set_enabled(False, _("The list is loading."))
-        self.stack.show_loading(self._spec.slow_text)
+        self.stack.show_loading(self._spec.slow_loading_text)
         if self.loaded_data is not None:
             self._summary_label.set_text(f"{self._summary} · {_('refreshing…')}")
         self._job = self._context.read(
@@ -119,9 +129,9 @@ class OnDemandList(QWidget, Generic[T]):
         assert self._volume is not None
         self.loaded_data = listed
         self._loaded_at = wall_time()
-        self._summary = self._spec.summary(listed, self._volume)
+        self._summary = self._spec.format_summary(listed, self._volume)
         self._finish_loading()
-        rows = self._spec.rows(listed, self._volume)
+        rows = self._spec.build_rows(listed, self._volume)
         self.tree.update_rows(rows)
         if rows:
             self.stack.show_content()
@@ -134,5 +144,5 @@ class OnDemandList(QWidget, Generic[T]):
         self.stack.show_failed(error, self._loaded_at or None)
 
     def _show_empty(self) -> None:
-        title, text = self._spec.empty_message(self.loaded_data, self._volume)
+        title, text = self._spec.format_empty_message(self.loaded_data, self._volume)
         self.stack.show_empty(icon="", title=title, text=text, buttons=[self.load_button])

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, duration, estimate_text, percent
-from nasclustergui.subsystems.gluster.bricks.removal import find_removal
+from nasclustergui.core.units import estimate_text, format_count, format_duration, format_percent
+from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskState, Volume, VolumeStatus
@@ -20,7 +20,7 @@ class VolumeProgress:
         self._tasks = tasks
         self._heals = heals
 
-    def bar(self, volume: Volume, brick: Brick | None = None) -> ProgressValue | None:
+    def progress_value(self, volume: Volume, brick: Brick | None = None) -> ProgressValue | None:
         """Return the progress of the volume's current task, or of one brick's node. Return None if it is idle."""
         if volume.status is not VolumeStatus.STARTED:
             return None
@@ -29,7 +29,7 @@ class VolumeProgress:
             return self._task_bar(volume, task, brick)
         if brick is not None:
             return None
-        if (removal := find_removal(volume.tasks)) is not None:
+        if (removal := find_remove_brick_task(volume.tasks)) is not None:
             return pending_removal_bar(removal)
         # an offline brick cannot be healed
         healing = volume.heal_pending and all(brick.online for brick in volume.bricks)
@@ -39,10 +39,10 @@ class VolumeProgress:
         tracked = self._tasks.running_task(volume)
         if brick is None:
             return _estimate_bar(tracked.estimate if tracked is not None else ProgressEstimate())
-        node = next((node for node in task.nodes if _is_on_node(node, brick)), None)
+        node = next((node for node in task.node_progress if _is_on_node(node, brick)), None)
         if node is None:
             return None
-        return node_bar(
+        return node_progress_value(
             node,
             tracked.node_estimates.get(node_key(node), ProgressEstimate())
             if tracked is not None
@@ -61,14 +61,14 @@ def pending_removal_bar(removal: Task) -> ProgressValue:
         return ProgressValue(1.0, _("not committed"), _("Commit or stop the removal. No rebalance can run until then."))
     ended = removal.state is TaskState.COMPLETED  # if it was interrupted, the number of remaining files is unknown
     text = (
-        ngettext("{n} file remaining", "{n} files remaining", remaining).format(n=count(remaining))
+        ngettext("{n} file remaining", "{n} files remaining", remaining).format(n=format_count(remaining))
         if remaining and ended
         else _("failed")
     )
     return ProgressValue(0.0, text, _("Fix the cause and retry the removal, or stop it and keep the bricks."))
 
 
-def node_bar(node: NodeProgress, estimate: ProgressEstimate) -> ProgressValue:
+def node_progress_value(node: NodeProgress, estimate: ProgressEstimate) -> ProgressValue:
     """Return the bar for one node's part of a task."""
     match node.state:
         case TaskState.COMPLETED:
@@ -87,11 +87,11 @@ def describe_node_progress(node: NodeProgress) -> str:
     """Summarize a node's counters for the tooltip."""
     text = _("{files} files moved, {scanned} scanned, {failed} failed, {skipped} skipped in {time}")
     return text.format(
-        files=count(node.files),
-        scanned=count(node.lookups),
-        failed=count(node.failures),
-        skipped=count(node.skipped),
-        time=duration(node.seconds),
+        files=format_count(node.files),
+        scanned=format_count(node.lookups),
+        failed=format_count(node.failures),
+        skipped=format_count(node.skipped),
+        time=format_duration(node.run_time_seconds),
     )
 
 
@@ -104,14 +104,14 @@ def _is_on_node(node: NodeProgress, brick: Brick) -> bool:
 def _estimate_bar(estimate: ProgressEstimate, details: str = "") -> ProgressValue:
     if estimate.progress is None:
         return ProgressValue(0.0, _("no estimate yet"), details)
-    percentage = percent(int(estimate.progress * 100))
-    if estimate.seconds_left is None:
+    percentage = format_percent(int(estimate.progress * 100))
+    if estimate.seconds_left_range is None:
         return ProgressValue(estimate.progress, _("{percent}, no estimate yet").format(percent=percentage), details)
-    _low, likely, _high = estimate.seconds_left
-    text = _("{percent}, {time} left").format(percent=percentage, time=duration(likely))
-    lines = [estimate_text(*estimate.seconds_left)]
+    _low, likely, _high = estimate.seconds_left_range
+    text = _("{percent}, {time} left").format(percent=percentage, time=format_duration(likely))
+    lines = [estimate_text(*estimate.seconds_left_range)]
     if estimate.rate:
-        lines.append(_("{n} files per minute").format(n=count(estimate.rate * 60)))
+        lines.append(_("{n} files per minute").format(n=format_count(estimate.rate * 60)))
     if details:
         lines.append(details)
     return ProgressValue(estimate.progress, text, "\n".join(lines))

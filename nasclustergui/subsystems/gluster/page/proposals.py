@@ -21,10 +21,10 @@ from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_path
 from nasclustergui.subsystems.gluster.bricks import plans as removal_plans
 from nasclustergui.subsystems.gluster.bricks.dialogs.add_bricks import AddBricksDialog, IncreaseReplicasDialog
 from nasclustergui.subsystems.gluster.bricks.dialogs.remove_bricks import RemovalSpec, RemoveBricksDialog
-from nasclustergui.subsystems.gluster.bricks.only_copy import PendingHeals, read_pending
-from nasclustergui.subsystems.gluster.bricks.replica_count import reduce_blocker
+from nasclustergui.subsystems.gluster.bricks.only_copy import PendingHeals, read_pending_heals
+from nasclustergui.subsystems.gluster.bricks.replica_count import why_not_reduce_replicas
 from nasclustergui.subsystems.gluster.bricks.replica_plans import plan_increase_replicas, plan_reduce_replicas
-from nasclustergui.subsystems.gluster.connected_clients import unqueried_clients
+from nasclustergui.subsystems.gluster.connected_clients import clients_placeholder
 from nasclustergui.subsystems.gluster.dialogs.brick_layout import BrickLayoutDialog
 from nasclustergui.subsystems.gluster.dialogs.directory_inspector import BrickPathsByNode
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
@@ -47,10 +47,10 @@ PLAN_BUILDERS: Mapping[VolumeAction, Callable[[Volume, GlusterState, str], Plan]
     VolumeAction.START: plans.plan_start,
     VolumeAction.RESTART_BRICKS: partial(plans.plan_start, force=True),
     VolumeAction.STOP: lambda volume, state, cluster: plans.plan_stop(
-        volume, state, cluster, unqueried_clients(volume.name)
+        volume, state, cluster, clients_placeholder(volume.name)
     ),
     VolumeAction.DELETE: lambda volume, state, cluster: plans.plan_delete(
-        volume, state, cluster, unqueried_clients(volume.name)
+        volume, state, cluster, clients_placeholder(volume.name)
     ),
     VolumeAction.REBALANCE: plans.plan_rebalance,
     VolumeAction.FIX_LAYOUT: partial(plans.plan_rebalance, fix_layout=True),
@@ -62,7 +62,7 @@ PLAN_BUILDERS: Mapping[VolumeAction, Callable[[Volume, GlusterState, str], Plan]
     VolumeAction.REMOVAL_STOP: removal_plans.plan_stop_removal,
 }
 REPLACEMENT_MODES = {
-    VolumeAction.FAILED_DISK: DiskWizardMode.FAILED,
+    VolumeAction.REPLACE_FAILED_DISK: DiskWizardMode.FAILED_DISK,
     VolumeAction.REPLACE_BRICK: DiskWizardMode.REPLACE,
     VolumeAction.RESET_BRICK: DiskWizardMode.RESET,
 }
@@ -76,17 +76,17 @@ class VolumeProposals(QObject):
             currently exist, or None.
 
     Signals:
-        proposed: A `Plan` is ready for review.
+        plan_proposed: A `Plan` is ready for review.
         refused: The `NasError` that prevents a plan.
     """
 
-    proposed = Signal(object)
+    plan_proposed = Signal(object)
     refused = Signal(object)
 
     def __init__(self, context: StorageContext, parent: QObject) -> None:
         super().__init__(parent)
         self._context = context
-        self._cluster = context.cluster
+        self._cluster = context.cluster_name
         self._profile = context.profile
         self._state = GlusterState()
         self._disks: tuple[Disk, ...] = ()
@@ -138,17 +138,17 @@ class VolumeProposals(QObject):
     def propose(self, action: VolumeAction, volume: Volume, window: QWidget, brick: str = "") -> None:
         """Emit the action's plan or the reason why there is none, or open its dialog."""
         if action is VolumeAction.ADD_BRICKS:
-            self.add_bricks(volume, window)
+            self.open_add_bricks_dialog(volume, window)
         elif action is VolumeAction.INCREASE_REPLICAS:
-            self.add_replicas(volume, window)
+            self.open_add_replicas_dialog(volume, window)
         elif action is VolumeAction.REMOVE_BRICKS:
-            self.remove_bricks(volume, window)
+            self.open_remove_bricks_dialog(volume, window)
         elif action in REPLACEMENT_MODES:
-            self.replace_disk(REPLACEMENT_MODES[action], volume, window, brick)
+            self.open_disk_wizard(REPLACEMENT_MODES[action], volume, window, brick)
         else:
             self._emit_plan(lambda: PLAN_BUILDERS[action](volume, self._state, self._cluster))
 
-    def restart_glusterd(self, node: str) -> None:
+    def propose_glusterd_restart(self, node: str) -> None:
         """Emit the plan that restarts glusterd on the node, or the reason why there is none."""
         self._emit_plan(lambda: plan_restart_glusterd(node, self._state, self._cluster))
 
@@ -158,9 +158,9 @@ class VolumeProposals(QObject):
         except NasError as error:
             self.refused.emit(error)
         else:
-            self.proposed.emit(plan)
+            self.plan_proposed.emit(plan)
 
-    def show_mounting(self, volume: str, window: QWidget) -> MountDialog:
+    def show_mount_instructions(self, volume: str, window: QWidget) -> MountDialog:
         """Show the mount instructions. This also works for a new volume that has not been read yet."""
         dialog = MountDialog(volume, self._state, self._profile, window)
         dialog.finished.connect(dialog.deleteLater)
@@ -169,16 +169,16 @@ class VolumeProposals(QObject):
 
     # ---- Creating and expanding volumes
 
-    def create_volume(self, window: QWidget) -> CreateVolumeDialog:
+    def open_create_volume_dialog(self, window: QWidget) -> CreateVolumeDialog:
         """Open the dialog, with any earlier input that was not applied. The next two methods do the same."""
         return self._open_dialog("create_dialog", lambda: CreateVolumeDialog(self._plan_create, self._profile, window))
 
-    def add_bricks(self, volume: Volume, window: QWidget) -> AddBricksDialog:
+    def open_add_bricks_dialog(self, volume: Volume, window: QWidget) -> AddBricksDialog:
         return self._open_dialog(
             "add_bricks_dialog", lambda: AddBricksDialog(volume, self._plan_add, self._profile, window), volume
         )
 
-    def add_replicas(self, volume: Volume, window: QWidget) -> IncreaseReplicasDialog:
+    def open_add_replicas_dialog(self, volume: Volume, window: QWidget) -> IncreaseReplicasDialog:
         return self._open_dialog(
             "add_replicas_dialog",
             lambda: IncreaseReplicasDialog(volume, self._plan_add_replicas, self._profile, window),
@@ -192,7 +192,7 @@ class VolumeProposals(QObject):
             existing = None
         dialog: S = existing or self._register_dialog(attribute, factory())
         if self._context.connected:
-            dialog.directory_inspector.inspect = self._inspect_directories
+            dialog.directory_inspector.inspect_callback = self._inspect_directories
         dialog.directory_inspector.invalidate()
         self._update_dialogs()
         dialog.open()
@@ -200,7 +200,7 @@ class VolumeProposals(QObject):
 
     def _register_dialog(self, attribute: str, dialog: D) -> D:
         setattr(self, attribute, dialog)
-        dialog.plan_ready.connect(self.proposed)
+        dialog.plan_ready.connect(self.plan_proposed)
         dialog.discarded.connect(partial(self._discard_dialog, attribute))
         return dialog
 
@@ -224,7 +224,7 @@ class VolumeProposals(QObject):
             name,
             shape.type,
             bricks,
-            set_size=shape.size,
+            set_size=shape.bricks_per_set,
             redundancy=shape.redundancy,
             thin_arbiter=shape.thin_arbiter,
             force=force,
@@ -258,7 +258,7 @@ class VolumeProposals(QObject):
 
     # ---- Removing bricks
 
-    def remove_bricks(self, volume: Volume, window: QWidget) -> RemoveBricksDialog:
+    def open_remove_bricks_dialog(self, volume: Volume, window: QWidget) -> RemoveBricksDialog:
         """Open the dialog for the volume with nothing selected."""
         self._discard_dialog("remove_bricks_dialog")
         self._pending_heals = None
@@ -266,35 +266,42 @@ class VolumeProposals(QObject):
             "remove_bricks_dialog", RemoveBricksDialog(volume, self._plan_removal, self._profile, window)
         )
         dialog.open()
-        if not reduce_blocker(volume):
+        if not why_not_reduce_replicas(volume):
             self._load_pending_heals(volume, dialog)
         return dialog
 
     def _load_pending_heals(self, volume: Volume, dialog: RemoveBricksDialog) -> None:
         """Read the pending heals of all bricks, including offline ones, which the state does not cover."""
-        dialog.set_comparing(True)  # No replica can be removed until the pending heals are known.
+        dialog.set_checking_pending_heals(True)  # No replica can be removed until the pending heals are known.
 
         def done(pending: PendingHeals | None) -> None:
             if self.remove_bricks_dialog is dialog:
                 self._pending_heals = pending
-                dialog.set_comparing(False)
+                dialog.set_checking_pending_heals(False)
 
-        self._context.read(dialog, lambda pool, job: read_pending(pool, volume, job), done, lambda _error: done(None))
+        self._context.read(
+            dialog, lambda pool, job: read_pending_heals(pool, volume, job), done, lambda _error: done(None)
+        )
 
     def _plan_removal(self, removal: RemovalSpec) -> Plan:
         state = self._state
         cluster = self._cluster
         volume = self._current_volume(removal.volume)
-        if removal.replicas:
+        if removal.reduces_replica_count:
             return plan_reduce_replicas(
-                volume, removal.bricks, state, cluster, pending=self._pending_heals, allow_data_loss=removal.force
+                volume,
+                removal.bricks,
+                state,
+                cluster,
+                pending_heals_by_brick=self._pending_heals,
+                allow_data_loss=removal.force,
             )
         factory = removal_plans.plan_force_removal if removal.force else removal_plans.plan_remove_sets
         return factory(volume, removal.bricks, state, cluster)
 
     # ---- Replacing a disk
 
-    def replace_disk(self, mode: DiskWizardMode, volume: Volume, window: QWidget, brick: str = "") -> DiskWizard:
+    def open_disk_wizard(self, mode: DiskWizardMode, volume: Volume, window: QWidget, brick: str = "") -> DiskWizard:
         """Open the wizard for the volume, with `brick` preselected.
 
         It always starts from a fresh inspection of the cluster, never from earlier input.
@@ -304,15 +311,15 @@ class VolumeProposals(QObject):
             volume=volume,
             mode=mode,
             cluster=self._cluster,
-            diagnose=self._diagnose_disk,
-            inspect=self._inspect_target,
+            request_diagnosis=self._diagnose_disk,
+            inspect_destination=self._inspect_target,
             profile=self._profile,
             parent=window,
         )
         dialog = self._register_dialog("disk_wizard", wizard)
         dialog.finished.connect(self._end_disk_wizard)
         self._update_dialogs()
-        dialog.begin(brick)
+        dialog.start_diagnosis(brick)
         dialog.open()
         return dialog
 
@@ -335,9 +342,9 @@ class VolumeProposals(QObject):
             self._diagnosis_job.cancel()
         name = dialog.volume.name
         show = dialog.show_findings
-        fail = dialog.show_failed
+        fail = dialog.show_diagnosis_error
         self._diagnosis_job = self._context.read(
-            dialog, lambda pool, job: diagnose_volume(pool, name, job, also_check=brick), show, fail
+            dialog, lambda pool, job: diagnose_volume(pool, name, job, brick_to_replace=brick), show, fail
         )
 
     def _inspect_target(self, brick: str) -> None:

@@ -29,15 +29,15 @@ class SectionData:
     Attributes:
         state: The latest reading.
         volume: The selected volume; None in sections about the whole pool.
-        stale: A label such as "Last seen 03:02:17" if the brick status is stale, or else "".
-        unreadable: Why no changes are possible now, or "".
+        stale_label: A label such as "Last seen 03:02:17" if the brick status is stale, or else "".
+        read_only_reason: Why no changes are possible now, or "".
         problem: The volume's most urgent problem, if it has one.
     """
 
     state: GlusterState
     volume: Volume | None = None
-    stale: str = ""
-    unreadable: str = ""
+    stale_label: str = ""
+    read_only_reason: str = ""
     problem: Problem | None = None
 
 
@@ -45,7 +45,7 @@ class StorageSection(section.Section):
     """A section of the storage page.
 
     Attributes:
-        view: The data set last, or None.
+        section_data: The data set last, or None.
 
     Signals:
         filter_reset_requested: The filter hides a row that is to be selected.
@@ -58,29 +58,29 @@ class StorageSection(section.Section):
     def __init__(self, context: StorageContext, parent: QWidget | None = None) -> None:
         super().__init__(context, parent)
         self.reader = context
-        self.view: SectionData | None = None
+        self.section_data: SectionData | None = None
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Update the section. This is called on every poll, so it must be cheap if nothing has changed."""
-        self.view = view
+        self.section_data = view
 
     @property
     def volume(self) -> Volume | None:
-        return self.view.volume if self.view is not None else None
+        return self.section_data.volume if self.section_data is not None else None
 
     @property
     def state(self) -> GlusterState:
-        return self.view.state if self.view is not None else GlusterState()
+        return self.section_data.state if self.section_data is not None else GlusterState()
 
-    def unreadable(self) -> str:
+    def read_only_reason(self) -> str:
         """Return why no changes are possible now, or ""."""
-        return self.view.unreadable if self.view is not None else ""
+        return self.section_data.read_only_reason if self.section_data is not None else ""
 
     def propose_with_state(self, planner: Callable[..., Plan], *args: object) -> None:
         """Propose the plan that the given function builds from `*args`, the latest pool state and the cluster name."""
-        if self.view is not None:
-            state = self.view.state
-            self.propose(lambda: planner(*args, state, self.reader.cluster))
+        if self.section_data is not None:
+            state = self.section_data.state
+            self.propose(lambda: planner(*args, state, self.reader.cluster_name))
 
 
 def section_tabs(specs: Sequence[SectionSpec], context: StorageContext) -> list[Tab]:
@@ -89,5 +89,5 @@ def section_tabs(specs: Sequence[SectionSpec], context: StorageContext) -> list[
 
 
 def _create_section(spec: SectionSpec, context: StorageContext) -> StorageSection:
-    module, _colon, name = spec.location.partition(":")
+    module, _colon, name = spec.class_path.partition(":")
     return cast(StorageSection, getattr(import_module(f"nasclustergui.subsystems.gluster.{module}"), name)(context))

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.status_badge import StatusBadge
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, CopyLine, Label, col
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, CopyableLine, Label, col
 
 
 class CardAction(NamedTuple):
@@ -38,11 +38,11 @@ class SelectionCard(DetailsPane):
 
     action_requested = Signal(str)
 
-    def __init__(self, actions: Sequence[CardAction], parent: QWidget, below: Sequence[QWidget] = ()) -> None:
+    def __init__(self, actions: Sequence[CardAction], parent: QWidget, extra_widgets: Sequence[QWidget] = ()) -> None:
         self._facts = Label("", "caption", "text_muted", wrap=True)
         self.note = Label("", "body", "text_secondary", wrap=True)
-        self.command_line = CopyLine("")
-        super().__init__(col(self._facts, self.note, self.command_line, *below, FLEXIBLE_SPACE, gap=8))
+        self.command_line = CopyableLine("")
+        super().__init__(col(self._facts, self.note, self.command_line, *extra_widgets, FLEXIBLE_SPACE, gap=8))
         self.setParent(parent)
         self.buttons = {
             action: tool_button(text, icon, partial(self.action_requested.emit, action), kind)
@@ -64,20 +64,20 @@ class SelectionCard(DetailsPane):
         self,
         name: str,
         badge: StatusBadge | None,
-        facts: str,
+        summary: str,
         note: str,
-        actions: Mapping[str, str],
-        command: str = "",
+        disabled_reason_by_action: Mapping[str, str],
+        copyable_command: str = "",
     ) -> None:
-        """Show an item. `actions` maps each relevant action ID to the reason why it is disabled, or to ""."""
+        """Show an item. `disabled_reason_by_action` maps each relevant action ID to why it is disabled, or to ""."""
         if badge is None:
             self.set_title(name)
         else:
             self.set_title(name, badge.state, badge.label)
-        for widget, text in ((self._facts, facts), (self.note, note), (self.command_line, command)):
+        for widget, text in ((self._facts, summary), (self.note, note), (self.command_line, copyable_command)):
             widget.set_text(text)
             widget.setVisible(bool(text))
-        self._set_actions(actions)
+        self._set_actions(disabled_reason_by_action)
         self.show()
 
     def _set_actions(self, disabled_reasons: Mapping[str, str]) -> None:

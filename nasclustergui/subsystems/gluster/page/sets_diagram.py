@@ -9,7 +9,7 @@ from PySide6.QtGui import QHelpEvent, QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.labels import (
     brick_badge,
@@ -45,11 +45,11 @@ class SetsDiagram(QWidget):
         self._boxes: list[tuple[QRectF, int]] = []
         self.setAccessibleName(_("Volume sets"))
 
-    def show_volume(self, volume: Volume, stale: str, peers: tuple[Peer, ...]) -> None:
-        """Show the volume. `stale` is a label such as "Last seen 03:02:17" if the brick status is stale."""
-        if (volume, stale, peers) != (self._volume, self._stale, self._peers):
+    def show_volume(self, volume: Volume, stale_label: str, peers: tuple[Peer, ...]) -> None:
+        """Show the volume. `stale_label` is a label such as "Last seen 03:02:17" if the brick status is stale."""
+        if (volume, stale_label, peers) != (self._volume, self._stale, self._peers):
             self._volume = volume
-            self._stale = stale
+            self._stale = stale_label
             self._peers = peers
             self.setAccessibleDescription(self.describe())
             self._lay_out()
@@ -66,7 +66,7 @@ class SetsDiagram(QWidget):
         if self._volume is None:
             return ""
         parts = []
-        for number, brick_set in enumerate(self._volume.sets):
+        for number, brick_set in enumerate(self._volume.brick_sets):
             bricks = ", ".join(f"{brick.node_or_host} {self._brick_badge(brick, number).label}" for brick in brick_set)
             parts.append(_("Set {n}: {bricks}.").format(n=number + 1, bricks=bricks))
         return " ".join(parts)
@@ -87,10 +87,10 @@ class SetsDiagram(QWidget):
 
     def _place_sets(self, volume: Volume, width: int) -> int:
         preferred_width = volume.set_size * (theme.px(MIN_SLOT_WIDTH) + GAP) - GAP + 2 * INSET
-        columns = max(1, min(len(volume.sets), (width + BOX_SPACING) // (preferred_width + BOX_SPACING)))
+        columns = max(1, min(len(volume.brick_sets), (width + BOX_SPACING) // (preferred_width + BOX_SPACING)))
         box_width = (width - (columns - 1) * BOX_SPACING) / columns
         bottom = y = 0
-        for number, brick_set in enumerate(volume.sets):
+        for number, brick_set in enumerate(volume.brick_sets):
             column = number % columns
             if number and column == 0:
                 y = bottom + BOX_SPACING
@@ -143,7 +143,7 @@ class SetsDiagram(QWidget):
         degraded = state in ("critical", "warn")
         line = theme.state_color(state) if degraded else theme.role_color("line")
         theme.draw_round_rect(
-            painter, rect, radius=8, fill=theme.role_color("inset"), line=line, width=1.5 if degraded else 1
+            painter, rect, radius=8, fill=theme.role_color("inset"), border=line, border_width=1.5 if degraded else 1
         )
         top = QRectF(rect.x() + INSET, rect.y() + theme.px(6), rect.width() - 2 * INSET, theme.px(22))
         painter.setFont(theme.font("strong"))
@@ -174,7 +174,7 @@ class SetsDiagram(QWidget):
             if is_critical
             else (theme.role_color("surface"), theme.role_color("line"))
         )
-        theme.draw_round_rect(painter, rect, radius=6, fill=fill, line=line)
+        theme.draw_round_rect(painter, rect, radius=6, fill=fill, border=line)
         if badge.state == "stale":
             theme.draw_hatch(
                 painter, QRectF(rect.x() + 1, rect.bottom() - 5, rect.width() - 2, 4), theme.role_color("unknown"), 4
@@ -192,18 +192,23 @@ class SetsDiagram(QWidget):
             top, _ALIGN_LEFT, painter.fontMetrics().elidedText(brick.node_or_host, _ELIDE_RIGHT, available_width)
         )
         draw_badge(
-            painter, x=rect.x() + 4, center_y=rect.y() + theme.px(46), state=badge.state, label=badge.label, tint=False
+            painter,
+            x=rect.x() + 4,
+            center_y=rect.y() + theme.px(46),
+            state=badge.state,
+            label=badge.label,
+            tinted_background=False,
         )
         self._paint_backlog(painter, rect, brick, badge)
 
     def _paint_backlog(self, painter: QPainter, rect: QRectF, brick: Brick, badge: StatusBadge) -> None:
         if not brick.heal_pending:
             return
-        text = ngettext("{n} file", "{n} files", brick.heal_pending).format(n=count(brick.heal_pending))
+        text = ngettext("{n} file", "{n} files", brick.heal_pending).format(n=format_count(brick.heal_pending))
         line = QRectF(rect.x() + 10, rect.y() + theme.px(36), rect.width() - 20, theme.px(20))
         available_width = line.width() - badge_width(badge.label)
-        if theme.text_width(text, "caption", tabular=True) <= available_width:
-            painter.setFont(theme.font("caption", tabular=True))
+        if theme.text_width(text, "caption", tabular_digits=True) <= available_width:
+            painter.setFont(theme.font("caption", tabular_digits=True))
             painter.setPen(theme.role_color("text_secondary"))
             painter.drawText(line, _ALIGN_RIGHT, text)
 
@@ -224,7 +229,7 @@ class SetsDiagram(QWidget):
             return brick.name
         n = brick.heal_pending
         text = ngettext("{brick}: {n} file pending heal", "{brick}: {n} files pending heal", n)
-        return text.format(brick=brick.name, n=count(n))
+        return text.format(brick=brick.name, n=format_count(n))
 
 
 def disk_short_name(brick: Brick) -> str:

@@ -34,7 +34,7 @@ from nasclustergui.subsystems.gluster.page.volume_rows import (
 )
 from nasclustergui.subsystems.gluster.page.volume_stack import StaleVolumesBanner, VolumeStack
 from nasclustergui.subsystems.gluster.sections import pool_sections, volume_sections
-from nasclustergui.subsystems.gluster.space import health_inputs
+from nasclustergui.subsystems.gluster.space import health_cache_key
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
@@ -76,7 +76,7 @@ class StoragePage(ServicePage):
         self._progress = VolumeProgress(self.context.task_history, self.context.heal_history)
         self.row_cache = VolumeRowCache()
         self.proposals = VolumeProposals(self.context, self)
-        self.proposals.proposed.connect(self.plan_proposed)
+        self.proposals.plan_proposed.connect(self.plan_proposed)
         self.proposals.refused.connect(lambda error: show_error(self.window(), error))
         self._make_widgets()
         self._connect()
@@ -97,7 +97,7 @@ class StoragePage(ServicePage):
         self.action_bar = ActionBar(self._row_buttons, menu=self._menu_groups)
         mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
         self.volume_page = VolumePage(self.context, [mount_button], self._menu_groups)
-        self.banner = StaleVolumesBanner(lambda: self.command.emit("gluster.read"))
+        self.banner = StaleVolumesBanner(lambda: self.command_requested.emit("gluster.read"))
         volumes = TableTab(
             self.tree, N_("Filter volumes and bricks"), self.action_bar, details=self.details, body=self.volume_stack
         )
@@ -112,26 +112,26 @@ class StoragePage(ServicePage):
 
     def _connect(self) -> None:
         self.volume_stack.create_requested.connect(self.create_new)
-        self.volume_stack.retry.connect(lambda: self.command.emit("gluster.read"))
-        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.volume_stack.retry_requested.connect(lambda: self.command_requested.emit("gluster.read"))
+        self.tree.current_row_changed.connect(lambda _key: self._show_details())
         self.tree.row_activated.connect(lambda _key: self.open_button.click())
         self.tree.properties_requested.connect(lambda _key: self.open_button.click())
         self.tree.delete_requested.connect(self._on_delete)
-        self.tree.set_menu(self._context_menu)
-        self.details.banner.action_requested.connect(self.command)
+        self.tree.set_context_menu_factory(self._context_menu)
+        self.details.banner.action_requested.connect(self.command_requested)
         self.tabs.content_created.connect(self._on_pool_section_created)
         self.volume_page.tabs.content_created.connect(self._connect_section)
 
     def _on_pool_section_created(self, section: StorageSection) -> None:
         self._connect_section(section)
-        section.filter_reset_requested.connect(self.tabs.filter.clear)
+        section.filter_reset_requested.connect(self.tabs.filter_field.clear)
         if self._state is not None:
-            section.set_view(self._section_data(volume=None))
+            section.set_section_data(self._section_data(volume=None))
 
     def _connect_section(self, section: StorageSection) -> None:
         section.plan_proposed.connect(self.plan_proposed)
-        section.notice.connect(self.notice)
-        section.command.connect(self.command)
+        section.toast_requested.connect(self.toast_requested)
+        section.command_requested.connect(self.command_requested)
 
     # ---- Called by the window
 
@@ -183,7 +183,7 @@ class StoragePage(ServicePage):
             self._update_sections()
 
     def reload_data(self) -> None:
-        self.context.changed.emit()
+        self.context.invalidated.emit()
 
     def on_playback_seek(self) -> None:
         """Discard what belongs to the previous playback position."""
@@ -198,7 +198,7 @@ class StoragePage(ServicePage):
 
     def create_new(self) -> None:
         if self.create_button.isEnabled():
-            self.proposals.create_volume(self.window())
+            self.proposals.open_create_volume_dialog(self.window())
 
     def run_action(self, action: str) -> bool:
         """Run an action such as "gluster.create" or "gluster.heal:data", or open a tab.
@@ -217,12 +217,12 @@ class StoragePage(ServicePage):
         elif self._state is None:
             return False
         elif verb == "restart-glusterd":
-            self.proposals.restart_glusterd(subject)
+            self.proposals.propose_glusterd_restart(subject)
         elif verb == "add-peer":
             self._open_tab("peers")
             self.pool_section("peers").create_new()
         elif verb == MOUNT_ACTION and subject:
-            self.proposals.show_mounting(subject, self.window())
+            self.proposals.show_mount_instructions(subject, self.window())
         else:
             name, _slash, item = subject.partition("/")
             volume = self._state.volume(name)
@@ -235,7 +235,7 @@ class StoragePage(ServicePage):
         elif verb in (spec.id for spec in volume_sections()):
             self.open_volume(volume.name, verb)
             if item:
-                self.volume_page.section().select(item)
+                self.volume_page.current_section().select(item)
         elif verb == "show":
             self._select_volume(volume.name)
         elif verb in set(VolumeAction):
@@ -252,7 +252,7 @@ class StoragePage(ServicePage):
         volume = self._state.volume(name) if self._state is not None else None
         if volume is None:
             return
-        if self.page_layout.detail is not None and name != self.volume_page.volume:
+        if self.page_layout.detail is not None and name != self.volume_page.volume_name:
             self.show_table()  # so that the previous tab is not loaded for the new volume
         self.tabs.show_tab(VOLUMES_TAB)
         if volume_of_key(self.tree.current_key()) != name:
@@ -271,14 +271,14 @@ class StoragePage(ServicePage):
 
     def _select_volume(self, name: str) -> None:
         self._open_tab(VOLUMES_TAB)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
         self.tree.select_key(name)
 
     def _open_tab(self, tab_id: str, selection: str = "") -> None:
         self.show_table()
         self.tabs.show_tab(tab_id)
         if selection and tab_id != VOLUMES_TAB:
-            self.tabs.filter.clear()
+            self.tabs.filter_field.clear()
             self.pool_section(tab_id).select(selection)
 
     # ---- Display
@@ -286,7 +286,9 @@ class StoragePage(ServicePage):
     def _refresh(self) -> None:
         state = self._state
         if state is not None:
-            context = RowContext(self.stale(), self._progress.bar, self.row_cache.last_known_space, state.peers)
+            context = RowContext(
+                self.stale(), self._progress.progress_value, self.row_cache.last_known_space, state.peers
+            )
             self._show_rows(self.row_cache.rows(state, context))
             self.set_subtitle(pool_summary(state))
         ready = state is not None and self._error is None
@@ -294,8 +296,8 @@ class StoragePage(ServicePage):
         self._update_volume_stack()
         self.banner.update_state(state, self._error)
         self._show_badge()
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._show_details()
         self._update_sections()
 
@@ -303,15 +305,15 @@ class StoragePage(ServicePage):
         """Pass the latest reading to the volume's page and the pool sections. Close the page of a deleted volume."""
         if self._state is None:
             return
-        name = self.volume_page.volume
+        name = self.volume_page.volume_name
         if (volume := self._state.volume(name)) is not None:
-            self.volume_page.set_view(self._section_data(volume))
+            self.volume_page.set_section_data(self._section_data(volume))
         elif self.page_layout.detail is not None:
-            self.notice.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=name))
+            self.toast_requested.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=name))
             self.show_table()
-        for section in self.tabs.created.values():
+        for section in self.tabs.created_widgets.values():
             if isinstance(section, StorageSection):
-                section.set_view(self._section_data(volume=None))
+                section.set_section_data(self._section_data(volume=None))
 
     def _section_data(self, volume: Volume | None) -> SectionData:
         assert self._state is not None
@@ -319,12 +321,12 @@ class StoragePage(ServicePage):
         return SectionData(self._state, volume, self.stale(), self._unreadable_reason(), problem)
 
     def _unreadable_reason(self) -> str:
-        return _("The volumes are currently unavailable.") if self._error else ""
+        return _("The status of the volumes cannot be read at the moment.") if self._error else ""
 
     def _show_rows(self, rows: list[Row]) -> None:
         """Update the tree. A row is expanded once when it starts to need attention, and can then be collapsed."""
         self.tree.update_rows(rows)
-        wanted = {row.key for volume in rows for row in (volume, *volume.children) if row.open}
+        wanted = {row.key for volume in rows for row in (volume, *volume.children) if row.initially_expanded}
         for key in sorted(wanted - self._auto_expanded):
             self.tree.expand_key(key)
         self._auto_expanded = wanted
@@ -334,7 +336,11 @@ class StoragePage(ServicePage):
         state = self._state
         if state is None or not (self._error or state.status_error):
             return ""
-        return _("Last seen {time}").format(time=short_time(state.status_at)) if state.status_at else _("Not read")
+        return (
+            _("Last seen {time}").format(time=short_time(state.status_read_at))
+            if state.status_read_at
+            else _("Not read")
+        )
 
     def _update_volume_stack(self) -> None:
         if self._state is None:
@@ -343,7 +349,7 @@ class StoragePage(ServicePage):
         elif self._state.volumes:
             self.volume_stack.show_rows()
         else:
-            free = [disk for disk in self._disks or () if disk.usable and not disk.used_by and not disk.warning]
+            free = [disk for disk in self._disks or () if disk.usable and not disk.used_by_volumes and not disk.warning]
             self.volume_stack.show_empty(None if self._disks is None else len(free))
 
     def _show_badge(self) -> None:
@@ -352,19 +358,21 @@ class StoragePage(ServicePage):
             return
         states = (state for name, state in self.row_cache.badge_states().items() if name not in self._silenced)
         unhealthy = [state for state in states if state in ("critical", "warn", "stale", "unknown")]
-        self.badge_changed.emit(len(unhealthy), min(unhealthy, key=lambda state: theme.SEVERITY[state], default="ok"))
+        self.badge_changed.emit(
+            len(unhealthy), min(unhealthy, key=lambda state: theme.STATE_SORT_RANK[state], default="ok")
+        )
 
     def volume(self) -> Volume | None:
         """Return the volume whose page is open, or else that of the selected row."""
         is_open = self.page_layout.detail is not None
-        name = self.volume_page.volume if is_open else volume_of_key(self.tree.current_key())
+        name = self.volume_page.volume_name if is_open else volume_of_key(self.tree.current_key())
         return self._state.volume(name) if self._state is not None else None
 
     def _show_details(self) -> None:
         key = self.tree.current_key()
         volume = self._state.volume(volume_of_key(key)) if self._state is not None else None
         self.details.setVisible(volume is not None)
-        self.action_bar.setVisible(self.volume_stack.showing() == "rows")
+        self.action_bar.setVisible(self.volume_stack.current_view_name() == "rows")
         assert self.action_bar.actions_button is not None
         for row_button in (*self._row_buttons, self.action_bar.actions_button):
             row_button.set_enabled(volume is not None, _("Select a volume."))
@@ -388,7 +396,7 @@ class StoragePage(ServicePage):
 
     def _run_volume_action(self, action: VolumeAction, volume: Volume, brick: str = "") -> None:
         if reason := self._disabled_reasons(volume)[action]:
-            self.notice.emit(DisplayState.WARNING, reason)
+            self.toast_requested.emit(DisplayState.WARNING, reason)
         else:
             self.proposals.propose(action, volume, self.window(), brick)
 
@@ -409,7 +417,7 @@ class StoragePage(ServicePage):
 
 def _only_usage_differs(before: GlusterState | None, state: GlusterState | None) -> bool:
     """Return whether the states differ at most in free space and traffic, and not enough to change a badge."""
-    if before is None or state is None or health_inputs(before) != health_inputs(state):
+    if before is None or state is None or health_cache_key(before) != health_cache_key(state):
         return False
     changed = ((old, new) for old, new in zip(before.volumes, state.volumes, strict=True) if old is not new)
     return all(volume_badge(old, state.peers).state == volume_badge(new, state.peers).state for old, new in changed)

@@ -16,8 +16,8 @@ from nasclustergui.subsystems.gluster.heal import findings as heal
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.rebalance import findings as rebalance
-from nasclustergui.ui.accessibility import announce
-from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
+from nasclustergui.ui.accessibility import announce_to_screen_reader
+from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
@@ -26,7 +26,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Tree,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -48,11 +48,11 @@ class TaskSection(StorageSection):
         not_applicable_placeholder: The placeholder for volumes to which the task doesn't apply.
     """
 
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
     view_selector: QComboBox
     not_applicable_placeholder: EmptyPlaceholder
 
-    def compose(
+    def build_layout(
         self,
         summary: QWidget,
         findings: FindingsView,
@@ -62,11 +62,13 @@ class TaskSection(StorageSection):
         *buttons: Button,
     ) -> None:
         """Build the layout. `details` maps titles to tables, and `name` is the accessible name of their selector."""
-        self._switcher = ViewSwitcher(name, [View(title, widget, buttons) for title, widget in details.items()])
+        self._switcher = ViewSwitcher(
+            name, [SwitchableView(title, widget, buttons) for title, widget in details.items()]
+        )
         self.view_selector = self._switcher.selector
-        self._upper = box(row(stretched(findings), stretched(charts), gap=12))
+        self._upper = as_widget(row(stretched(findings), stretched(charts), gap=12))
         lower = Panel(col(self._switcher, margins=(1, 1, 1, 8)))
-        self._content = box(
+        self._content = as_widget(
             col(summary, stretched(self._upper, factor=5), stretched(lower, factor=6), gap=12, margins=(16, 10, 16, 4))
         )
         self._stack = PageStack()
@@ -83,8 +85,8 @@ class TaskSection(StorageSection):
         self._upper.setMinimumHeight(theme.px(168))
         self._switcher.setMinimumHeight(theme.px(184))  # keeps a placeholder message from enlarging the window
 
-    def set_view(self, view: SectionData) -> None:
-        super().set_view(view)
+    def set_section_data(self, view: SectionData) -> None:
+        super().set_section_data(view)
         if self.isVisible():
             self.update_display()
 
@@ -92,15 +94,15 @@ class TaskSection(StorageSection):
         self.update_display()
 
     def update_display(self) -> None:
-        view = self.view
+        view = self.section_data
         if view is None or view.volume is None:
             return
-        applies = self.applies(view.volume)
+        applies = self.applies_to(view.volume)
         self._stack.setCurrentWidget(self._content if applies else self.not_applicable_placeholder)
         if applies:
             self.show_volume(view, view.volume)
 
-    def applies(self, volume: Volume) -> bool:
+    def applies_to(self, volume: Volume) -> bool:
         """Return whether this kind of task applies to the volume."""
         raise NotImplementedError
 
@@ -114,7 +116,7 @@ class WrappedTextColumn(QScrollArea):
     def __init__(self, column: QVBoxLayout) -> None:
         super().__init__()
         self._column = column
-        self._body = box(column)
+        self._body = as_widget(column)
         self._body.installEventFilter(self)
         self.setWidget(self._body)
         self.setWidgetResizable(True)
@@ -141,15 +143,15 @@ class FindingCard(QWidget):
     def __init__(self, finding: TaskFinding, labels: ActionLabels, chosen: Callable[[Any], object]) -> None:
         super().__init__()
         self.layout_key = _layout_key(finding)
-        self._title = Label(finding.title, "strong", wrap=True, select=True)
-        self._text = Label(finding.text, "body", "text_secondary", wrap=True, select=True)
+        self._title = Label(finding.title, "strong", wrap=True, selectable=True)
+        self._text = Label(finding.text, "body", "text_secondary", wrap=True, selectable=True)
         self._text.setVisible(bool(finding.text))
         self._todo = [
-            Label(line, "caption", "text_secondary", wrap=True, select=True) for line in _numbered_steps(finding)
+            Label(line, "caption", "text_secondary", wrap=True, selectable=True) for line in _numbered_steps(finding)
         ]
         texts = col(self._title, self._text, *self._todo, gap=4)
         self.buttons: dict[Any, Button] = {}
-        for offer in finding.offers:
+        for offer in finding.offered_actions:
             text, icon, kind = labels[offer]
             self.buttons[offer] = button(text, kind, icon, small=True, on_click=partial(chosen, offer))
         if self.buttons:
@@ -203,7 +205,7 @@ class FindingsView(Panel):
             self.findings = findings
             self.setAccessibleName(" ".join(f"{f.title}. {f.text}" for f in findings))
             if shapes[:1] != before[:1]:
-                announce(self)
+                announce_to_screen_reader(self)
         for card in self._cards:
             for offer, action_button in card.buttons.items():
                 reason = disabled_reasons.get(offer, "")
@@ -224,10 +226,10 @@ class FindingsView(Panel):
 def _layout_key(finding: TaskFinding) -> tuple[object, ...]:
     """Return a key that is equal for findings that differ only in their numbers, and so can share a card."""
     kind = re.sub(r"[\d.,]+", "", finding.title)
-    return kind, finding.severity, finding.offers, bool(finding.text), len(finding.todo)
+    return kind, finding.severity, finding.offered_actions, bool(finding.text), len(finding.advice)
 
 
 def _numbered_steps(finding: TaskFinding) -> list[str]:
-    if len(finding.todo) < 2:
-        return list(finding.todo)
-    return [f"{n}. {line}" for n, line in enumerate(finding.todo, 1)]
+    if len(finding.advice) < 2:
+        return list(finding.advice)
+    return [f"{n}. {line}" for n, line in enumerate(finding.advice, 1)]

@@ -16,7 +16,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.facts import FactGrid
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyLine, ProblemBanner, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyableLine, ProblemBanner, col, row, stretched
 
 _MIN_WIDTH_FOR_COLUMNS = 860
 
@@ -26,7 +26,7 @@ class VolumeProblemBanner(ProblemBanner):
 
     def __init__(self) -> None:
         self._volume_name = ""
-        text, icon = action_labels()[VolumeAction.FAILED_DISK]
+        text, icon = action_labels()[VolumeAction.REPLACE_FAILED_DISK]
         self.failed_disk_button = tool_button(text, icon, self._on_failed_disk, "quiet")
         super().__init__(self.failed_disk_button)
         # Regroup the text and the buttons, so that the buttons can move below the text in a narrow pane
@@ -42,11 +42,11 @@ class VolumeProblemBanner(ProblemBanner):
     def show_volume(self, view: SectionData) -> None:
         assert view.volume is not None
         self._volume_name = view.volume.name
-        self.failed_disk_button.setVisible(has_failed_disk(view.volume, view.state) and not view.stale)
+        self.failed_disk_button.setVisible(has_failed_disk(view.volume, view.state) and not view.stale_label)
         self.show_problem(view.problem)
 
     def _on_failed_disk(self) -> None:
-        self.action_requested.emit(f"gluster.{VolumeAction.FAILED_DISK}:{self._volume_name}")
+        self.action_requested.emit(f"gluster.{VolumeAction.REPLACE_FAILED_DISK}:{self._volume_name}")
 
 
 class VolumeDetailsPane(DetailsPane):
@@ -54,7 +54,7 @@ class VolumeDetailsPane(DetailsPane):
 
     def __init__(self) -> None:
         self.banner = VolumeProblemBanner()
-        self.mount_line = CopyLine("")
+        self.mount_line = CopyableLine("")
         self._grids = (FactGrid(), FactGrid(), FactGrid())
         self._columns = row(*(stretched(col(grid, FLEXIBLE_SPACE)) for grid in self._grids), gap=16)
         super().__init__(col(self.banner, self._columns, self.mount_line, FLEXIBLE_SPACE, gap=12))
@@ -65,26 +65,28 @@ class VolumeDetailsPane(DetailsPane):
         assert volume is not None
         started = volume.status is VolumeStatus.STARTED
         if brick is None:
-            badge = displayed_volume_badge(volume, view.stale, view.state.peers)
+            badge = displayed_volume_badge(volume, view.stale_label, view.state.peers)
             columns = [
                 volume_facts.status_facts(volume, view.state.peers),
                 volume_facts.capacity_facts(volume),
                 volume_facts.heal_facts(volume, view.state),
             ]
         else:
-            is_stale = started and view.stale
-            badge = StatusBadge(DisplayState.STALE, view.stale) if is_stale else labels.brick_badge(brick, started)
+            is_stale = started and view.stale_label
+            badge = (
+                StatusBadge(DisplayState.STALE, view.stale_label) if is_stale else labels.brick_badge(brick, started)
+            )
             columns = volume_facts.brick_fact_columns(brick)
         self.set_title(volume.name if brick is None else brick.name, badge.state, badge.label)
         self.banner.show_volume(view)
         for grid, facts in zip(self._grids, columns, strict=True):
-            grid.show_facts(facts, stale=bool(view.stale))
+            grid.show_facts(facts, stale=bool(view.stale_label))
         self.mount_line.set_text(volume_facts.mount_command(volume, view.state))
         self.mount_line.setVisible(started and brick is None and bool(self.mount_line.text()))
 
     def shown(self) -> dict[str, str]:
         """Return the displayed values by name."""
-        return {name: value for grid in self._grids for name, value in grid.shown().items()}
+        return {name: value for grid in self._grids for name, value in grid.values_by_name().items()}
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         direction = _direction_for(self.width())

@@ -13,7 +13,7 @@ _BRICK_ACTIONS = (
     VolumeAction.ADD_BRICKS,
     VolumeAction.INCREASE_REPLICAS,
     VolumeAction.RESTART_BRICKS,
-    VolumeAction.FAILED_DISK,
+    VolumeAction.REPLACE_FAILED_DISK,
     VolumeAction.REPLACE_BRICK,
     VolumeAction.RESET_BRICK,
     VolumeAction.REMOVE_BRICKS,

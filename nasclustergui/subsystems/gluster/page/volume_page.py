@@ -21,43 +21,43 @@ class VolumePage(DetailPage):
     """Shows one volume at a time.
 
     Attributes:
-        volume: The name of the displayed volume, or "".
+        volume_name: The name of the displayed volume, or "".
     """
 
     def __init__(self, context: StorageContext, buttons: Sequence[Button], menu: Callable[[], MenuGroups]) -> None:
         tabs = section_tabs(volume_sections(), context)
         super().__init__(_("Volumes"), partial(VolumeSummary, context), tabs, buttons, menu)
-        self.volume = ""
+        self.volume_name = ""
         self._view: SectionData | None = None
         self.tabs.content_created.connect(self._on_section_created)
 
     def open(self, view: SectionData, tab_id: str) -> None:
         """Show a volume with this tab. The sections of another volume are discarded, together with their data."""
         assert view.volume is not None
-        if view.volume.name != self.volume:
-            self.volume = view.volume.name
+        if view.volume.name != self.volume_name:
+            self.volume_name = view.volume.name
             self._view = view
             self.tabs.discard_contents()
-        self.set_view(view)
+        self.set_section_data(view)
         self.tabs.show_tab(tab_id)
 
-    def section(self) -> StorageSection:
+    def current_section(self) -> StorageSection:
         """Return the section of the current tab."""
         section = self.tabs.current_content()
         assert isinstance(section, StorageSection)
         return section
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Show a newer reading of the displayed volume."""
         assert view.volume is not None
         self._view = view
-        badge = displayed_volume_badge(view.volume, view.stale, view.state.peers)
+        badge = displayed_volume_badge(view.volume, view.stale_label, view.state.peers)
         self.set_title(view.volume.name, badge.state, badge.label, volume_type_label(view.volume))
-        for section in self.tabs.created.values():
+        for section in self.tabs.created_widgets.values():
             assert isinstance(section, StorageSection)
-            section.set_view(view)
+            section.set_section_data(view)
 
     def _on_section_created(self, section: StorageSection) -> None:
-        section.filter_reset_requested.connect(self.tabs.filter.clear)
+        section.filter_reset_requested.connect(self.tabs.filter_field.clear)
         if self._view is not None:
-            section.set_view(self._view)
+            section.set_section_data(self._view)

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, language, ngettext
-from nasclustergui.core.units import DASH, count, percent, short_time, size, size_parts
+from nasclustergui.core.units import DASH, format_count, format_percent, format_size, format_size_pair, short_time
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import labels
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled
@@ -77,28 +77,30 @@ def volume_row(volume: Volume, context: RowContext) -> Row:
         replace(brick, size=context.spaces[brick.name].size) if brick.name in context.spaces else brick
         for brick in volume.bricks
     )
-    capacity = volume.usable if volume.usable is not None else replace(volume, bricks=tuple(sized)).usable
+    capacity = (
+        volume.usable_bytes if volume.usable_bytes is not None else replace(volume, bricks=tuple(sized)).usable_bytes
+    )
     cells = (
-        Cell(volume.name, CellKind.NAME, "database", strong=True),
+        Cell(volume.name, CellKind.NAME, "database", bold=True),
         Cell(labels.volume_type_label(volume)),
         _status_cell(badge),
         _progress_cell(context.progress(volume, None), stale),
         _online_count_cell(volume.bricks, started, context.stale_label),
-        *_space_cells(volume.usable, volume.available if started else None, stale),
+        *_space_cells(volume.usable_bytes, volume.available_bytes if started else None, stale),
         _size_cell(capacity, stale),
     )
     if volume.set_size == 1:
         children = tuple(_brick_row(volume, brick, health=None, context=context) for brick in volume.bricks)
     else:
-        children = tuple(_brick_set_row(volume, number, context) for number in range(len(volume.sets)))
-    sort = _sort_keys(volume.name, cells, capacity, volume.available)
+        children = tuple(_brick_set_row(volume, number, context) for number in range(len(volume.brick_sets)))
+    sort = _sort_keys(volume.name, cells, capacity, volume.available_bytes)
     return Row(
         key=volume.name,
         cells=cells,
         children=children,
-        sort=sort,
+        sort_values=sort,
         data=volume,
-        open=badge.state in EXPANDED_STATES or bool(volume.tasks),
+        initially_expanded=badge.state in EXPANDED_STATES or bool(volume.tasks),
     )
 
 
@@ -136,7 +138,7 @@ def _status_cell(badge: StatusBadge) -> Cell:
 
 def _brick_set_row(volume: Volume, number: int, context: RowContext) -> Row:
     health = labels.brick_set_health(volume, number, context.peers)
-    bricks = volume.sets[number]
+    bricks = volume.brick_sets[number]
     started = volume.status is VolumeStatus.STARTED
     state = EMPTY_CELL
     if started:
@@ -160,26 +162,28 @@ def _brick_set_row(volume: Volume, number: int, context: RowContext) -> Row:
         EMPTY_CELL,
         EMPTY_CELL,
         EMPTY_CELL,
-        _size_cell(min(known) * volume.data_brick_count if known else None, bool(context.stale_label)),
+        _size_cell(min(known) * volume.data_bricks_per_set if known else None, bool(context.stale_label)),
     )
     children = tuple(_brick_row(volume, brick, health, context) for brick in bricks)
-    return Row(f"{volume.name}/{number}", cells, children, data=volume, open=state.state in EXPANDED_STATES)
+    return Row(
+        f"{volume.name}/{number}", cells, children, data=volume, initially_expanded=state.state in EXPANDED_STATES
+    )
 
 
-def _backlog_cell(health: labels.SetHealth, stale: bool) -> Cell:
-    if not health.pending:
+def _backlog_cell(health: labels.BrickSetHealth, stale: bool) -> Cell:
+    if not health.heal_pending:
         return EMPTY_CELL
-    n = health.pending
-    values = {"n": count(health.pending)}
+    n = health.heal_pending
+    values = {"n": format_count(health.heal_pending)}
     if health.offline_nodes:
-        text = ngettext("{n} file waiting for {nodes}", "{n} files waiting for {nodes}", n)
+        text = ngettext("{n} file to heal on {nodes}", "{n} files to heal on {nodes}", n)
         values["nodes"] = ", ".join(health.offline_nodes)
     else:
         text = ngettext("{n} file pending heal", "{n} files pending heal", n)
-    return Cell(text.format(**values), role="text_secondary", stale=stale)
+    return Cell(text.format(**values), color_role="text_secondary", stale=stale)
 
 
-def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, context: RowContext) -> Row:
+def _brick_row(volume: Volume, brick: Brick, health: labels.BrickSetHealth | None, context: RowContext) -> Row:
     started = volume.status is VolumeStatus.STARTED
     known = context.spaces.get(brick.name)
     is_stale = started and (bool(context.stale_label) or brick.online is not True)
@@ -206,11 +210,15 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, co
         _size_cell(total, is_stale),
     )
     sort = _sort_keys(brick.name, cells, total, free)
-    return Row(key=f"{volume.name}/{brick.name}", cells=cells, children=(), sort=sort, data=volume)
+    return Row(key=f"{volume.name}/{brick.name}", cells=cells, children=(), sort_values=sort, data=volume)
 
 
 def _brick_activity_cell(
-    volume: Volume, brick: Brick, health: labels.SetHealth | None, context: RowContext, known: LastKnownSpace | None
+    volume: Volume,
+    brick: Brick,
+    health: labels.BrickSetHealth | None,
+    context: RowContext,
+    known: LastKnownSpace | None,
 ) -> Cell:
     """Return a brick's activity cell: migration progress, pending heals, or when an offline brick was last read."""
     if volume.status is not VolumeStatus.STARTED:
@@ -220,29 +228,31 @@ def _brick_activity_cell(
     if context.stale_label:
         return EMPTY_CELL
     if brick.online is False and known is not None:
-        return Cell(_("last read {time}").format(time=short_time(known.read_at)), role="text_muted", stale=True)
-    n = brick.split_brain or brick.heal_pending
-    role = "critical" if brick.split_brain else "text_muted"
+        return Cell(_("last read {time}").format(time=short_time(known.read_at)), color_role="text_muted", stale=True)
+    n = brick.split_brain_count or brick.heal_pending
+    role = "critical" if brick.split_brain_count else "text_muted"
     if not n:
         return EMPTY_CELL
     text = ngettext("{n} file pending heal", "{n} files pending heal", n)
-    if brick.split_brain:
+    if brick.split_brain_count:
         text = ngettext("{n} file in split-brain", "{n} files in split-brain", n)
     elif health is not None and health.offline_nodes:
         text = ngettext("heal source, {n} file", "heal source, {n} files", n)
-    return Cell(text.format(n=count(n)), role=role)
+    return Cell(text.format(n=format_count(n)), color_role=role)
 
 
 def _progress_cell(bar: ProgressValue | None, stale: bool) -> Cell:
     return (
-        Cell(bar.text, CellKind.PROGRESS, value=bar.value, stale=stale, tip=bar.tip) if bar is not None else EMPTY_CELL
+        Cell(bar.text, CellKind.PROGRESS, bar_fraction=bar.value, stale=stale, tip=bar.tip)
+        if bar is not None
+        else EMPTY_CELL
     )
 
 
 def _online_count_cell(bricks: tuple[Brick, ...], started: bool, stale_label: str) -> Cell:
     """Return a cell such as "5 of 6 up", or a dash if no brick status is known."""
     if started and all(brick.online is None for brick in bricks):
-        return Cell(DASH, role="text_muted")
+        return Cell(DASH, color_role="text_muted")
     up = sum(brick.online is True for brick in bricks) if started else 0
     return Cell(_("{up} of {n} up").format(up=up, n=len(bricks)), stale=bool(stale_label) and started)
 
@@ -261,16 +271,16 @@ def _cached_space_cells(total: int | None, free: int | None, is_stale: bool, _la
 def _usage_cell(total: int | None, free: int | None, is_stale: bool) -> Cell:
     fraction = labels.used_fraction(total, free)
     if fraction is None:
-        return Cell(DASH, role="text_muted")
+        return Cell(DASH, color_role="text_muted")
     state = "warn" if fraction >= NEARLY_FULL_FRACTION else "accent"
-    return Cell(percent(fraction * 100), CellKind.METER, value=fraction, state=state, stale=is_stale)
+    return Cell(format_percent(fraction * 100), CellKind.METER, bar_fraction=fraction, state=state, stale=is_stale)
 
 
 def _size_cell(total: int | None, is_stale: bool) -> Cell:
     return (
-        Cell(size(total), CellKind.NUMBER, stale=is_stale)
+        Cell(format_size(total), CellKind.NUMBER, stale=is_stale)
         if total is not None
-        else Cell(DASH, CellKind.NUMBER, role="text_muted")
+        else Cell(DASH, CellKind.NUMBER, color_role="text_muted")
     )
 
 
@@ -289,9 +299,9 @@ def volume_tree() -> Tree:
         ],
         right_aligned=(6, 7, 8),
         hide_below_width={4: 1260, 8: 1150, 6: 980, 3: 900},  # Optional column → table width in pixels
-        name=_("Volumes, their sets and bricks"),
+        accessible_name=_("Volumes, their sets and bricks"),
     )
-    tree.columns.protects_secondary_text = True  # a brick's path is what tells it from others on its node
+    tree.columns.reserve_secondary_text_width = True  # a brick's path is what tells it from others on its node
     return tree
 
 
@@ -301,9 +311,11 @@ def pool_summary(state: GlusterState) -> str:
     parts = [ngettext("{n} volume", "{n} volumes", n).format(n=n)]
     if space := combined_space(state.volumes):
         total, free = space
-        used, capacity = size_parts(total - free, total)
+        used, capacity = format_size_pair(total - free, total)
         parts.append(_("{used} of {total} used").format(used=used, total=capacity))
-    missing = sum(1 for volume in state.volumes if volume.status is VolumeStatus.STARTED and volume.usable is None)
+    missing = sum(
+        1 for volume in state.volumes if volume.status is VolumeStatus.STARTED and volume.usable_bytes is None
+    )
     if missing:
         parts.append(ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing))
     if state.version:
@@ -333,7 +345,9 @@ class VolumeRowCache:
         self.last_known_space = {name: space for name, space in self.last_known_space.items() if name in unreported}
         for brick in (brick for volume in before.volumes if unreported for brick in volume.bricks):
             if brick.name in unreported and _reports_size(brick):
-                self.last_known_space[brick.name] = LastKnownSpace(brick.size or 0, brick.free or 0, before.status_at)
+                self.last_known_space[brick.name] = LastKnownSpace(
+                    brick.size or 0, brick.free or 0, before.status_read_at
+                )
 
     def rows(self, state: GlusterState, context: RowContext) -> list[Row]:
         """Return one row per volume in alphabetical order. Unchanged rows are the same objects as before."""

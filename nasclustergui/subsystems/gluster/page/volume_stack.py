@@ -22,11 +22,11 @@ class VolumeStack(QStackedWidget):
 
     Signals:
         create_requested: The button of the empty state was clicked.
-        retry: The user asked to read the volumes again.
+        retry_requested: The user asked to read the volumes again.
     """
 
     create_requested = Signal()
-    retry = Signal()
+    retry_requested = Signal()
 
     def __init__(self, tree: QWidget) -> None:
         super().__init__()
@@ -35,12 +35,12 @@ class VolumeStack(QStackedWidget):
         self.create_button = button(_("Create volume…"), "primary", "plus", on_click=self.create_requested.emit)
         self.empty = EmptyPlaceholder("database", _("No volumes yet"), text="", buttons=[self.create_button])
         self.failed = ErrorPlaceholder()
-        self.failed.retry.connect(self.retry)
+        self.failed.retry_requested.connect(self.retry_requested)
         for page in (tree, self.loading, self.empty, self.failed):
             self.addWidget(page)
         self.setCurrentWidget(self.loading)
 
-    def showing(self) -> str:
+    def current_view_name(self) -> str:
         """Return the current state: "rows", "loading", "empty" or "failed"."""
         names = ("rows", "loading", "empty", "failed")
         return names[self.currentIndex()]
@@ -59,15 +59,15 @@ class VolumeStack(QStackedWidget):
 
     def show_failed(self, error: NasError) -> None:
         """Show that the volumes cannot be read and that there is no earlier data."""
-        reason = error.with_hint
+        reason = error.message_with_hint
         self.failed.set_error(NasError(_("Cannot read the volumes"), hint=reason, details=error.details))
         self._show(self.failed)
 
     def show_loading(self, text: str) -> None:
         """Show that the first reading is running, with a text such as "Reading volumes from 4 nodes…"."""
-        if self.showing() == "failed":
+        if self.current_view_name() == "failed":
             self.setCurrentWidget(self.loading)
-        if self.showing() == "loading":
+        if self.current_view_name() == "loading":
             self.loading.start(text)
 
     def _show(self, page: QWidget) -> None:
@@ -104,12 +104,12 @@ class StaleVolumesBanner(Banner):
             title = _("Cannot read the volumes")
             reason = str(error)
             hint = error.hint
-            read_at = state.status_at or state.read_at  # the brick status may be older than the volumes
+            read_at = state.status_read_at or state.read_at  # the brick status may be older than the volumes
         else:
             blocking_nodes = ", ".join(state.blocking_nodes)
             reason = state.status_error
             hint = state.status_hint
-            read_at = state.status_at
+            read_at = state.status_read_at
             severity = "warn"
             title = _("Brick status is unavailable")
             if blocking_nodes:

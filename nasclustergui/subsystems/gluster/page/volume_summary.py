@@ -6,7 +6,7 @@ from PySide6.QtGui import QGuiApplication
 
 from nasclustergui.core.i18n import _, pgettext, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION
 from nasclustergui.subsystems.gluster.clients.model import ClientList
 from nasclustergui.subsystems.gluster.clients.read import read_clients
@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION
 from nasclustergui.ui.pages.section import tool_button
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Meter, button, col, row
 
@@ -31,10 +31,10 @@ class VolumeSummary(StorageSection):
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self.banner = VolumeProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         self.diagram = SetsDiagram()
         self._meter = Meter()
-        self.mount_command = Label("", "mono", wrap=True, select=True)
+        self.mount_command = Label("", "mono", wrap=True, selectable=True)
         copy_button = tool_button(
             _("Copy"), "copy", lambda: QGuiApplication.clipboard().setText(self.mount_command.text())
         )
@@ -55,13 +55,13 @@ class VolumeSummary(StorageSection):
             ),
             self.configuration_card,
         ]
-        self.setLayout(col(Summary(cards, above=[self.banner], below=[self.diagram])))
+        self.setLayout(col(SummaryCardGrid(cards, above=[self.banner], below=[self.diagram])))
         # Not refreshed automatically, because listing the clients takes the volume lock
-        self.clients = self.add_query(self._read_clients, self._show_clients)
+        self.clients = self.add_polled_query(self._read_clients, self._show_clients)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         before = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if before is not None and view.volume is not None and before.status is not view.volume.status:
             self.clients.refresh()
         if self.isVisible():
@@ -71,18 +71,18 @@ class VolumeSummary(StorageSection):
         self._show()
 
     def _show(self) -> None:
-        view = self.view
+        view = self.section_data
         if view is None or (volume := view.volume) is None:
             return
-        is_stale = bool(view.stale)
+        is_stale = bool(view.stale_label)
         self.banner.show_volume(view)
-        self.diagram.show_volume(volume, view.stale, view.state.peers)
+        self.diagram.show_volume(volume, view.stale_label, view.state.peers)
         self.status_card.show_facts(volume_facts.status_facts(volume, view.state.peers), is_stale)
         self.capacity_card.show_facts(volume_facts.capacity_facts(volume), is_stale)
         self.heal_card.show_facts(volume_facts.heal_facts(volume, view.state), is_stale)
-        self.configuration_card.show_facts(volume_facts.configuration_facts(volume), bool(view.unreadable))
+        self.configuration_card.show_facts(volume_facts.configuration_facts(volume), bool(view.read_only_reason))
         self.mount_command.set_text(volume_facts.mount_command(volume, view.state))
-        fraction = used_fraction(volume.usable, volume.available)
+        fraction = used_fraction(volume.usable_bytes, volume.available_bytes)
         self._meter.setVisible(fraction is not None)
         if fraction is not None:
             self._meter.set_value(fraction, "warn" if fraction >= NEARLY_FULL_FRACTION else "accent", is_stale)
@@ -90,7 +90,7 @@ class VolumeSummary(StorageSection):
 
     def _show_mounting(self) -> None:
         if self.volume is not None:
-            self.command.emit(f"gluster.{MOUNT_ACTION}:{self.volume.name}")
+            self.command_requested.emit(f"gluster.{MOUNT_ACTION}:{self.volume.name}")
 
     # ---- Clients
 
@@ -114,9 +114,9 @@ class VolumeSummary(StorageSection):
             return [Fact(name, _("Reading…") if error is None else _("unknown"), tip=str(error or ""))]
         clients = listing.without_daemons
         facts = [
-            Fact(name, count(sum(client.processes for client in clients))),
+            Fact(name, format_count(sum(client.min_process_count for client in clients))),
             Fact(_("Hosts"), summarize_names(dict.fromkeys(client.host for client in clients))),
         ]
         if listing.unreported_bricks:
-            facts.append(Fact(_("Not reported by"), summarize_names(listing.unreported_bricks), "warn"))
-        return [*facts, Fact(_("Read at"), short_time(self.clients.at), tip=str(error or ""))]
+            facts.append(Fact(_("No data from"), summarize_names(listing.unreported_bricks), "warn"))
+        return [*facts, Fact(_("Read at"), short_time(self.clients.read_at), tip=str(error or ""))]

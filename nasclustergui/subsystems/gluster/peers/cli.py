@@ -8,7 +8,7 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -46,7 +46,7 @@ def diagnose(session: Session, options: Namespace) -> Exit:
     compared.
     """
     _state, _survey, diagnosis = _read_diagnosis(session)
-    code = Exit.FAILED if diagnosis.rejected or diagnosis.differing_nodes else Exit.OK
+    code = Exit.FAILED if diagnosis.rejected_nodes or diagnosis.differing_nodes else Exit.OK
     if code is Exit.OK and (diagnosis.node_errors or not diagnosis.agreeing_nodes):
         code = Exit.UNREACHABLE
     if options.json:
@@ -57,7 +57,7 @@ def diagnose(session: Session, options: Namespace) -> Exit:
     if diagnosis.has_mixed_versions:
         print_line(
             _("The nodes run different versions of GlusterFS: {versions}").format(
-                versions=format_versions(diagnosis.versions)
+                versions=format_versions(diagnosis.nodes_by_version)
             )
         )
         for advice in upgrade_advice():
@@ -70,18 +70,22 @@ def diagnose(session: Session, options: Namespace) -> Exit:
         if code is Exit.UNREACHABLE:
             print_line(_("It is unknown whether all nodes have the same configuration."))
         return code
-    if diagnosis.rejected:
-        print_line(_("Rejected: {nodes}").format(nodes=", ".join(diagnosis.rejected)))
+    if diagnosis.rejected_nodes:
+        print_line(_("Rejected: {nodes}").format(nodes=", ".join(diagnosis.rejected_nodes)))
     majority = _("The majority ({nodes}) has the same configuration.")
     if not diagnosis.has_majority:
         majority = _("There is no majority; largest group: {nodes}.")
     print_line(majority.format(nodes=", ".join(diagnosis.agreeing_nodes)))
-    for volume in diagnosis.volumes:
-        print_line(_("Volume {volume} differs on {nodes}").format(volume=volume.volume, nodes=", ".join(volume.nodes)))
-        for node in volume.missing:
+    for volume in diagnosis.volume_differences:
+        print_line(
+            _("Volume {volume} differs on {nodes}").format(
+                volume=volume.volume, nodes=", ".join(volume.differing_nodes)
+            )
+        )
+        for node in volume.missing_on_nodes:
             print_line("  " + _("missing on {node}").format(node=node))
         for line in volume.settings:
-            values = "; ".join(f"{value or DASH} ({', '.join(nodes)})" for value, nodes in line.values.items())
+            values = "; ".join(f"{value or DASH} ({', '.join(nodes)})" for value, nodes in line.nodes_by_value.items())
             print_line(f"  {line.key}: {values}")
     return code
 
@@ -91,7 +95,7 @@ def probe(session: Session, options: Namespace) -> Exit:
     checks = run_query(session, run_preflight, options.host, state)
     for finding in checks.findings:
         if finding.severity is not Severity.OK and not options.json:
-            print_note(f"{finding.text}. {finding.detail}".strip())
+            print_stderr(f"{finding.text}. {finding.detail}".strip())
     return run_plan_command(session, plans.plan_probe(checks, state, session.profile.name), options)
 
 
@@ -149,11 +153,11 @@ def _diagnosis_json(diagnosis: PeerDiagnosis) -> dict[str, Any]:
     volumes = [
         {
             "volume": difference.volume,
-            "differs_on": difference.nodes,
-            "missing_on": difference.missing,
-            "settings": {line.key: line.values for line in difference.settings},
+            "differs_on": difference.differing_nodes,
+            "missing_on": difference.missing_on_nodes,
+            "settings": {line.key: line.nodes_by_value for line in difference.settings},
         }
-        for difference in diagnosis.volumes
+        for difference in diagnosis.volume_differences
     ]
     # "unread", "agree" and "majority" are the JSON keys of `node_errors`, `agreeing_nodes` and `has_majority`.
     details = pick_fields(diagnosis, "versions op_versions unread") | {"does_not_see": diagnosis.unseen_peers}

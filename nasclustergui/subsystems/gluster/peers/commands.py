@@ -46,14 +46,14 @@ else
 fi
 """
 
-# Resolves each of the names. See `parse_names`.
-NAMES_SCRIPT = r"""for name do
+# Resolves each of the names. See `parse_resolved_names`.
+RESOLVE_NAMES_SCRIPT = r"""for name do
   echo "@name $name $(getent ahosts "$name" | awk 'NR == 1 {print $1}')"
 done
 """
 
 # glusterd's unit allows only six starts per hour, and glusterd needs a moment before it responds
-START_SCRIPT = """systemctl reset-failed glusterd 2>/dev/null
+START_GLUSTERD_SCRIPT = """systemctl reset-failed glusterd 2>/dev/null
 systemctl start glusterd || exit 1
 for try in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
   gluster --mode=script --timeout=3 pool list >/dev/null 2>&1 && exit 0
@@ -63,33 +63,35 @@ echo "glusterd was started and does not answer" >&2
 exit 1
 """
 # Backs up glusterd's directory to $1, which must not exist.
-COPY_SCRIPT = """[ ! -e "$1" ] || { echo "$1 exists already" >&2; exit 1; }
+BACKUP_CONFIG_SCRIPT = """[ ! -e "$1" ] || { echo "$1 exists already" >&2; exit 1; }
 cp -a /var/lib/glusterd "$1" && echo "copied to $1"
 """
 # Deletes the entries $2… of glusterd's directory, provided that $1 is a backup of it.
-CLEAR_SCRIPT = """backup=$1; shift
+CLEAR_CONFIG_SCRIPT = """backup=$1; shift
 [ -s "$backup/glusterd.info" ] || { echo "there is no copy in $backup" >&2; exit 1; }
 cd /var/lib/glusterd || exit 1
 for part do rm -rf "./$part" || exit 1; done
 """
 # Replaces the contents of glusterd's directory with the backup $1.
-RESTORE_SCRIPT = """[ -s "$1/glusterd.info" ] || { echo "there is no copy in $1" >&2; exit 1; }
+RESTORE_CONFIG_SCRIPT = """[ -s "$1/glusterd.info" ] || { echo "there is no copy in $1" >&2; exit 1; }
 cd /var/lib/glusterd || exit 1
 find . -mindepth 1 -maxdepth 1 -exec rm -rf {} + && cp -a "$1/." .
 """
 
 
-STOP = Command(("systemctl", "stop", "glusterd"), timeout=60.0)  # Debian's unit also stops the bricks
-START = shell_command(START_SCRIPT, timeout=60.0)  # resets the start limit, and waits until glusterd responds
+STOP_GLUSTERD = Command(("systemctl", "stop", "glusterd"), timeout=60.0)  # Debian's unit also stops the bricks
+START_GLUSTERD = shell_command(
+    START_GLUSTERD_SCRIPT, timeout=60.0
+)  # resets the start limit, and waits until glusterd responds
 # glusterd's unit allows only six starts per hour. Beyond that, a restart would only stop it.
 RESET_START_LIMIT = Command(("systemctl", "reset-failed", "glusterd"), timeout=20.0)
 # systemd waits 90 seconds before it kills a hung glusterd.
-RESTART = Command(("systemctl", "restart", "glusterd"), timeout=180.0)
+RESTART_GLUSTERD = Command(("systemctl", "restart", "glusterd"), timeout=180.0)
 
 
-def survey_command() -> Command:
+def node_config_command() -> Command:
     """Return the command that reads the node's stored configuration, without a lock or glusterd. See
-    `parse_survey`.
+    `parse_node_config`.
     """
     return shell_command(SURVEY_SCRIPT, timeout=10.0)
 
@@ -99,8 +101,8 @@ def local_probe_command(host: str) -> Command:
     return Command(("env", "gluster", "--mode=script", "--timeout=60", "peer", "probe", host), timeout=64.0)
 
 
-def parse_survey(node: str, result: Result) -> NodeConfig:
-    """Parse the output of `survey_command`. Raises UnexpectedOutput if it is truncated."""
+def parse_node_config(node: str, result: Result) -> NodeConfig:
+    """Parse the output of `node_config_command`. Raises UnexpectedOutput if it is truncated."""
     if result.status or not result.stdout.rstrip().endswith("@end"):
         text = _("{node}: cannot read the stored configuration").format(node=node)
         raise UnexpectedOutput(text, details=result.stderr[:2000])
@@ -113,7 +115,7 @@ def parse_survey(node: str, result: Result) -> NodeConfig:
         uuid=first.get("uuid", ""),
         op_version=first.get("op-version", ""),
         version=version[1] if len(version) > 1 and version[0] == "glusterfs" else "",
-        active=first.get("active", ""),
+        glusterd_active_state=first.get("active", ""),
         hostname=first.get("hostname", ""),
         peers=tuple(tags.get("peer", ())),
         volumes={name: _parse_volume(name, block) for name, block in zip(parts[::2], parts[1::2], strict=True)},
@@ -142,7 +144,7 @@ def parse_reachability(result: Result) -> tuple[tuple[str, ...], bool | None]:
     return tuple(tags.get("address", ())), port
 
 
-def parse_names(result: Result) -> dict[str, str]:
+def parse_resolved_names(result: Result) -> dict[str, str]:
     """Return the address of each name, or "" if it doesn't resolve."""
     pairs = (line.split() for line in _parse_tags(result.stdout).get("name", ()))
     return {pair[0]: pair[1] if len(pair) > 1 else "" for pair in pairs if pair}

@@ -20,10 +20,10 @@ from nasclustergui.subsystems.gluster.versions import group_by_version
 
 @dataclass(frozen=True)
 class SettingDifference:
-    """A setting that differs. `values` maps each value to the nodes that have it; "" means that it is missing."""
+    """A setting that differs. `nodes_by_value` maps each value to the nodes that have it; "" means missing."""
 
     key: str
-    values: Mapping[str, tuple[str, ...]]
+    nodes_by_value: Mapping[str, tuple[str, ...]]
 
 
 @dataclass(frozen=True)
@@ -31,18 +31,25 @@ class VolumeDifference:
     """A volume whose configuration differs between nodes.
 
     Attributes:
-        nodes: The nodes that differ from the majority, or from the largest group if there is no majority.
-        missing: The nodes that don't have the volume at all.
+        differing_nodes: The nodes that differ from the majority, or from the largest group if there is no majority.
+        missing_on_nodes: The nodes that don't have the volume at all.
         settings: The differing settings, without the internal credentials.
     """
 
     volume: str
-    nodes: tuple[str, ...]
-    missing: tuple[str, ...]
+    differing_nodes: tuple[str, ...]
+    missing_on_nodes: tuple[str, ...]
     settings: tuple[SettingDifference, ...]
 
 
-@stored_as(agreeing_nodes="agree", has_majority="majority", node_errors="unread")
+@stored_as(
+    nodes_by_version="versions",
+    volume_differences="volumes",
+    rejected_nodes="rejected",
+    agreeing_nodes="agree",
+    has_majority="majority",
+    node_errors="unread",
+)
 @dataclass(frozen=True)
 class PeerDiagnosis:
     """The result of comparing the configuration of all peers.
@@ -50,8 +57,8 @@ class PeerDiagnosis:
     Attributes:
         agreeing_nodes: The largest group of nodes with identical configuration.
         has_majority: Whether that group is more than half of the pool, and so can be assumed correct.
-        rejected: The nodes that others reject, according to the majority if there is one.
-        volumes: The volumes that differ.
+        rejected_nodes: The nodes that others reject, according to the majority if there is one.
+        volume_differences: The volumes that differ.
         op_versions, versions: The nodes by operating version and by GlusterFS version.
         node_errors: The nodes that could not be queried, with the reason.
         unseen_peers: For each node, the connected members that it doesn't see as connected.
@@ -59,21 +66,21 @@ class PeerDiagnosis:
 
     agreeing_nodes: tuple[str, ...] = ()
     has_majority: bool = False
-    rejected: tuple[str, ...] = ()
-    volumes: tuple[VolumeDifference, ...] = ()
+    rejected_nodes: tuple[str, ...] = ()
+    volume_differences: tuple[VolumeDifference, ...] = ()
     op_versions: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    versions: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    nodes_by_version: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     node_errors: Mapping[str, str] = field(default_factory=dict)
     unseen_peers: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     @property
     def has_mixed_versions(self) -> bool:
-        return len(self.versions) > 1
+        return len(self.nodes_by_version) > 1
 
     @property
     def differing_nodes(self) -> tuple[str, ...]:
         """The nodes on which any volume's configuration differs from the majority's."""
-        return tuple(dict.fromkeys(node for volume in self.volumes for node in volume.nodes))
+        return tuple(dict.fromkeys(node for volume in self.volume_differences for node in volume.differing_nodes))
 
 
 def diagnose_peers(survey: PoolSurvey, state: GlusterState) -> PeerDiagnosis:
@@ -85,10 +92,10 @@ def diagnose_peers(survey: PoolSurvey, state: GlusterState) -> PeerDiagnosis:
     return PeerDiagnosis(
         agreeing_nodes=agreeing_nodes,
         has_majority=majority,
-        rejected=rejected,
-        volumes=_compare_volumes(members, agreeing_nodes),
+        rejected_nodes=rejected,
+        volume_differences=_compare_volumes(members, agreeing_nodes),
         op_versions=_nodes_by_value({node: config.op_version for node, config in members.items()}),
-        versions=group_by_version({node: config.version for node, config in members.items()}),
+        nodes_by_version=group_by_version({node: config.version for node, config in members.items()}),
         node_errors=dict(survey.node_errors),
         unseen_peers=_find_unseen_peers(survey, members, state, rejected),
     )

@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.gluster.dialogs.base import PlanBuilder
+from nasclustergui.subsystems.gluster.dialogs.base import PlanFactory
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, PreflightFinding
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.timers import single_shot_timer
@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import (
     Field,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -42,32 +42,36 @@ HostChecker = Callable[[str, Callable[[PeerPreflight], object], Callable[[NasErr
 class AddPeerDialog(ValidatingDialog):
     """Asks for a host and checks it in the background with `check_host`.
 
-    `plan` builds the plan and may raise NasError.
+    `plan_factory` builds the plan and may raise NasError.
     """
 
     def __init__(
         self,
         candidates: Sequence[str],
         check_host: HostChecker,
-        plan: PlanBuilder,
+        plan_factory: PlanFactory,
         profile: Profile | None,
         parent: QWidget | None,
     ) -> None:
         """Create the dialog. `candidates` are the profile's nodes that are not in a pool."""
-        subtitle = _("Its disks can then hold bricks. Nothing is changed until you confirm the plan.")
+        subtitle = _("The new peer can then host bricks. Nothing is changed until you confirm the plan.")
         super().__init__(title=_("Add peer"), description=subtitle, profile=profile, size=SIZE, parent=parent)
         self._check_host = check_host
-        self._plan = plan
+        self._plan = plan_factory
         self.preflight: PeerPreflight | None = None
         self.host = QLineEdit()
-        hint = _("All nodes must be able to resolve it. Prefer a host name to an IP address.")
+        hint = _("All nodes must be able to resolve this name. Prefer a host name to an IP address.")
         self.field = Field(_("Node or host name"), self.host, hint)
         nodes = [button(node, small=True, icon="server", on_click=partial(self.choose, node)) for node in candidates]
-        names = box(row(Label(_("Not in the pool yet:"), "caption", "text_secondary"), *nodes, FLEXIBLE_SPACE, gap=6))
+        names = as_widget(
+            row(Label(_("Not in the pool yet:"), "caption", "text_secondary"), *nodes, FLEXIBLE_SPACE, gap=6)
+        )
         names.setVisible(bool(candidates))
         self._lines = col(gap=10, margins=(6, 8, 6, 8))
-        self._findings = ContentStack(FormScrollArea(box(col(self._lines, FLEXIBLE_SPACE))), _("Querying the nodes…"))
-        self._findings.retry.connect(self._start_check)
+        self._findings = ContentStack(
+            FormScrollArea(as_widget(col(self._lines, FLEXIBLE_SPACE))), _("Querying the nodes…")
+        )
+        self._findings.retry_requested.connect(self._start_check)
         results_panel = Panel(col(self._findings, margins=(8, 6, 8, 6)))
         self._debounce = single_shot_timer(self, DEBOUNCE_MS, self._start_check)
         self.build_layout(self.field, names, stretched(results_panel))
@@ -86,7 +90,7 @@ class AddPeerDialog(ValidatingDialog):
         if self.preflight is None:
             return (
                 _("Querying the nodes…")
-                if self._findings.showing() == "loading"
+                if self._findings.current_view_name() == "loading"
                 else _("The host must be checked first.")
             )
         if self.preflight.blockers:
@@ -95,7 +99,7 @@ class AddPeerDialog(ValidatingDialog):
 
     def _on_text(self) -> None:
         self.preflight = None
-        self.field.set_invalid("")
+        self.field.set_error_text("")
         text = _(
             "Name resolution, access to glusterd, versions and leftover configuration are checked before "
             "anything is changed."
@@ -121,7 +125,7 @@ class AddPeerDialog(ValidatingDialog):
             return
         self.preflight = preflight
         clear_layout(self._lines)
-        members = (_member_finding(preflight),) if preflight.member is not None else ()
+        members = (_member_finding(preflight),) if preflight.existing_peer is not None else ()
         for finding in (*members, *preflight.findings):
             self._lines.addWidget(_finding_row(finding))
         self._findings.show_content()
@@ -129,7 +133,7 @@ class AddPeerDialog(ValidatingDialog):
 
     def _on_failed(self, host: str, error: NasError) -> None:
         if host == self.host.text().strip():
-            self.field.set_invalid(str(error))
+            self.field.set_error_text(str(error))
             self._findings.show_failed(error)
             self.refresh()
 
@@ -140,12 +144,12 @@ class AddPeerDialog(ValidatingDialog):
 
 def _is_known_name(preflight: PeerPreflight) -> bool:
     """Return whether the pool already knows the host by this exact name, so that there is nothing to add."""
-    return preflight.member is not None and preflight.host in preflight.member.hostnames
+    return preflight.existing_peer is not None and preflight.host in preflight.existing_peer.hostnames
 
 
 def _member_finding(preflight: PeerPreflight) -> PreflightFinding:
-    assert preflight.member is not None
-    names = ", ".join(preflight.member.hostnames)
+    assert preflight.existing_peer is not None
+    names = ", ".join(preflight.existing_peer.hostnames)
     text = _("{host} is already in the pool as {names}: this adds another host name")
     severity = Severity.INFO
     if _is_known_name(preflight):
@@ -159,4 +163,4 @@ def _finding_row(finding: PreflightFinding) -> QWidget:
     texts: list[QWidget] = [Label(finding.text, "strong" if finding.severity >= Severity.WARN else "body", wrap=True)]
     if finding.detail:
         texts.append(Label(finding.detail, "caption", "text_secondary", wrap=True))
-    return box(row(col(icon, FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))
+    return as_widget(row(col(icon, FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))

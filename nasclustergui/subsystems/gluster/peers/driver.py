@@ -19,8 +19,8 @@ from nasclustergui.subsystems.gluster.model import Peer, PeerState, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
 from nasclustergui.subsystems.gluster.peers.model import PoolSurvey
 from nasclustergui.subsystems.gluster.peers.plans import bricks_on
-from nasclustergui.subsystems.gluster.peers.read import own_uuid, survey_pool
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool
+from nasclustergui.subsystems.gluster.peers.read import reporting_node_uuid, survey_pool
+from nasclustergui.subsystems.gluster.pool import Pool, PreconditionCheck, TaskWaiter
 
 SETTLE_TIMEOUT = 90.0  # seconds; glusterd retries a connection every 3 s, and syncing many volumes takes longer
 POLL_INTERVAL = 0.7
@@ -28,38 +28,38 @@ POLL_INTERVAL = 0.7
 
 def peer_absent(pool: Pool, step: Step, job: Job) -> str:
     """Check that the host has not joined the pool yet."""
-    host = step.args["host"]
-    is_member = any(host in peer.hostnames for peer in pool.read_info(job).peers)
+    host = step.driver_args["host"]
+    is_member = any(host in peer.hostnames for peer in pool.read_volumes_and_peers(job).peers)
     return _("{host} has already joined the pool.").format(host=host) if is_member else ""
 
 
 def peer_present(pool: Pool, step: Step, job: Job) -> str:
     """Check that the peer is still in the pool."""
-    is_member = any(peer.uuid == step.args["id"] for peer in pool.read_info(job).peers)
-    return "" if is_member else _("{peer} is no longer in the pool.").format(peer=step.args["peer"])
+    is_member = any(peer.uuid == step.driver_args["id"] for peer in pool.read_volumes_and_peers(job).peers)
+    return "" if is_member else _("{peer} is no longer in the pool.").format(peer=step.driver_args["peer"])
 
 
 def peer_without_bricks(pool: Pool, step: Step, job: Job) -> str:
     """Check that the peer still hosts no bricks."""
-    state = pool.read_info(job)
-    peer = next((peer for peer in state.peers if peer.uuid == step.args["id"]), None)
+    state = pool.read_volumes_and_peers(job)
+    peer = next((peer for peer in state.peers if peer.uuid == step.driver_args["id"]), None)
     bricks = bricks_on(peer, state) if peer else ()
     names = ", ".join(brick.name for _volume, brick in bricks)
-    return _("{peer} now has bricks: {bricks}.").format(peer=step.args["peer"], bricks=names) if bricks else ""
+    return _("{peer} now has bricks: {bricks}.").format(peer=step.driver_args["peer"], bricks=names) if bricks else ""
 
 
 def peer_rejected(pool: Pool, step: Step, job: Job) -> str:
     """Check that the peer is still rejected."""
-    diagnosis = diagnose_peers(survey_pool(pool, job), pool.read_info(job))
-    node = step.args["node"]
-    if node not in diagnosis.rejected:
+    diagnosis = diagnose_peers(survey_pool(pool, job), pool.read_volumes_and_peers(job))
+    node = step.driver_args["node"]
+    if node not in diagnosis.rejected_nodes:
         return _("{node} is no longer rejected.").format(node=node)
     return "" if diagnosis.has_majority else _("There is no longer a majority of peers with the same configuration.")
 
 
 def glusterd_hangs(pool: Pool, step: Step, job: Job) -> str:
     """Check that glusterd is still unresponsive. Raises NodeError if the node itself is unreachable."""
-    node = step.args["node"]
+    node = step.driver_args["node"]
     try:
         pool.client.query_node(node, gluster("pool", "list", timeout=3), parse_peers, job)
     except ServiceDown:
@@ -69,7 +69,7 @@ def glusterd_hangs(pool: Pool, step: Step, job: Job) -> str:
 
 def follow_peer_joined(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the host and all reachable members see each other as connected. `peer probe` returns earlier."""
-    host = step.args["host"]
+    host = step.driver_args["host"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         peer = _find_peer(pool_survey, host)
@@ -82,11 +82,15 @@ def follow_peer_joined(pool: Pool, step: Step, job: Job) -> None:
 
 def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the pool knows the peer's additional host name."""
-    host = step.args["host"]
-    uuid = step.args["id"]
+    host = step.driver_args["host"]
+    uuid = step.driver_args["id"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
-        others = {node: peer_list for node, peer_list in pool_survey.peer_lists.items() if own_uuid(peer_list) != uuid}
+        others = {
+            node: peer_list
+            for node, peer_list in pool_survey.peer_lists.items()
+            if reporting_node_uuid(peer_list) != uuid
+        }
         return [
             node
             for node, peer_list in others.items()
@@ -98,25 +102,31 @@ def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
 
 def follow_peer_left(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the peer has left the pool."""
-    uuid = step.args["id"]
+    uuid = step.driver_args["id"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
-        members = {node: peer_list for node, peer_list in pool_survey.peer_lists.items() if own_uuid(peer_list) != uuid}
+        members = {
+            node: peer_list
+            for node, peer_list in pool_survey.peer_lists.items()
+            if reporting_node_uuid(peer_list) != uuid
+        }
         return [node for node, peer_list in members.items() if any(peer.uuid == uuid for peer in peer_list)]
 
-    _wait_for_pool(pool, job, pending_nodes, _("Waiting until {peer} has left the pool").format(peer=step.args["peer"]))
+    _wait_for_pool(
+        pool, job, pending_nodes, _("Waiting until {peer} has left the pool").format(peer=step.driver_args["peer"])
+    )
 
 
 def follow_peer_mended(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the repaired peer is connected, has the pool's configuration and has its bricks online."""
-    node = step.args["node"]
-    uuid = step.args["id"]
+    node = step.driver_args["node"]
+    uuid = step.driver_args["id"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         not_connected = _nodes_not_connected(pool_survey, uuid)
         if not_connected or node in pool_survey.node_errors:
             return not_connected or [node]
-        return list(diagnose_peers(pool_survey, pool.read_info(job)).differing_nodes)
+        return list(diagnose_peers(pool_survey, pool.read_volumes_and_peers(job)).differing_nodes)
 
     _wait_for_pool(pool, job, pending_nodes, _("Waiting until {peer} has rejoined the pool").format(peer=node))
     _wait_for_bricks(pool, uuid, node, job)
@@ -124,8 +134,8 @@ def follow_peer_mended(pool: Pool, step: Step, job: Job) -> None:
 
 def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the node and its peers see each other, and the bricks that were online are online again."""
-    node = step.args["node"]
-    uuid = step.args["id"]
+    node = step.driver_args["node"]
+    uuid = step.driver_args["id"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         not_connected = _nodes_not_connected(pool_survey, uuid)
@@ -134,14 +144,14 @@ def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
         return [node]
 
     _wait_for_pool(pool, job, pending_nodes, _("Waiting until glusterd on {peer} responds").format(peer=node))
-    _wait_for_bricks(pool, uuid, node, job, only_bricks=step.args["bricks"].splitlines())
+    _wait_for_bricks(pool, uuid, node, job, only_bricks=step.driver_args["bricks"].splitlines())
 
 
 def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_bricks: Collection[str] | None = None) -> None:
     """Wait until the peer's bricks, or those named in `only_bricks`, are online. Raises NasError on timeout."""
     deadline = time.monotonic() + SETTLE_TIMEOUT
     while True:
-        state = pool.read(job)
+        state = pool.read_full_state(job)
         awaited = [
             brick
             for volume in state.volumes
@@ -154,7 +164,7 @@ def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_bricks: Co
             return
         if time.monotonic() >= deadline:
             break
-        job.report(_("Waiting for {bricks}").format(bricks=", ".join(brick.name for brick in pending)))
+        job.report_progress(_("Waiting for {bricks}").format(bricks=", ".join(brick.name for brick in pending)))
         job.sleep(POLL_INTERVAL)
     offline = [brick.name for brick in pending if brick.online is False]
     if state.status_error or not offline:
@@ -186,7 +196,9 @@ def _wait_for_pool(
         settled_polls = 0 if outstanding or not pool_survey.peer_lists else settled_polls + 1
         if settled_polls > 1:
             return
-        job.report(text if not outstanding else _("{text}: {nodes}").format(text=text, nodes=", ".join(outstanding)))
+        job.report_progress(
+            text if not outstanding else _("{text}: {nodes}").format(text=text, nodes=", ".join(outstanding))
+        )
         job.sleep(POLL_INTERVAL)
     message = _("{text}: timed out after {seconds} s. Still waiting for: {nodes}.")
     hint = _(
@@ -216,7 +228,7 @@ def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
     }
     nodes = []
     for node, peer_list in pool_survey.peer_lists.items():
-        node_uuid = own_uuid(peer_list)
+        node_uuid = reporting_node_uuid(peer_list)
         known_to_others = (
             peer.uuid
             for other_node, other_list in pool_survey.peer_lists.items()
@@ -242,10 +254,16 @@ def _is_connected(peer: Peer) -> bool:
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (peer_absent, peer_present, peer_without_bricks, peer_rejected, glusterd_hangs)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (
+    peer_absent,
+    peer_present,
+    peer_without_bricks,
+    peer_rejected,
+    glusterd_hangs,
+)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (
     follow_peer_joined,
     follow_peer_named,
     follow_peer_left,

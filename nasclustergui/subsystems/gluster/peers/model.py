@@ -40,7 +40,7 @@ class NodeConfig:
         uuid: "" until glusterd has generated one.
         op_version: The pool's operating version according to this node.
         version: The installed GlusterFS version, e.g. "10.3"; "" if not installed.
-        active: The systemd state of glusterd, e.g. "active".
+        glusterd_active_state: The systemd state of glusterd, e.g. "active".
         peers: The host names of its stored peers.
     """
 
@@ -48,7 +48,7 @@ class NodeConfig:
     uuid: str = ""
     op_version: str = ""
     version: str = ""
-    active: str = ""
+    glusterd_active_state: str = ""
     hostname: str = ""
     peers: tuple[str, ...] = ()
     volumes: Mapping[str, VolumeConfig] = field(default_factory=dict)
@@ -93,14 +93,14 @@ class PeerPreflight:
         host: The name that will be passed to `gluster peer probe`.
         node: Its name in the profile; "" if it is not in the profile.
         uuid: The UUID of its glusterd; "" if unknown.
-        member: The existing peer, if the host is already in the pool under any name.
+        existing_peer: The existing peer, if the host is already in the pool under any name.
     """
 
     host: str
     node: str
     findings: tuple[PreflightFinding, ...]
     uuid: str = ""
-    member: Peer | None = None
+    existing_peer: Peer | None = None
 
     @property
     def blockers(self) -> tuple[PreflightFinding, ...]:

@@ -20,7 +20,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, Volume
 from nasclustergui.subsystems.gluster.peers import commands
@@ -28,15 +28,16 @@ from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight
 from nasclustergui.subsystems.gluster.plans.steps import (
     DRIVER,
-    command_node,
     gluster_step,
+    pick_command_node,
     timestamp_suffix,
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.pool import shell_command
-from nasclustergui.subsystems.gluster.postconditions import observed_by, peer_is_member
-from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed
+from nasclustergui.subsystems.gluster.postconditions import peer_is_member, task_postcondition
+from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 from nasclustergui.subsystems.gluster.versions import format_versions, major_versions, upgrade_advice
 
 PEERS_RESOURCE = f"{DRIVER}/peers"
@@ -53,8 +54,8 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
     if preflight.blockers:
         first = preflight.blockers[0]
         raise InvalidInput(_("{reason}.").format(reason=first.text), field="host", hint=first.detail)
-    if preflight.member is not None:
-        return _plan_add_host_name(preflight.member, preflight.host, state, cluster)
+    if preflight.existing_peer is not None:
+        return _plan_add_host_name(preflight.existing_peer, preflight.host, state, cluster)
     _require_server_quorum(state)
     host = preflight.host
     undo_text = _("Undo: remove it from the pool")
@@ -63,18 +64,18 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
     undo_command = gluster.peer_detach(host)
     title = title.format(host=host)
     args = {"host": host, "node": preflight.node}
-    follow = "peer_joined"
+    background_task = WaitFor.PEER_JOINED
     step = gluster_step(
         title,
-        node=command_node(state),
+        node=pick_command_node(state),
         command=command,
-        check="peer_absent",
-        args=args,
+        precondition=Require.PEER_ABSENT,
+        driver_args=args,
         undo_text=undo_text,
         undo=undo_command,
-        follow=follow,
+        background_task=background_task,
     )
-    step = step.verified_by(undo=[peer_is_member(host, member=False)])
+    step = step.with_postconditions(after_undo=[peer_is_member(host, member=False)])
     warnings = [
         Consequence(finding.severity, finding.text, finding.detail)
         for finding in preflight.findings
@@ -85,17 +86,17 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
         *_quorum_consequences(state, change=+1),
         Consequence(Severity.OK, _("Its disks become available for bricks")),
     )
-    undo = _("Remove it from the pool again, provided that it has no bricks.")
+    undo = _("Remove the peer from the pool again, provided that it has no bricks.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name="",
-        touches=(PEERS_RESOURCE,),
-        seconds=5.0,
-        cancel_effect=_("The host is removed from the pool again."),
+        affected_resources=(PEERS_RESOURCE,),
+        estimated_seconds=5.0,
+        cancel_effect_text=_("Cancelling removes the host from the pool again."),
         icon="plus",
     )
 
@@ -115,7 +116,15 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
     args = {"host": host, "id": peer.uuid, "peer": name}
     command = gluster.peer_probe(host)
     undo_text = _("A peer's additional host name cannot be removed")
-    step = gluster_step(title, node, command, check="peer_present", args=args, undo_text=undo_text, follow="peer_named")
+    step = gluster_step(
+        title,
+        node,
+        command,
+        precondition=Require.PEER_PRESENT,
+        driver_args=args,
+        undo_text=undo_text,
+        background_task=WaitFor.PEER_HOSTNAME_KNOWN,
+    )
     text = _("Currently known as {names}. Existing bricks keep their names.")
     summary = _("{peer} will also be known as {host}").format(peer=name, host=host)
     consequences = Consequence(Severity.OK, summary, text.format(names=", ".join(peer.hostnames)))
@@ -126,11 +135,11 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
         cluster=cluster,
         steps=(step,),
         consequences=(consequences,),
-        undo=undo,
+        undo_text=undo,
         confirmation_name="",
-        touches=(PEERS_RESOURCE,),
-        seconds=3.0,
-        cancel_effect=cancel,
+        affected_resources=(PEERS_RESOURCE,),
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel,
         icon="pencil",
     )
 
@@ -145,23 +154,23 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
         raise InvalidInput(reason, field="host", hint=hint)
     if force and peer.connected:
         text = _("{peer} is connected. Forced removal is only for peers that are permanently lost.").format(peer=name)
-        raise InvalidInput(text, field="host", hint=_("Remove it without force."))
+        raise InvalidInput(text, field="host", hint=_("Remove the peer without force."))
     _require_server_quorum(state)
     title = _("Remove {peer} from the pool")
-    check = "peer_present peer_without_bricks"
+    precondition = all_of(Require.PEER_PRESENT, Require.PEER_WITHOUT_BRICKS)
     risk = Risk.CAUTION
     undo_text = _("Undo: add it again")
     undo_command = None if force else gluster.peer_probe(host)
-    undo = _("Add it again.")
+    undo = _("Add the peer again.")
     cancel = _("The peer is added to the pool again.")
     if force:
         title = _("Force-remove {peer} from the pool")
         undo_text = _("Cannot be undone")
         risk = Risk.DESTRUCTIVE
-        undo = _("Add it again. A force-removed host must be cleaned up first.")
+        undo = _("Add the peer again. A force-removed host must be cleaned up first.")
         cancel = _("The peer may already have been removed from the pool.")
     else:
-        check += " peers_connected"
+        precondition = all_of(precondition, Require.PEERS_CONNECTED)
     title = title.format(peer=name)
     command = gluster.peer_detach(host, force)
     node = _another_node(peer, state)
@@ -170,16 +179,16 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
         title,
         node,
         command,
-        check,
-        args=args,
+        precondition,
+        driver_args=args,
         undo_text=undo_text,
         undo=undo_command,
         risk=risk,
-        follow="peer_left",
-        prompt=DETACH_PROMPT,
+        background_task=WaitFor.PEER_LEFT,
+        auto_confirmed_prompt=DETACH_PROMPT,
     )
     if undo_command is not None:
-        step = step.verified_by(undo=[peer_is_member(host, member=True)])
+        step = step.with_postconditions(after_undo=[peer_is_member(host, member=True)])
     consequences = tuple(_detach_consequences(name, state, force))
     touches = (PEERS_RESOURCE, resource_path("node", name))
     return Plan(
@@ -187,11 +196,11 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=3.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel,
         icon="unplug",
     )
 
@@ -209,17 +218,25 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
         title,
         node,
         command=commands.RESET_START_LIMIT,
-        check="glusterd_hangs",
-        args=args,
+        precondition=Require.GLUSTERD_UNRESPONSIVE,
+        driver_args=args,
         undo_text=undo_text,
-        expect="",
+        expected_output="",
     )
     title = _("Restart glusterd on {node}").format(node=node)
-    command = commands.RESTART
-    follow = "glusterd_answers"
+    command = commands.RESTART_GLUSTERD
+    background_task = WaitFor.GLUSTERD_RESPONDING
     risk = Risk.CAUTION
     restart = gluster_step(
-        title, node, command, check="", args=args, undo_text=undo_text, risk=risk, follow=follow, expect=""
+        title,
+        node,
+        command,
+        precondition="",
+        driver_args=args,
+        undo_text=undo_text,
+        risk=risk,
+        background_task=background_task,
+        expected_output="",
     )
     volumes = dict.fromkeys(volume.name for volume, _brick in bricks)
     touches = (
@@ -228,17 +245,17 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     )
     undo = _("Nothing needs to be undone: glusterd runs with the same configuration.")
     consequences = tuple(_restart_consequences(node, bricks, state))
-    cancel = _("glusterd is restarted regardless.")
+    cancel = _("glusterd is restarted even if you cancel.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=(reset_start_limit, restart),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name="",
-        touches=touches,
-        seconds=15.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=15.0,
+        cancel_effect_text=cancel,
         icon="rotate-cw",
     )
 
@@ -256,24 +273,34 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     affected_volumes = volumes_needing_nodes(state, {node})
     risk = Risk.DESTRUCTIVE if affected_volumes else Risk.CAUTION
 
-    def step(title: str, command: Command, undo_text: str, undo: Command | None = None, check: str = "") -> Step:
+    def step(title: str, command: Command, undo_text: str, undo: Command | None = None, precondition: str = "") -> Step:
         title = title.format(node=node)
         return gluster_step(
-            title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, expect=""
+            title,
+            node,
+            command,
+            precondition,
+            driver_args=args,
+            undo_text=undo_text,
+            undo=undo,
+            risk=risk,
+            expected_output="",
         )
 
-    start = commands.START
-    stop = commands.STOP
-    copy = shell_command(commands.COPY_SCRIPT, backup, timeout=120.0)
-    clear = shell_command(commands.CLEAR_SCRIPT, backup, *commands.POOL_STATE_ENTRIES.split(), timeout=60.0)
-    restore = shell_command(commands.RESTORE_SCRIPT, backup, timeout=120.0)
+    start = commands.START_GLUSTERD
+    stop = commands.STOP_GLUSTERD
+    copy = shell_command(commands.BACKUP_CONFIG_SCRIPT, backup, timeout=120.0)
+    clear = shell_command(commands.CLEAR_CONFIG_SCRIPT, backup, *commands.POOL_STATE_ENTRIES.split(), timeout=60.0)
+    restore = shell_command(commands.RESTORE_CONFIG_SCRIPT, backup, timeout=120.0)
     probe = commands.local_probe_command(source_peer.hostnames[0])
-    stop_step = step(_("Stop glusterd on {node}"), stop, _("Undo: start it"), undo=start, check="peer_rejected")
+    stop_step = step(
+        _("Stop glusterd on {node}"), stop, _("Undo: start it"), undo=start, precondition=Require.PEER_REJECTED
+    )
     start_step = step(_("Start glusterd on {node}"), start, _("Undo: stop it"), undo=stop)
     steps = [
         stop_step,
-        step(_("Back up its configuration"), copy, _("The backup is kept")),
-        step(_("Delete its copy of the pool configuration"), clear, _("Undo: restore the backup"), restore),
+        step(_("Back up the peer's configuration"), copy, _("The backup is kept")),
+        step(_("Delete the peer's copy of the pool configuration"), clear, _("Undo: restore the backup"), restore),
         start_step,
         step(_("Fetch the pool's configuration"), probe, _("No separate undo")),
     ]
@@ -281,7 +308,9 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     if node not in diagnosis.differing_nodes:  # the configurations match again, so a restart is enough
         steps = [stop_step, start_step]
         undo = _("If a step fails, glusterd is started again.")
-    steps[-1] = replace(steps[-1], follow="peer_mended").verified_by(observed_by("peer_mended", args))
+    steps[-1] = replace(steps[-1], background_task=WaitFor.PEER_REPAIRED).with_postconditions(
+        task_postcondition(WaitFor.PEER_REPAIRED, args)
+    )
     names = ["all", *(volume.name for volume in state.volumes)]  # the settings of all volumes are copied
     touches = (PEERS_RESOURCE, *(part for name in names for part in volume_resources(name)))
     title = _("Repair the rejected peer {node}").format(node=node)
@@ -293,13 +322,13 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=node,
-        touches=touches,
-        seconds=15.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=15.0,
+        cancel_effect_text=cancel,
         icon="wrench",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -319,7 +348,7 @@ def bricks_on(peer: Peer, state: GlusterState) -> tuple[tuple[Volume, Brick], ..
 def _require_member(node: str, state: GlusterState, hint: str = "") -> Peer:
     member = next((peer for peer in state.peers if node and peer.node == node), None)
     if member is None:
-        text = _("{node} is not a pool member known to this cluster's profile.").format(node=node or DASH)
+        text = _("{node} is not in the pool, or not in this cluster's profile.").format(node=node or DASH)
         raise InvalidInput(text, hint=hint)
     return member
 
@@ -353,7 +382,7 @@ def detach_blocker(peer: Peer, state: GlusterState, force: bool = False) -> tupl
             "Replace them with bricks on other nodes, or remove them from their volumes. "
             "Forcing does not override this."
         )
-        return text.format(peer=name, n=count(n), volumes=volumes), hint
+        return text.format(peer=name, n=format_count(n), volumes=volumes), hint
     if not force and peer.state is PeerState.DISCONNECTED:
         text = _("{peer} is not connected.").format(peer=name)
         return text, _("Bring it back online first. If it is permanently lost, force its removal.")
@@ -374,7 +403,7 @@ def _require_server_quorum(state: GlusterState) -> None:
     if volume is None:
         return
     up = sum(peer.connected for peer in state.peers)
-    required = peers_needed(len(state.peers), volume.options)
+    required = peers_needed_for_quorum(len(state.peers), volume.options)
     if up < required:
         text = _("Server quorum is lost: {up} of {total} peers are connected, and {required} are required.")
         text = text.format(up=up, total=len(state.peers), required=required)
@@ -389,16 +418,21 @@ def _validate_repair(node: str, diagnosis: PeerDiagnosis, state: GlusterState) -
         text = _("No majority of peers has the same configuration, so the correct one cannot be determined.")
         hint = _("Compare the settings, decide which node is correct, and repair the others manually.")
         raise InvalidInput(text, hint=hint)
-    if node not in diagnosis.rejected:
+    if node not in diagnosis.rejected_nodes:
         text = _("{node} is not rejected by the majority of the pool.").format(node=node)
         raise InvalidInput(text, hint=_("Refresh to see the current state."))
     # Another release may write the same volume file differently, so the copied configuration would differ again.
-    node_version = next((version for version, nodes in diagnosis.versions.items() if node in nodes), "")
-    other_versions = {version for version, nodes in diagnosis.versions.items() if version and set(nodes) - {node}}
+    node_version = next((version for version, nodes in diagnosis.nodes_by_version.items() if node in nodes), "")
+    other_versions = {
+        version for version, nodes in diagnosis.nodes_by_version.items() if version and set(nodes) - {node}
+    }
     if node_version and len(major_versions((node_version, *other_versions))) > 1:
-        text = _("The nodes run different versions of GlusterFS: {versions}. Repairing {node} would not last.")
+        text = _(
+            "The nodes run different versions of GlusterFS: {versions}. {node} would be rejected again after a repair."
+        )
         raise InvalidInput(
-            text.format(versions=format_versions(diagnosis.versions), node=node), hint=" ".join(upgrade_advice())
+            text.format(versions=format_versions(diagnosis.nodes_by_version), node=node),
+            hint=" ".join(upgrade_advice()),
         )
     return peer
 
@@ -409,10 +443,13 @@ def _validate_repair(node: str, diagnosis: PeerDiagnosis, state: GlusterState) -
 def _detach_consequences(name: str, state: GlusterState, force: bool) -> Iterator[Consequence]:
     if force:
         text = _(
-            "If it comes back, it will still consider itself a member. Stop glusterd on it and clear /var/lib/glusterd."
+            "If the peer comes back, it will still consider itself a pool member. "
+            "Stop glusterd on it and clear /var/lib/glusterd."
         )
         yield Consequence(Severity.CRITICAL, _("{peer} is not notified of its removal").format(peer=name), text)
-    text = _("They keep working, but no longer receive configuration changes. Remount them through another node.")
+    text = _(
+        "These clients keep working, but no longer receive configuration changes. Remount them through another node."
+    )
     yield Consequence(Severity.WARN, _("Clients that mounted through {peer} must be remounted").format(peer=name), text)
     yield from _quorum_consequences(state, change=-1)
     yield Consequence(Severity.OK, _("No files are affected, because the node has no bricks"))
@@ -425,8 +462,8 @@ def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequen
         return
     before = len(state.peers)
     after = len(state.peers) + change
-    old = peers_needed(before, volume.options)
-    required = peers_needed(after, volume.options)
+    old = peers_needed_for_quorum(before, volume.options)
+    required = peers_needed_for_quorum(after, volume.options)
     title = _("Server quorum will require {required} of {n} peers (currently {old} of {before})")
     text = ngettext(
         "The pool then tolerates the loss of {n} peer.",
@@ -434,7 +471,7 @@ def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequen
         after - required,
     )
     title = title.format(required=required, n=after, old=old, before=before)
-    text = text.format(n=count(after - required))
+    text = text.format(n=format_count(after - required))
     yield Consequence(Severity.INFO if after > required else Severity.WARN, title, text)
 
 
@@ -468,25 +505,29 @@ def _repair_consequences(
         )
         yield Consequence(Severity.CRITICAL, title, _("Other bricks of these volumes are offline or not healed."))
     if bricks_on(peer, state):
-        text = _("They are restarted at the end. Changes made in between are healed automatically.")
+        text = _("The bricks are restarted at the end. Changes made in between are healed automatically.")
         yield warn(_("The bricks on {node} stop for a few seconds"), text)
     if diagnosis.has_mixed_versions:
         text = _("If the peer is rejected again, upgrade all nodes to the same version first.")
         title = _("The nodes run different versions of GlusterFS: {versions}")
-        yield warn(title, text, versions=format_versions(diagnosis.versions))
-    differing = [volume for volume in diagnosis.volumes if node in volume.nodes]
+        yield warn(title, text, versions=format_versions(diagnosis.nodes_by_version))
+    differing = [volume for volume in diagnosis.volume_differences if node in volume.differing_nodes]
     if discarded := [f"{volume.volume}: {line.key}" for volume in differing for line in volume.settings]:
         yield warn(
             _("Settings that exist only on {node} are lost"),
             ", ".join(discarded[:8]) + (" …" if len(discarded) > 8 else ""),
         )
-    if local_volumes := [volume.volume for volume in differing if set(volume.missing) >= set(diagnosis.agreeing_nodes)]:
+    if local_volumes := [
+        volume.volume for volume in differing if set(volume.missing_on_nodes) >= set(diagnosis.agreeing_nodes)
+    ]:
         title = _("Volumes defined only on {node} are discarded: {volumes}")
         yield warn(title, _("Their bricks remain on the disks."), volumes=", ".join(local_volumes))
     if any(volume.snapshot_count for volume in state.volumes):
-        text = _("They are fetched from the other peers again. This has not been tested with real snapshots.")
+        text = _(
+            "The snapshot records are fetched from the other peers again. This has not been tested with real snapshots."
+        )
         yield warn(_("{node} also discards its snapshot records"), text)
-    title = _("Its configuration already matches the others, so glusterd is only restarted")
+    title = _("The peer's configuration already matches the others, so glusterd is only restarted")
     text = ""
     if node in diagnosis.differing_nodes:
         title = _("{node} adopts the configuration of the majority").format(node=node)

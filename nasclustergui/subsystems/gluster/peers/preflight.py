@@ -49,7 +49,9 @@ def evaluate_host(observed: HostObservations, state: GlusterState) -> PeerPrefli
             )
         )
     findings.sort(key=lambda finding: -finding.severity)
-    return PeerPreflight(host=observed.host, node=observed.node, findings=tuple(findings), uuid=uuid, member=member)
+    return PeerPreflight(
+        host=observed.host, node=observed.node, findings=tuple(findings), uuid=uuid, existing_peer=member
+    )
 
 
 def known_by_address_only(peer: Peer) -> bool:
@@ -123,7 +125,7 @@ def _host_findings(observed: HostObservations, uuid: str, state: GlusterState) -
     config = observed.config
     if config is None:
         text = _("{host} is not in this cluster's profile").format(host=observed.host)
-        detail = _("Its version, volumes and name resolution could not be checked.")
+        detail = _("The host's GlusterFS version, volumes and name resolution could not be checked.")
         yield PreflightFinding(Severity.WARN, text, detail)
         return
     if isinstance(config, str):

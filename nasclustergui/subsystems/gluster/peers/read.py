@@ -15,14 +15,14 @@ from nasclustergui.subsystems.gluster.names import check_host
 from nasclustergui.subsystems.gluster.peers import commands
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PeerPreflight, PoolSurvey
 from nasclustergui.subsystems.gluster.peers.preflight import HostObservations, evaluate_host
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 
 def survey_pool(pool: Pool, job: Job) -> PoolSurvey:
     """Read the stored configuration and the peer list of every node in the profile."""
-    configs, config_errors = query_each(pool.nodes, lambda node: read_node_config(pool, node, job))
-    running = [node for node, node_config in configs.items() if node_config.active in ("active", "")]
-    peer_lists, errors = query_each(
+    configs, config_errors = query_in_parallel(pool.nodes, lambda node: read_node_config(pool, node, job))
+    running = [node for node, node_config in configs.items() if node_config.glusterd_active_state in ("active", "")]
+    peer_lists, errors = query_in_parallel(
         running, lambda node: pool.client.query_node(node, gluster.pool_list(), parse_peers, job)
     )
     return PoolSurvey(configs, peer_lists, config_errors | errors)
@@ -30,10 +30,10 @@ def survey_pool(pool: Pool, job: Job) -> PoolSurvey:
 
 def read_node_config(pool: Pool, node: str, job: Job) -> NodeConfig:
     """Read the node's stored configuration. Raises NasError."""
-    return commands.parse_survey(node, pool.run_on_node(node, commands.survey_command(), job))
+    return commands.parse_node_config(node, pool.run_on_node(node, commands.node_config_command(), job))
 
 
-def own_uuid(peer_list: tuple[Peer, ...]) -> str:
+def reporting_node_uuid(peer_list: tuple[Peer, ...]) -> str:
     """Return the UUID of the node that reported this peer list, or "" if it isn't listed."""
     return next((peer.uuid for peer in peer_list if LOCALHOST in peer.hostnames), "")
 
@@ -58,7 +58,7 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
     addresses = {address for resolved, _port in reachability.values() for address in resolved}
     by_name = next((name for name in pool.nodes if host in (name, pool.nodes[name].host)), "")
     node = by_name or next((name for name in pool.nodes if pool.nodes[name].host in addresses), "")
-    configs, errors = query_each(
+    configs, errors = query_in_parallel(
         {node, state.queried_node} - {""}, lambda node_name: read_node_config(pool, node_name, job)
     )
     host_config = configs.get(node) or errors.get(node)
@@ -68,10 +68,10 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
         # the bricks of a pool that began as one node may use another host name than its peer entry
         bricks = {brick.host for volume in state.volumes for brick in volume.bricks}
         command = shell_command(
-            commands.NAMES_SCRIPT, *sorted({peer.hostnames[0] for peer in state.peers} | bricks), timeout=20.0
+            commands.RESOLVE_NAMES_SCRIPT, *sorted({peer.hostnames[0] for peer in state.peers} | bricks), timeout=20.0
         )
-        resolved_names, _errors = query_each(
-            [node], lambda node_name: commands.parse_names(pool.run_on_node(node_name, command, job))
+        resolved_names, _errors = query_in_parallel(
+            [node], lambda node_name: commands.parse_resolved_names(pool.run_on_node(node_name, command, job))
         )
         names = resolved_names.get(node, {})
     return evaluate_host(
@@ -94,7 +94,7 @@ Reachability = Mapping[str, tuple[tuple[str, ...], bool | None]]
 def _check_reachability(pool: Pool, host: str, members: Iterable[str], job: Job) -> Reachability:
     """Resolve the host and test its port from each member. See `parse_reachability`."""
     command = shell_command(commands.REACHABILITY_SCRIPT, host, commands.GLUSTERD_PORT, timeout=12.0)
-    reachability, _errors = query_each(
+    reachability, _errors = query_in_parallel(
         members, lambda node: commands.parse_reachability(pool.run_on_node(node, command, job))
     )
     return reachability
@@ -106,6 +106,6 @@ def _resolves_everywhere(reachability: Reachability) -> bool:
 
 def _alternative_names(pool: Pool, node: str, job: Job) -> tuple[str, ...]:
     """Return the node's own host name and its address in the profile."""
-    configs, _errors = query_each([node], lambda node_name: read_node_config(pool, node_name, job))
+    configs, _errors = query_in_parallel([node], lambda node_name: read_node_config(pool, node_name, job))
     names = [*(node_config.hostname for node_config in configs.values()), pool.nodes[node].host]
     return tuple(name for name in names if name and name != node)

@@ -39,7 +39,7 @@ class FopStats:
     maximum: float | None
 
     @property
-    def total_time(self) -> float:
+    def total_time_ns(self) -> float:
         """The total time spent in this operation, in nanoseconds."""
         return self.calls * (self.average or 0.0)
 
@@ -128,7 +128,9 @@ def profile_delta(before: BrickProfile, after: BrickProfile) -> BrickProfile | N
         calls = fop.calls - previous.calls
         if calls < 0:
             return None
-        average = max(0.0, fop.total_time - previous.total_time) / calls if calls and fop.average is not None else None
+        average = (
+            max(0.0, fop.total_time_ns - previous.total_time_ns) / calls if calls and fop.average is not None else None
+        )
         fops.append(FopStats(name=fop.name, calls=calls, average=average, minimum=None, maximum=None))
     if after.seconds < before.seconds or after.read < before.read or after.written < before.written:
         return None
@@ -149,7 +151,7 @@ def _sum_fops(name: str, fops: list[FopStats]) -> FopStats:
     timed = [fop for fop in fops if fop.average is not None]
     lows = [fop.minimum for fop in timed if fop.minimum is not None]
     highs = [fop.maximum for fop in timed if fop.maximum is not None]
-    average = sum(fop.total_time for fop in timed) / calls if timed and calls else None
+    average = sum(fop.total_time_ns for fop in timed) / calls if timed and calls else None
     return FopStats(
         name=name, calls=calls, average=average, minimum=min(lows, default=None), maximum=max(highs, default=None)
     )

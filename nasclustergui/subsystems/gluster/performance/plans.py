@@ -15,12 +15,13 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.performance.model import HITS_OPTION, LATENCY_OPTION, is_profiled
 from nasclustergui.subsystems.gluster.plans.change import plan_change
 from nasclustergui.subsystems.gluster.plans.steps import require_started
-from nasclustergui.subsystems.gluster.pool import change_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
 @replannable
-def plan_profile(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
+def plan_set_profiling(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
     if enabled:
         require_started(volume)
     if enabled == is_profiled(volume):
@@ -44,17 +45,19 @@ def plan_profile(volume: Volume, enabled: bool, state: GlusterState, cluster: st
         state,
         cluster,
         title=title.format(volume=volume.name),
-        command=change_command("volume", "profile", volume.name, "start" if enabled else "stop"),
+        command=gluster_change_command("volume", "profile", volume.name, "start" if enabled else "stop"),
         consequences=consequences,
         icon="activity",
-        check="volume_started same_volume" if enabled else "same_volume",
-        undo=change_command("volume", "profile", volume.name, "stop") if enabled else None,
+        precondition=all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED)
+        if enabled
+        else Require.VOLUME_UUID_UNCHANGED,
+        undo=gluster_change_command("volume", "profile", volume.name, "stop") if enabled else None,
         undo_text=_("Undo: stop it") if enabled else _("Can be started again"),
         undo_advice=_("Stop it again.") if enabled else _("Start it again."),
-        seconds=2.0,
-        cancel=_("The change may already have been applied."),
-        verify=counting if enabled else not_counting,
-        verify_undo=not_counting if enabled else (),
+        estimated_seconds=2.0,
+        cancel_effect_text=_("The change may already have been applied."),
+        postconditions=counting if enabled else not_counting,
+        undo_postconditions=not_counting if enabled else (),
     )
 
 
@@ -67,14 +70,14 @@ def plan_top_clear(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         cluster,
         title=_("Reset the top file counters of {volume}").format(volume=volume.name),
         # with --xml it prints nothing and fails (10.3)
-        command=change_command("volume", "top", volume.name, "clear", xml=False),
+        command=gluster_change_command("volume", "top", volume.name, "clear", xml=False),
         consequences=(Consequence(Severity.INFO, _("The counters are cleared on every brick; no files are modified")),),
         icon="activity",
-        check="volume_started same_volume",
+        precondition=all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED),
         undo_text=_("Cannot be undone"),
         undo_advice=_("The previous counts cannot be restored."),
-        seconds=2.0,
-        cancel=_("The change may already have been applied."),
-        expect="Cleared stats",
-        unverified=_("The counters start increasing again with the next client operations."),
+        estimated_seconds=2.0,
+        cancel_effect_text=_("The change may already have been applied."),
+        expected_output="Cleared stats",
+        unverified_reason=_("The counters start increasing again with the next client operations."),
     )

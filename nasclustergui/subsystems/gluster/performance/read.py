@@ -9,9 +9,9 @@ from nasclustergui.subsystems.gluster.commands import STATUS_TIMEOUT, gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    parsing,
-    read_xml,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import (
     find_all,
@@ -54,8 +54,8 @@ def top_command(volume: str, metric: TopMetric, limit: int, *, block_size: int =
 
 def parse_profile(response: GlusterResponse, version: str = "") -> tuple[BrickProfile, ...]:
     """Parse each brick's cumulative counters. The GlusterFS `version` decides the unit if the values are ambiguous."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         bricks = [brick for brick in find_all(root, "volProfile/brick") if brick.find("cumulativeStats") is not None]
         announced = integer_or(next(find_all(root, "volProfile")), "brickCount", 0)
         if announced and not bricks:
@@ -101,8 +101,8 @@ def _parse_fop(element: Element, unit: float) -> FopStats:
 
 
 def parse_top(response: GlusterResponse) -> tuple[TopBrick, ...]:
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return tuple(_parse_top_brick(brick) for brick in find_all(root, "volTop/brick"))
 
 
@@ -125,11 +125,11 @@ def _parse_top_brick(element: Element) -> TopBrick:
     )
 
 
-def read_profile(pool: Pool, volume: str, job: Job) -> tuple[BrickProfile, ...]:
+def read_profile_counters(pool: Pool, volume: str, job: Job) -> tuple[BrickProfile, ...]:
     """Read the current counters. Raises CommandFailed if profiling is disabled."""
 
     def parse(response: GlusterResponse) -> tuple[BrickProfile, ...]:
-        return parse_profile(response, pool.version(response.node, job))
+        return parse_profile(response, pool.gluster_version_of(response.node, job))
 
     return pool.query(profile_command(volume), parse, job)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import DASH, decimal
+from nasclustergui.core.units import DASH, format_decimal
 from nasclustergui.subsystems.gluster.performance.model import FopStats, TopMetric
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
@@ -16,8 +16,8 @@ def format_latency(nanoseconds: float | None) -> str:
         return DASH
     for limit, divisor, unit in ((1e6, 1e3, "µs"), (1e9, 1e6, "ms")):
         if nanoseconds < limit:
-            return f"{decimal(nanoseconds / divisor)}\u00a0{unit}"
-    return f"{decimal(nanoseconds / 1e9)}\u00a0s"
+            return f"{format_decimal(nanoseconds / divisor)}\u00a0{unit}"
+    return f"{format_decimal(nanoseconds / 1e9)}\u00a0s"
 
 
 def metric_labels() -> dict[TopMetric, str]:
@@ -33,13 +33,13 @@ def metric_labels() -> dict[TopMetric, str]:
 
 
 def fop_columns(fops: Iterable[FopStats]) -> tuple[Column[FopStats], ...]:
-    total_time = sum(fop.total_time for fop in fops)
+    total_time = sum(fop.total_time_ns for fop in fops)
     return (
         Column(_("Operation"), lambda fop: fop.name, ColumnKind.MONO, width=STRETCH),
         Column(
             _("Share of time"),
-            lambda fop: (fop.total_time / total_time if total_time else 0.0, "accent"),
-            ColumnKind.LEVEL,
+            lambda fop: (fop.total_time_ns / total_time if total_time else 0.0, "accent"),
+            ColumnKind.METER,
             width=190,
         ),
         Column(_("Calls"), lambda fop: fop.calls, ColumnKind.COUNT, width=110),

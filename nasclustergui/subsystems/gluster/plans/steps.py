@@ -13,12 +13,12 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.impact import tolerance_text
+from nasclustergui.core.impact import tolerated_failures_text
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import plan_time
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
+from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
 from nasclustergui.subsystems.gluster import commands, postconditions
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import (
@@ -31,7 +31,8 @@ from nasclustergui.subsystems.gluster.model import (
     Volume,
     VolumeStatus,
 )
-from nasclustergui.subsystems.gluster.safety import critical_combinations
+from nasclustergui.subsystems.gluster.safety import minimal_outage_node_sets
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 DRIVER = "gluster"
 SUCCESS_MARKER = "<opRet>0</opRet>"  # exported scripts check for this, because a rejected command also exits with 0
@@ -70,26 +71,26 @@ def gluster_step(
     title: str,
     node: str,
     command: Command,
-    check: str,
-    args: Mapping[str, str],
+    precondition: str,
+    driver_args: Mapping[str, str],
     undo_text: str = "",
     undo: Command | None = None,
     *,
     risk: Risk = Risk.SAFE,
-    follow: str = "",
-    prompt: str = "",
-    expect: str = SUCCESS_MARKER,
+    background_task: str = "",
+    auto_confirmed_prompt: str = "",
+    expected_output: str = SUCCESS_MARKER,
 ) -> Step:
     """Create a `Step` for the gluster driver.
 
     Args:
-        check: The names of the preconditions that are tested just before the command, separated by spaces.
-        args: The data that `check` and `follow` need.
-        follow: The name of the function that waits for the work that the command starts.
-        prompt: The confirmation that script mode answers with yes.
-        expect: Text that the output must contain when the plan is exported as a script.
+        precondition: The names of the preconditions that are tested just before the command, separated by spaces.
+        driver_args: The data that `precondition` and `background_task` need.
+        background_task: The name of the function that waits for the work that the command starts.
+        auto_confirmed_prompt: The confirmation that script mode answers with yes.
+        expected_output: Text that the output must contain when the plan is exported as a script.
     """
-    prompts = (prompt,) if prompt else ()
+    prompts = (auto_confirmed_prompt,) if auto_confirmed_prompt else ()
     step = Step(
         title=title,
         node=node,
@@ -97,25 +98,36 @@ def gluster_step(
         driver=DRIVER,
         risk=risk,
         undo_text=undo_text,
-        undo=undo,
-        check=check,
-        follow=follow,
-        prompts=prompts,
-        args=args,
-        expect=expect,
+        undo_command=undo,
+        precondition=precondition,
+        background_task=background_task,
+        auto_confirmed_prompts=prompts,
+        driver_args=driver_args,
+        expected_output=expected_output,
     )
-    return step.verified_by(postconditions.observed_by(follow, args)) if follow else step
+    return (
+        step.with_postconditions(postconditions.task_postcondition(background_task, driver_args))
+        if background_task
+        else step
+    )
 
 
-def start_step(volume: str, node: str, check: str, *, force: bool = False, undo: Command | None = None) -> Step:
+def start_step(volume: str, node: str, precondition: str, *, force: bool = False, undo: Command | None = None) -> Step:
     title = (_("Start offline bricks of {volume}") if force else _("Start volume {volume}")).format(volume=volume)
     undo_text = _("Undo: stop the volume") if undo else _("Nothing to undo")
     command = commands.volume_start(volume, force)
     step = gluster_step(
-        title, node, command, check, args={"volume": volume}, undo_text=undo_text, undo=undo, follow="bricks_up"
+        title,
+        node,
+        command,
+        precondition,
+        driver_args={"volume": volume},
+        undo_text=undo_text,
+        undo=undo,
+        background_task=WaitFor.BRICKS_ONLINE,
     )
     undo_postconditions = [postconditions.volume_stopped(volume)] if undo else []
-    return step.verified_by(postconditions.volume_started(volume), undo=undo_postconditions)
+    return step.with_postconditions(postconditions.volume_started(volume), after_undo=undo_postconditions)
 
 
 def kill_brick_step(volume: str, brick: Brick) -> Step:
@@ -128,26 +140,34 @@ def kill_brick_step(volume: str, brick: Brick) -> Step:
         driver=DRIVER,
         risk=Risk.CAUTION,
         undo_text=_("Cannot be undone"),
-        check="volume_started",
-        args={"volume": volume},
+        precondition=Require.VOLUME_STARTED,
+        driver_args={"volume": volume},
     )
     description = _("The process of {brick} has exited").format(brick=brick.name)
-    return step.verified_by(command_succeeds(description, Command(("test", "!", "-e", f"/proc/{pid}"))))
+    return step.with_postconditions(command_succeeds(description, Command(("test", "!", "-e", f"/proc/{pid}"))))
 
 
-def stop_step(volume: Volume, node: str, extra_checks: str = "") -> Step:
+def stop_step(volume: Volume, node: str, extra_preconditions: str = "") -> Step:
     title = _("Stop volume {volume}").format(volume=volume.name)
     undo_text = _("Undo: start the volume")
     command = commands.volume_stop(volume.name)
     undo = commands.volume_start(volume.name)
-    check = f"volume_started same_volume {extra_checks}".strip()
+    check = all_of(Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED, extra_preconditions)
     # "undo_check" is the precondition of the undo command.
-    args = {"volume": volume.name, "id": volume.uuid, "undo_check": "same_volume"}
+    args = {"volume": volume.name, "id": volume.uuid, "undo_check": Require.VOLUME_UUID_UNCHANGED}
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=Risk.CAUTION, prompt=STOP_PROMPT
+        title,
+        node,
+        command,
+        check,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=Risk.CAUTION,
+        auto_confirmed_prompt=STOP_PROMPT,
     )
-    return step.verified_by(
-        postconditions.volume_stopped(volume.name), undo=[postconditions.volume_started(volume.name)]
+    return step.with_postconditions(
+        postconditions.volume_stopped(volume.name), after_undo=[postconditions.volume_started(volume.name)]
     )
 
 
@@ -159,20 +179,32 @@ def stop_rebalance_steps(volume: Volume, node: str) -> tuple[Step, ...]:
     title = title.format(volume=volume.name)
     command = commands.volume_rebalance(volume.name, "stop")
     step = gluster_step(
-        title, node, command, check="rebalance_running", args={"volume": volume.name}, undo_text=undo_text
+        title,
+        node,
+        command,
+        precondition=Require.REBALANCE_RUNNING,
+        driver_args={"volume": volume.name},
+        undo_text=undo_text,
     )
-    return (step.verified_by(postconditions.no_rebalance(volume.name)),)
+    return (step.with_postconditions(postconditions.no_rebalance(volume.name)),)
 
 
 def rebalance_step(volume: str, node: str, fix_layout: bool) -> Step:
     title = (_("Fix the layout of {volume}") if fix_layout else _("Rebalance {volume}")).format(volume=volume)
     command = commands.volume_rebalance(volume, "start", fix_layout)
     undo = commands.volume_rebalance(volume, "stop")
-    check = "volume_started no_task no_rebalance_left_over"
+    check = all_of(Require.VOLUME_STARTED, Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.NO_ORPHANED_REBALANCE)
     # The undo only stops the rebalance, so it is not offered once that has finished.
-    args = {"volume": volume, "undo": ONLY_WHILE_IT_RUNS}
+    args = {"volume": volume, "undo": UNDO_ONLY_WHILE_RUNNING}
     return gluster_step(
-        title, node, command, check, args=args, undo_text=_("Can be stopped at any time"), undo=undo, follow="rebalance"
+        title,
+        node,
+        command,
+        check,
+        driver_args=args,
+        undo_text=_("Can be stopped at any time"),
+        undo=undo,
+        background_task=WaitFor.REBALANCE_FINISHED,
     )
 
 
@@ -180,7 +212,7 @@ def add_bricks_step(
     volume: Volume,
     bricks: Sequence[BrickSpec],
     node: str,
-    check: str,
+    precondition: str,
     undo_text: str,
     *,
     replica: int = 0,
@@ -195,20 +227,38 @@ def add_bricks_step(
     command = commands.volume_add_brick(volume.name, names, replica=replica, arbiter=arbiter, force=force)
     args = {"volume": volume.name, "bricks": "\n".join(names), **extra_args}
     prompt = REPLICA_2_PROMPT if replica == 2 else ""
-    step = gluster_step(title, node, command, check, args=args, undo_text=undo_text, risk=Risk.CAUTION, prompt=prompt)
-    step = step.verified_by(postconditions.has_bricks(volume.name, names, set_size=replica or volume.set_size))
+    step = gluster_step(
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        risk=Risk.CAUTION,
+        auto_confirmed_prompt=prompt,
+    )
+    step = step.with_postconditions(postconditions.has_bricks(volume.name, names, set_size=replica or volume.set_size))
     if volume.status is VolumeStatus.STARTED:
-        step = step.verified_by(postconditions.bricks_respond(volume.name, names))
+        step = step.with_postconditions(postconditions.bricks_respond(volume.name, names))
     return step
 
 
-def heal_step(volume: str, node: str, title: str, full: bool, follow: str = "heal", **extra_args: str) -> Step:
-    """Create the heal step. `extra_args` are passed to the `follow` function that waits for the heal."""
+def heal_step(
+    volume: str, node: str, title: str, full: bool, background_task: str = WaitFor.HEAL_FINISHED, **extra_args: str
+) -> Step:
+    """Create the heal step. `extra_args` are passed to the `background_task` function that waits for the heal."""
     args = {"volume": volume, **extra_args, "full": "yes" if full else ""}
     command = commands.volume_heal(volume, full)
     undo_text = _("Nothing to undo")
     return gluster_step(
-        title, node, command, check="volume_started", args=args, undo_text=undo_text, follow=follow, expect="successful"
+        title,
+        node,
+        command,
+        precondition=Require.VOLUME_STARTED,
+        driver_args=args,
+        undo_text=undo_text,
+        background_task=background_task,
+        expected_output="successful",
     )
 
 
@@ -228,12 +278,12 @@ def rebalance_consequence() -> Consequence:
 
 def fault_tolerance_consequence(volume: Volume) -> Consequence:
     """Describe which node failures a planned volume tolerates."""
-    critical = critical_combinations(volume)
+    critical = minimal_outage_node_sets(volume)
     nodes = {brick.node_or_host for brick in volume.bricks}
     single_point_of_failure = any(len(names) == 1 for names in critical)
     text = _("While that node is offline, clients lose access to files.") if single_point_of_failure else ""
     return Consequence(
-        Severity.WARN if single_point_of_failure else Severity.OK, tolerance_text(critical, len(nodes)), text
+        Severity.WARN if single_point_of_failure else Severity.OK, tolerated_failures_text(critical, len(nodes)), text
     )
 
 
@@ -269,7 +319,7 @@ def require_no_removal(volume: Volume) -> None:
         raise InvalidInput(text, hint=_("Commit or stop the removal first."))
 
 
-def command_node(state: GlusterState) -> str:
+def pick_command_node(state: GlusterState) -> str:
     """Return the node to run commands on: the one that was queried last, or else any connected node of the profile."""
     connected = [peer.node for peer in state.peers if peer.node and peer.state is PeerState.CONNECTED]
     node = state.queried_node or next(iter(connected), "")

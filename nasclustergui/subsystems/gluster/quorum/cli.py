@@ -13,13 +13,13 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli import QUORUM_RULES
-from nasclustergui.subsystems.gluster.cli.pool import read_volume
+from nasclustergui.subsystems.gluster.cli import QUORUM_RULE_SYNTAX
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, GlusterState, Volume
 from nasclustergui.subsystems.gluster.quorum import text as quorum_text
 from nasclustergui.subsystems.gluster.quorum.model import (
+    BrickSetQuorum,
     QuorumStatus,
-    SetQuorum,
     describe_rule,
     effective_quorum_type,
     quorum_status,
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, pl
 
 
 def quorum(session: Session, options: Namespace) -> Exit:
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     if options.words:
         return run_plan_command(session, _build_plan(options.words, volume, state, session.profile.name), options)
     status = quorum_status(volume, state)
@@ -50,9 +50,9 @@ def _build_plan(arguments: list[str], volume: Volume, state: GlusterState, clust
         case ["ratio", ratio]:
             return plan_ratio("" if ratio == "default" else ratio, state, cluster)
     raise InvalidInput(
-        _("“{arguments}” is not a quorum rule.").format(arguments=" ".join(arguments)),
+        _("“{arguments}” is not a valid quorum setting.").format(arguments=" ".join(arguments)),
         field="words",
-        hint=_("Use one of: {forms}.").format(forms=QUORUM_RULES.replace("|", " | ")),
+        hint=_("Use one of: {forms}.").format(forms=QUORUM_RULE_SYNTAX.replace("|", " | ")),
     )
 
 
@@ -66,7 +66,7 @@ def _print_status(volume: Volume, status: QuorumStatus) -> None:
             )
         )
         print_line("  " + describe_rule(volume, set_quorum.bricks))
-    server = status.server
+    server = status.server_quorum
     text = _("Server quorum: {status}. {text} {spare}")
     print_line(
         text.format(
@@ -81,7 +81,7 @@ def _print_status(volume: Volume, status: QuorumStatus) -> None:
             quorum_text.availability_label(loss.impact),
             quorum_text.availability_text(loss.impact),
         )
-        for loss in status.losses
+        for loss in status.simulated_losses
     ]
     print_table([(_("Failure"), _("Clients"), _("Consequences")), *losses])
 
@@ -91,26 +91,26 @@ def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
     return {
         "volume": volume.name,
         "client_quorum": effective_quorum_type(volume) if replicated else None,
-        "server_quorum": pick_fields(status.server, "enforced peers connected needed"),
-        "now": status.current.availability,
+        "server_quorum": pick_fields(status.server_quorum, "enforced peers connected needed"),
+        "now": status.current_impact.availability,
         "sets": [_brick_set_json(set_quorum) for set_quorum in status.sets],
         "losses": [
             {"what": loss.name, "brick_of": loss.parent_node or None, "gone_already": loss.already_down}
             | pick_fields(loss.impact, "reach lost_share server_quorum_lost")
             | {"unhealed_lost": loss.impact.loses_unhealed_files}
-            for loss in status.losses
+            for loss in status.simulated_losses
         ],
     }
 
 
-def _brick_set_json(set_quorum: SetQuorum) -> dict[str, Any]:
+def _brick_set_json(set_quorum: BrickSetQuorum) -> dict[str, Any]:
     return {
         "number": set_quorum.number,
         "bricks": [brick.name for brick in set_quorum.bricks],
-        "up": set_quorum.up,
+        "up": set_quorum.up_count,
         "not_known": set_quorum.unknown_count,
         **pick_fields(set_quorum, "needed needed_with_first"),
         "access": set_quorum.access.name.lower(),
-        "access_to_unhealed": set_quorum.unhealed_access.name.lower(),
-        "heal_pending": set_quorum.pending,
+        "access_to_unhealed": set_quorum.unhealed_file_access.name.lower(),
+        "heal_pending": set_quorum.heal_pending,
     }

@@ -5,15 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.quorum_rules import (
     Access,
     brick_set_access,
     has_server_quorum_enabled,
-    peers_needed,
+    peers_needed_for_quorum,
 )
-from nasclustergui.subsystems.gluster.safety import SetImpact, VolumeImpact, node_ids, node_loss_impact
+from nasclustergui.subsystems.gluster.safety import BrickSetImpact, VolumeImpact, node_ids, node_loss_impact
 
 QUORUM_TYPE_OPTION = "cluster.quorum-type"
 QUORUM_COUNT_OPTION = "cluster.quorum-count"
@@ -21,31 +22,32 @@ SERVER_QUORUM_OPTION = "cluster.server-quorum-type"
 QUORUM_RATIO_OPTION = "cluster.server-quorum-ratio"
 
 
+@stored_as(heal_pending="pending", needed_if_first_brick_up="needed_with_first", bricks_needed="needed", up_count="up")
 @dataclass(frozen=True)
-class SetQuorum:
+class BrickSetQuorum:
     """The current quorum status of one set.
 
     Attributes:
         number: Starts at 1.
         bricks: In `volume info` order. The arbiter, if any, is last.
-        up: The number of bricks that are online or whose status is unknown.
+        up_count: The number of bricks that are online or whose status is unknown.
         unknown_count: The number of bricks whose status is unknown.
-        needed: The number of bricks that must be online for writes.
-        needed_with_first: The same, if the first brick is among them.
+        bricks_needed: The number of bricks that must be online for writes.
+        needed_if_first_brick_up: The same, if the first brick is among them.
         access: What clients can do.
-        unhealed_access: What clients can do with files that are pending heal.
-        pending: The number of entries pending heal, None if unknown.
+        unhealed_file_access: What clients can do with files that are pending heal.
+        heal_pending: The number of entries pending heal, None if unknown.
     """
 
     number: int
     bricks: tuple[Brick, ...]
-    up: int
+    up_count: int
     unknown_count: int
-    needed: int
-    needed_with_first: int
+    bricks_needed: int
+    needed_if_first_brick_up: int
     access: Access
-    unhealed_access: Access
-    pending: int | None
+    unhealed_file_access: Access
+    heal_pending: int | None
     is_uncertain: bool = False  # whether `access` depends on bricks of a started volume whose status is unknown
 
 
@@ -71,6 +73,7 @@ class SimulatedLoss:
         return bool(self.parent_node)
 
 
+@stored_as(connected_count="connected", peer_count="peers")
 @dataclass(frozen=True)
 class ServerQuorum:
     """The server quorum status of a volume. Peers without bricks count too.
@@ -80,23 +83,23 @@ class ServerQuorum:
 
     enforced: bool  # Whether server quorum is enabled for the volume.
     ratio: str
-    peers: int
-    connected: int
+    peer_count: int
+    connected_count: int
     needed: int  # The number of connected peers that quorum requires.
 
     @property
     def spare_peers(self) -> int:
         """The number of peers that can still fail. Negative if quorum is lost."""
-        return self.connected - self.needed
+        return self.connected_count - self.needed
 
 
 @dataclass(frozen=True)
 class QuorumStatus:
     volume: str
-    current: VolumeImpact
-    sets: tuple[SetQuorum, ...]
-    losses: tuple[SimulatedLoss, ...]
-    server: ServerQuorum
+    current_impact: VolumeImpact
+    sets: tuple[BrickSetQuorum, ...]
+    simulated_losses: tuple[SimulatedLoss, ...]
+    server_quorum: ServerQuorum
 
 
 def quorum_status(volume: Volume, state: GlusterState) -> QuorumStatus:
@@ -110,22 +113,22 @@ def quorum_status(volume: Volume, state: GlusterState) -> QuorumStatus:
     sets = tuple(_brick_set_quorum(volume, set_impact, is_started=is_started) for set_impact in current.sets)
     return QuorumStatus(
         volume=volume.name,
-        current=current,
+        current_impact=current,
         sets=sets,
-        losses=_simulate_losses(volume, single_volume_state),
-        server=server_quorum_status(volume, state),
+        simulated_losses=_simulate_losses(volume, single_volume_state),
+        server_quorum=server_quorum_status(volume, state),
     )
 
 
 def server_quorum_status(volume: Volume, state: GlusterState) -> ServerQuorum:
-    needed = peers_needed(len(state.peers), volume.options)
+    needed = peers_needed_for_quorum(len(state.peers), volume.options)
     connected = sum(peer.connected for peer in state.peers)
     ratio = volume.options.get(QUORUM_RATIO_OPTION, "").rstrip("%")
     return ServerQuorum(
         enforced=has_server_quorum_enabled(volume),
         ratio=ratio,
-        peers=len(state.peers),
-        connected=connected,
+        peer_count=len(state.peers),
+        connected_count=connected,
         needed=needed,
     )
 
@@ -147,7 +150,7 @@ def describe_rule(volume: Volume, brick_set: tuple[Brick, ...]) -> str:
         return text.format(location=volume.thin_arbiter)
     text = _("Any one brick is enough, so both sides of a network partition keep accepting writes.")
     if kind == "fixed":
-        text = _("{required} of {n} bricks must be online.").format(required=fixed_count(volume), n=n)
+        text = _("{required} of {n} bricks must be online.").format(required=fixed_quorum_count(volume), n=n)
     elif kind == "auto" and n % 2 == 0:
         text = ngettext(
             "{half} of {n} bricks is enough if it is the first one ({first}); otherwise {majority} are needed.",
@@ -170,9 +173,9 @@ def _describe_disperse_rule(volume: Volume) -> str:
     text = _("{required} of {n} bricks must be online.").format(required=required, n=volume.disperse)
     writes = _bricks_needed(volume, volume.disperse, with_first=True)
     if writes > required:
-        text += " " + _("Writes need {required}. With fewer, writes fail but may have been partially applied.").format(
-            required=writes
-        )
+        text += " " + _(
+            "Writes need {required} bricks online. With fewer, writes fail but may have been partially applied."
+        ).format(required=writes)
     return text
 
 
@@ -184,7 +187,7 @@ def effective_quorum_type(volume: Volume) -> str:
     return volume.options.get(QUORUM_TYPE_OPTION, "auto" if volume.replica > 2 else "none")
 
 
-def fixed_count(volume: Volume) -> int:
+def fixed_quorum_count(volume: Volume) -> int:
     """Return the number of bricks that "fixed" requires. Without a count it is one (observed with three replicas)."""
     text = volume.options.get(QUORUM_COUNT_OPTION, "")
     return int(text) if text.isdigit() and int(text) else 1
@@ -195,22 +198,22 @@ def allows_split_brain(volume: Volume) -> bool:
     kind = effective_quorum_type(volume)
     if volume.thin_arbiter and kind == "none":
         return False
-    return kind == "none" or (kind == "fixed" and fixed_count(volume) <= volume.replica // 2)
+    return kind == "none" or (kind == "fixed" and fixed_quorum_count(volume) <= volume.replica // 2)
 
 
-def _brick_set_quorum(volume: Volume, set_impact: SetImpact, *, is_started: bool) -> SetQuorum:
-    brick_set = volume.sets[set_impact.number - 1]
+def _brick_set_quorum(volume: Volume, set_impact: BrickSetImpact, *, is_started: bool) -> BrickSetQuorum:
+    brick_set = volume.brick_sets[set_impact.number - 1]
     confirmed_access = brick_set_access(volume, [brick.online is True for brick in brick_set])
-    return SetQuorum(
+    return BrickSetQuorum(
         number=set_impact.number,
         bricks=brick_set,
-        up=set_impact.up,
+        up_count=set_impact.up_count,
         unknown_count=sum(brick.online is None for brick in brick_set),
-        needed=_bricks_needed(volume, len(brick_set), with_first=False),
-        needed_with_first=_bricks_needed(volume, len(brick_set), with_first=True),
+        bricks_needed=_bricks_needed(volume, len(brick_set), with_first=False),
+        needed_if_first_brick_up=_bricks_needed(volume, len(brick_set), with_first=True),
         access=set_impact.access,
-        unhealed_access=set_impact.unhealed_access,
-        pending=set_impact.pending,
+        unhealed_file_access=set_impact.unhealed_file_access,
+        heal_pending=set_impact.heal_pending,
         is_uncertain=is_started and confirmed_access < set_impact.access,
     )
 

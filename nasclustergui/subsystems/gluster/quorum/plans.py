@@ -15,10 +15,15 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.options.read import set_option
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, sort_by_severity, volume_resources
+from nasclustergui.subsystems.gluster.options.read import set_option_command
+from nasclustergui.subsystems.gluster.plans.steps import (
+    gluster_step,
+    pick_command_node,
+    sort_by_severity,
+    volume_resources,
+)
 from nasclustergui.subsystems.gluster.postconditions import option_is
-from nasclustergui.subsystems.gluster.quorum.driver import BEFORE_PREFIX
+from nasclustergui.subsystems.gluster.quorum.driver import OLD_VALUE_ARG_PREFIX
 from nasclustergui.subsystems.gluster.quorum.model import (
     QUORUM_COUNT_OPTION,
     QUORUM_RATIO_OPTION,
@@ -29,7 +34,8 @@ from nasclustergui.subsystems.gluster.quorum.model import (
     server_quorum_status,
 )
 from nasclustergui.subsystems.gluster.quorum.text import availability_label, availability_severity, availability_text
-from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed
+from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed_for_quorum
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 QUORUM_TYPES = ("auto", "fixed", "none", "default")
 DEFAULT_RATIO = "51"
@@ -54,7 +60,9 @@ def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterStat
         values = {QUORUM_COUNT_OPTION: str(count), QUORUM_TYPE_OPTION: kind}
     after = _with_options(volume, values)
     if after.options == dict(volume.options):
-        raise AlreadyInEffect(_("Volume {volume} already uses this rule.").format(volume=volume.name), field="type")
+        raise AlreadyInEffect(
+            _("Volume {volume} already has this quorum setting.").format(volume=volume.name), field="type"
+        )
     enables_split_brain = allows_split_brain(after) and not allows_split_brain(volume)
     titles = {
         "auto": _("Set client quorum of {volume} to automatic"),
@@ -87,7 +95,7 @@ def plan_server_quorum(volume: Volume, enabled: bool, state: GlusterState, clust
         text = _(
             "Connected peers: {up} of {n}, but {required} are required. All bricks of {volume} would stop immediately."
         )
-        text = text.format(up=status.connected, n=status.peers, required=status.needed, volume=volume.name)
+        text = text.format(up=status.connected_count, n=status.peer_count, required=status.needed, volume=volume.name)
         raise InvalidInput(text, field="type", hint=_("Bring the missing nodes back online first."))
     values: dict[str, str | None] = {SERVER_QUORUM_OPTION: "server" if enabled else None}
     title = _("Enable server quorum for {volume}") if enabled else _("Disable server quorum for {volume}")
@@ -116,7 +124,7 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     value = f"{text}%" if text else None
     if value == before or (before is None and text == DEFAULT_RATIO):
         raise AlreadyInEffect(_("This ratio is already set."), field="ratio")
-    required = peers_needed(len(state.peers), {QUORUM_RATIO_OPTION: value or ""})
+    required = peers_needed_for_quorum(len(state.peers), {QUORUM_RATIO_OPTION: value or ""})
     up = sum(peer.connected for peer in state.peers)
     affected = [volume for volume in state.volumes if has_server_quorum_enabled(volume)]
     if affected and up < required:
@@ -124,21 +132,21 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
         names = ", ".join(volume.name for volume in affected)
         raise InvalidInput(text.format(up=up, required=required, volumes=names), field="ratio")
     title = _("Set server quorum to {required} of {n} peers").format(required=required, n=len(state.peers))
-    command = set_option("all", QUORUM_RATIO_OPTION, value)
-    undo = set_option("all", QUORUM_RATIO_OPTION, before)
+    command = set_option_command("all", QUORUM_RATIO_OPTION, value)
+    undo = set_option_command("all", QUORUM_RATIO_OPTION, before)
     text = _("Undo: previous ratio")
     step = gluster_step(
         title,
-        node=command_node(state),
+        node=pick_command_node(state),
         command=command,
-        check="",
-        args={},
+        precondition="",
+        driver_args={},
         undo_text=text,
         undo=undo,
         risk=Risk.CAUTION,
     )
-    step = step.verified_by(
-        option_is("all", QUORUM_RATIO_OPTION, value), undo=[option_is("all", QUORUM_RATIO_OPTION, before)]
+    step = step.with_postconditions(
+        option_is("all", QUORUM_RATIO_OPTION, value), after_undo=[option_is("all", QUORUM_RATIO_OPTION, before)]
     )
     consequences = [
         consequence
@@ -146,17 +154,17 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
         for consequence in _failure_consequences(volume, _with_options(volume, {QUORUM_RATIO_OPTION: value}), state)
     ] or [Consequence(Severity.INFO, _("No volume uses server quorum, so nothing changes for now"))]
     undo_text = _("Restore the previous ratio.")
-    cancel = _("The previous ratio is restored.")
+    cancel = _("Cancelling restores the previous ratio.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=(step,),
         consequences=tuple(consequences),
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name="",
-        touches=volume_resources("all"),
-        seconds=2.0,
-        cancel_effect=cancel,
+        affected_resources=volume_resources("all"),
+        estimated_seconds=2.0,
+        cancel_effect_text=cancel,
         icon="scale",
     )
 
@@ -175,47 +183,49 @@ def _options_plan(
     The first step checks that none has been changed in the meantime.
     """
     name = volume.name
-    node = command_node(state)
+    node = pick_command_node(state)
     steps: list[Step] = []
     for option, value in values.items():
         before = volume.options.get(option)
         if value == before:
             continue
-        check = "volume_exists same_volume"
+        precondition = all_of(Require.VOLUME_EXISTS, Require.VOLUME_UUID_UNCHANGED)
         args = {"volume": name, "id": volume.uuid}
         if not steps:
-            check += " quorum_unchanged"
-            args |= {BEFORE_PREFIX + option: volume.options.get(option, "") for option in values}
-        command = set_option(name, option, value)
-        undo = set_option(name, option, before)
+            precondition = all_of(precondition, Require.QUORUM_UNCHANGED)
+            args |= {OLD_VALUE_ARG_PREFIX + option: volume.options.get(option, "") for option in values}
+        command = set_option_command(name, option, value)
+        undo = set_option_command(name, option, before)
         text = _("Set {option} on {volume}").format(option=option, volume=name) if steps else title
         step = gluster_step(
             title=text,
             node=node,
             command=command,
-            check=check,
-            args=args,
+            precondition=precondition,
+            driver_args=args,
             undo_text=_("Undo: previous value"),
             undo=undo,
             risk=risk,
         )
-        steps.append(step.verified_by(option_is(name, option, value), undo=[option_is(name, option, before)]))
+        steps.append(
+            step.with_postconditions(option_is(name, option, value), after_undo=[option_is(name, option, before)])
+        )
     ordered = sort_by_severity(consequences)
     touches = volume_resources(name)
-    undo_text = _("Restore the previous rule.")
-    cancel = _("The previous rule is restored.")
+    undo_text = _("Restore the previous quorum setting.")
+    cancel = _("The previous quorum setting is restored.")
     return Plan(
         title=title,
         cluster=cluster,
         steps=tuple(steps),
         consequences=ordered,
-        undo=undo_text,
+        undo_text=undo_text,
         confirmation_name=name,
-        touches=touches,
-        seconds=2.0,
-        cancel_effect=cancel,
+        affected_resources=touches,
+        estimated_seconds=2.0,
+        cancel_effect_text=cancel,
         icon="scale",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -244,20 +254,22 @@ def _failure_consequences(before: Volume, after: Volume, state: GlusterState) ->
     old = quorum_status(before, state)
     new = quorum_status(after, state)
     consequences: list[Consequence] = []
-    if old.current.availability is not new.current.availability:
+    if old.current_impact.availability is not new.current_impact.availability:
         title = _("Immediate effect on {volume}: {status}").format(
-            volume=new.volume, status=availability_label(new.current).lower()
+            volume=new.volume, status=availability_label(new.current_impact).lower()
         )
-        consequences.append(Consequence(availability_severity(new.current), title, availability_text(new.current)))
-    old_results = {loss.name: loss.impact for loss in old.losses}
-    for loss in new.losses:
+        consequences.append(
+            Consequence(availability_severity(new.current_impact), title, availability_text(new.current_impact))
+        )
+    old_results = {loss.name: loss.impact for loss in old.simulated_losses}
+    for loss in new.simulated_losses:
         old_result = old_results.get(loss.name)
         result = loss.impact
-        if loss.is_brick or loss.already_down or result.availability is (old_result or new.current).availability:
+        if loss.is_brick or loss.already_down or result.availability is (old_result or new.current_impact).availability:
             continue
         title = _("If {node} fails: {status} (currently: {before})")
         label = availability_label(result).lower()
-        old_label = availability_label(old_result or old.current).lower()
+        old_label = availability_label(old_result or old.current_impact).lower()
         title = title.format(node=loss.name, status=label, before=old_label)
         consequences.append(Consequence(availability_severity(result), title, availability_text(result)))
     consequences = consequences or [

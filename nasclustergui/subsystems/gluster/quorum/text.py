@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, pgettext
-from nasclustergui.core.units import count
-from nasclustergui.subsystems.gluster.quorum.model import ServerQuorum, SetQuorum, SimulatedLoss
+from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.quorum.model import BrickSetQuorum, ServerQuorum, SimulatedLoss
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.subsystems.gluster.safety import Availability, VolumeImpact
 
@@ -46,22 +46,26 @@ def availability_text(impact: VolumeImpact) -> str:
     if impact.availability is Availability.READ:
         return _("Files can be read but not written.")
     if impact.loses_unhealed_files:
-        n = sum(brick_set.pending or 0 for brick_set in impact.sets if brick_set.access > brick_set.unhealed_access)
+        n = sum(
+            brick_set.heal_pending or 0
+            for brick_set in impact.sets
+            if brick_set.access > brick_set.unhealed_file_access
+        )
         text = ngettext(
             "The volume stays available, but {n} entry pending heal is unavailable or stale.",
             "The volume stays available, but {n} entries pending heal are unavailable or stale.",
             n,
         )
-        return text.format(n=count(n))
-    if all(brick_set.up == brick_set.bricks for brick_set in impact.sets):
+        return text.format(n=format_count(n))
+    if all(brick_set.up_count == brick_set.brick_count for brick_set in impact.sets):
         return _("Clients are unaffected.")
-    redundant = any(brick_set.bricks > 1 for brick_set in impact.sets)
+    redundant = any(brick_set.brick_count > 1 for brick_set in impact.sets)
     return (
         _("Stays readable and writable. Files written in the meantime must be healed afterwards.") if redundant else ""
     )
 
 
-def brick_set_label(status: SetQuorum) -> str:
+def brick_set_label(status: BrickSetQuorum) -> str:
     """Return a label of at most 16 characters for the status of a set."""
     if status.is_uncertain:
         return _("Unknown")
@@ -69,22 +73,27 @@ def brick_set_label(status: SetQuorum) -> str:
         return _("No quorum")
     if status.access is Access.READ:
         return _("Read-only")
-    return _("Pending heal") if status.unhealed_access < status.access else _("Writable")
+    return _("Pending heal") if status.unhealed_file_access < status.access else _("Writable")
 
 
-def brick_set_severity(status: SetQuorum) -> Severity:
+def brick_set_severity(status: BrickSetQuorum) -> Severity:
     if status.is_uncertain:
         return Severity.UNKNOWN
     if status.access is Access.FULL:
-        return Severity.WARN if status.unhealed_access < status.access else Severity.OK
+        return Severity.WARN if status.unhealed_file_access < status.access else Severity.OK
     return Severity.WARN if status.access is Access.READ else Severity.CRITICAL
 
 
-def brick_set_count_text(status: SetQuorum) -> str:
+def brick_set_count_text(status: BrickSetQuorum) -> str:
     text = _("{up} of {n} online, {needed} required")
-    if status.needed != status.needed_with_first:
+    if status.bricks_needed != status.needed_if_first_brick_up:
         text = _("{up} of {n} online, {needed} required, or {with_first} with the first brick")
-    text = text.format(up=status.up, n=len(status.bricks), needed=status.needed, with_first=status.needed_with_first)
+    text = text.format(
+        up=status.up_count,
+        n=len(status.bricks),
+        needed=status.bricks_needed,
+        with_first=status.needed_if_first_brick_up,
+    )
     if status.unknown_count:
         text += " " + _("({n} unknown)").format(n=status.unknown_count)
     return text
@@ -95,7 +104,7 @@ def server_rule_text(status: ServerQuorum) -> str:
         "{required} of {n} peers must be connected ({ratio} %). "
         "All peers in the pool count, including those without bricks."
     )
-    return rule.format(required=status.needed, n=status.peers, ratio=status.ratio or "51")
+    return rule.format(required=status.needed, n=status.peer_count, ratio=status.ratio or "51")
 
 
 def server_label(status: ServerQuorum) -> str:
@@ -112,12 +121,12 @@ def server_margin_text(status: ServerQuorum) -> str:
         return _("Bricks keep running regardless of how many peers are connected.")
     if status.spare_peers < 0:
         text = _("Connected peers: {n}. glusterd has stopped the bricks of this volume.")
-        return text.format(n=count(status.connected))
+        return text.format(n=format_count(status.connected_count))
     if not status.spare_peers:
         text = _("Connected peers: {n}. If one more fails, the volume stops.")
-        return text.format(n=count(status.connected))
+        return text.format(n=format_count(status.connected_count))
     text = _("Connected peers: {connected}, of which {n} can fail without losing quorum.")
-    return text.format(connected=count(status.connected), n=count(status.spare_peers))
+    return text.format(connected=format_count(status.connected_count), n=format_count(status.spare_peers))
 
 
 def loss_title(loss: SimulatedLoss) -> str:

@@ -13,20 +13,20 @@ from PySide6.QtWidgets import QMenu, QScrollArea
 
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
 from nasclustergui.subsystems.gluster.quorum import text as quorum_text
 from nasclustergui.subsystems.gluster.quorum.model import (
+    BrickSetQuorum,
     QuorumStatus,
     ServerQuorum,
-    SetQuorum,
     SimulatedLoss,
     describe_rule,
     effective_quorum_type,
-    fixed_count,
+    fixed_quorum_count,
     quorum_status,
 )
 from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, plan_ratio, plan_server_quorum
@@ -62,7 +62,7 @@ class QuorumRuleCard(Panel):
         self.badge = Badge(DisplayState.OK, label="")
         self.rule = Label("", "body", wrap=True)
         self.details = Label("", "caption", "text_secondary", wrap=True)
-        self.change_button: Button = button(pgettext("verb", "Change"), small=True, menu=True)
+        self.change_button: Button = button(pgettext("verb", "Change"), small=True, has_menu=True)
         self.menu = QMenu(self.change_button)
         self.menu.setToolTipsVisible(True)
         self.change_button.setMenu(self.menu)
@@ -99,9 +99,9 @@ class QuorumSection(StorageSection):
         columns = (_("Clients"), 160), (_("Bricks"), 290), (_("Consequences"), STRETCH)
         self.tree = Tree(
             [(_("Current state and next failure"), 300), *columns],
-            severity_first=False,
+            sort_by_severity=False,
             hide_below_width={2: 1060},
-            name=_("Effect of losing a node or brick"),
+            accessible_name=_("Effect of losing a node or brick"),
         )
         cards = row(stretched(self.client_card), stretched(self.server_card), gap=12, margins=(12, 12, 12, 8))
         note = row(stretched(self.banner), margins=(12, 0, 12, 8))
@@ -111,22 +111,24 @@ class QuorumSection(StorageSection):
         self.client_card.menu.aboutToShow.connect(self._fill_client_menu)
         self.server_card.menu.aboutToShow.connect(self._fill_server_menu)
 
-    def set_view(self, view: SectionData) -> None:
-        super().set_view(view)
+    def set_section_data(self, view: SectionData) -> None:
+        super().set_section_data(view)
         volume = view.volume
         if volume is None:
             return
-        self.diagram.show_volume(volume, view.stale, view.state.peers)
+        self.diagram.show_volume(volume, view.stale_label, view.state.peers)
         self._scroll.setFixedHeight(min(self.diagram.minimumHeight(), theme.px(MAX_DIAGRAM_HEIGHT)))
-        inputs = (volume, view.state.peers, view.stale, view.unreadable)
+        inputs = (volume, view.state.peers, view.stale_label, view.read_only_reason)
         if inputs != self._shown:
             self._shown = inputs
             self.status = status = quorum_status(volume, view.state)
             self._show_client(volume, status)
-            self._show_server(status.server)
+            self._show_server(status.server_quorum)
             self._show_note(volume, status, view)
-            rows = [_brick_set_row(entry, volume, bool(view.stale)) for entry in status.sets]
-            rows += [_loss_row(loss, status, bool(view.stale)) for loss in status.losses if not loss.is_brick]
+            rows = [_brick_set_row(entry, volume, bool(view.stale_label)) for entry in status.sets]
+            rows += [
+                _loss_row(loss, status, bool(view.stale_label)) for loss in status.simulated_losses if not loss.is_brick
+            ]
             self.tree.update_rows(rows)
 
     def _show_client(self, volume: Volume, status: QuorumStatus) -> None:
@@ -146,11 +148,11 @@ class QuorumSection(StorageSection):
         self.client_card.show_rule(
             state,
             label_text,
-            _quorum_type_text(volume) + " " + describe_rule(volume, volume.sets[0]),
+            _quorum_type_text(volume) + " " + describe_rule(volume, volume.brick_sets[0]),
             _client_details(volume),
         )
         replicated = volume.type in REPLICATED_TYPES
-        blocker = self.unreadable() or ("" if replicated else _("Only replicated volumes have this setting."))
+        blocker = self.read_only_reason() or ("" if replicated else _("Only replicated volumes have this setting."))
         self.client_card.change_button.set_enabled(not blocker, blocker)
 
     def _fill_client_menu(self) -> None:
@@ -171,7 +173,7 @@ class QuorumSection(StorageSection):
         menu.clear()
         if self.status is None:
             return
-        enable = not self.status.server.enforced
+        enable = not self.status.server_quorum.enforced
         text = _("Enable for this volume…") if enable else _("Disable for this volume…")
         self._add_action(menu, text, plan_server_quorum, self.volume, enable)
         ratio_menu = menu.addMenu(_("Required share of peers (entire pool)"))
@@ -197,21 +199,21 @@ class QuorumSection(StorageSection):
         self.server_card.show_rule(
             state, quorum_text.server_label(status), text, quorum_text.server_margin_text(status)
         )
-        self.server_card.change_button.set_enabled(not self.unreadable(), self.unreadable())
+        self.server_card.change_button.set_enabled(not self.read_only_reason(), self.read_only_reason())
 
     def _show_note(self, volume: Volume, status: QuorumStatus, view: SectionData) -> None:
         """Show a banner if the status is stale, or if a failure would do more harm than the brick counts suggest."""
         pending = volume.heal_pending or 0
-        losses = [loss for loss in status.losses if not loss.already_down and not loss.is_brick]
+        losses = [loss for loss in status.simulated_losses if not loss.already_down and not loss.is_brick]
         risky = [loss.name for loss in losses if loss.impact.loses_unhealed_files]
         banner: tuple[str, str, str] | None = None  # state, title, text
-        if view.stale:
+        if view.stale_label:
             banner = (
                 DisplayState.STALE,
                 _("The brick status is stale"),
                 _("The results below may be out of date too."),
             )
-        elif status.server.enforced and not status.server.spare_peers:
+        elif status.server_quorum.enforced and not status.server_quorum.spare_peers:
             text = _("glusterd would stop its bricks on all nodes, regardless of how many bricks in a set are online.")
             banner = (DisplayState.WARNING, _("If one more peer fails, this volume stops"), text)
         elif pending and risky:
@@ -220,7 +222,7 @@ class QuorumSection(StorageSection):
                 "Do not take {nodes} offline until the heal has finished: "
                 "quorum would be met, but clients would lose access to these files."
             )
-            banner = ("warn", title.format(n=count(pending)), text.format(nodes=", ".join(risky)))
+            banner = ("warn", title.format(n=format_count(pending)), text.format(nodes=", ".join(risky)))
         self.banner.setVisible(banner is not None)
         if banner is not None:
             self.banner.set_message(*banner)
@@ -233,7 +235,7 @@ def _quorum_type_text(volume: Volume) -> str:
     explicit = "cluster.quorum-type" in volume.options
     labels = {
         "auto": _("Quorum type: auto.") if explicit else _("Quorum type: auto (default)."),
-        "fixed": _("Quorum type: fixed, count {n}.").format(n=fixed_count(volume)),
+        "fixed": _("Quorum type: fixed, count {n}.").format(n=fixed_quorum_count(volume)),
         "none": _("Client quorum is off.") if explicit else _("Client quorum is off (default)."),
     }
     return labels.get(kind, kind)
@@ -245,17 +247,17 @@ def _client_details(volume: Volume) -> str:
     return _("With fewer bricks, clients can neither read nor write the set's files. The files remain on the bricks.")
 
 
-def _brick_set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
+def _brick_set_row(status: BrickSetQuorum, volume: Volume, stale: bool) -> Row:
     state = (
         "stopped" if volume.status is not VolumeStatus.STARTED else quorum_text.brick_set_severity(status).name.lower()
     )
     names = ", ".join(brick.node_or_host for brick in status.bricks)
     explanation = describe_rule(volume, status.bricks)
-    if status.unhealed_access < status.access and status.pending:
-        text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", status.pending)
-        explanation = text.format(n=count(status.pending)) + " " + explanation
+    if status.unhealed_file_access < status.access and status.heal_pending:
+        text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", status.heal_pending)
+        explanation = text.format(n=format_count(status.heal_pending)) + " " + explanation
     name = Cell(
-        _("Set {n} (current)").format(n=status.number), CellKind.NAME, "layers", secondary_text=names, strong=True
+        _("Set {n} (current)").format(n=status.number), CellKind.NAME, "layers", secondary_text=names, bold=True
     )
     cells = _cells(
         name,
@@ -270,15 +272,17 @@ def _brick_set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
 
 def _loss_row(loss: SimulatedLoss, status: QuorumStatus, stale: bool) -> Row:
     bricks = tuple(
-        _loss_row(entry, status, stale) for entry in status.losses if entry.is_brick and entry.parent_node == loss.name
+        _loss_row(entry, status, stale)
+        for entry in status.simulated_losses
+        if entry.is_brick and entry.parent_node == loss.name
     )
     changed = [
         set_impact
-        for set_impact, current in zip(loss.impact.sets, status.current.sets, strict=True)
-        if set_impact.up != current.up
+        for set_impact, current in zip(loss.impact.sets, status.current_impact.sets, strict=True)
+        if set_impact.up_count != current.up_count
     ]
     up = ", ".join(
-        _("set {n}: {up} of {total}").format(n=set_impact.number, up=set_impact.up, total=set_impact.bricks)
+        _("set {n}: {up} of {total}").format(n=set_impact.number, up=set_impact.up_count, total=set_impact.brick_count)
         for set_impact in changed[:3]
     )
     icon = "hard-drive" if loss.is_brick else "server"

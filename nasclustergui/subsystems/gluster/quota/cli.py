@@ -11,11 +11,11 @@ from nasclustergui.console.table import pick_fields, print_result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_pool_info, require_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_without_status, require_volume, run_query
 from nasclustergui.subsystems.gluster.quota import plans
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, QuotaLimit
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, QuotaLimit
 from nasclustergui.subsystems.gluster.quota.read import read_quota
 from nasclustergui.subsystems.gluster.quota.text import quota_columns, status_labels
 from nasclustergui.ui.tables.columns import Column, build_text_rows
@@ -24,7 +24,7 @@ USAGE = "gluster volume quota NAME limit-usage /PATH SIZE [PERCENT]"
 
 
 def run(session: Session, options: Namespace) -> Exit:
-    state = read_pool_info(session)
+    state = read_pool_without_status(session)
     volume = require_volume(state, options.name)
     target = plans.QuotaTarget(volume, run_query(session, read_quota, volume), state, session.profile.name)
     if options.words == ["list"]:
@@ -37,10 +37,12 @@ def _build_plan(target: plans.QuotaTarget, words: list[str]) -> Plan:
         case ["enable" | "disable" as word]:
             return (plans.plan_enable if word == "enable" else plans.plan_disable)(target)
         case ["limit-usage" | "limit-objects" as word, path, amount, *soft] if len(soft) <= 1:
-            return plans.plan_limit(target, path, amount, percent="".join(soft), objects=word == "limit-objects")
+            return plans.plan_limit(
+                target, path, amount, soft_percent="".join(soft), is_object_limit=word == "limit-objects"
+            )
         case ["remove" | "remove-objects" as word, path]:
-            return plans.plan_remove(target, path, objects=word == "remove-objects")
-        case [setting, value] if setting in SETTINGS:
+            return plans.plan_remove(target, path, is_object_limit=word == "remove-objects")
+        case [setting, value] if setting in QUOTA_SETTINGS:
             return plans.plan_setting(target, setting, value)
     raise InvalidInput(_("This is not a valid quota subcommand."), field="words", hint=USAGE)
 
@@ -63,7 +65,10 @@ def _columns() -> tuple[Column[DirectoryQuota], ...]:
     """Return the window's columns, but with the file count written out and the status last."""
     directory, _state, used_percent, used_bytes, limit, free, soft, _files = quota_columns()
     files = Column[DirectoryQuota](
-        _("Files"), lambda quota: quota.objects and f"{count(quota.objects.used)} / {count(quota.objects.hard)}"
+        _("Files"),
+        lambda quota: (
+            quota.object_limit and f"{format_count(quota.object_limit.used)} / {format_count(quota.object_limit.hard)}"
+        ),
     )
     state = Column[DirectoryQuota](_("Status"), lambda quota: status_labels()[quota.status][1])
     return directory, used_percent, used_bytes, limit, free, soft._replace(title=_("Soft")), files, state
@@ -74,13 +79,13 @@ def _directory_json(directory: DirectoryQuota) -> dict[str, Any]:
     return {
         "path": path,
         "state": directory.status.value,
-        "size": _limit_json(directory.size),
-        "objects": _limit_json(directory.objects),
+        "size": _limit_json(directory.size_limit),
+        "objects": _limit_json(directory.object_limit),
     }
 
 
 def _limit_json(limit: QuotaLimit | None) -> dict[str, Any] | None:
     if limit is None:
         return None
-    data = pick_fields(limit, "hard soft") | {"soft_percent": limit.percent} | pick_fields(limit, "used available")
+    data = pick_fields(limit, "hard soft") | {"soft_percent": limit.soft_percent} | pick_fields(limit, "used available")
     return data | {"rounded": limit.rounded}

@@ -10,9 +10,9 @@ from PySide6.QtWidgets import QButtonGroup, QCompleter, QLineEdit, QRadioButton,
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count, duration, size
+from nasclustergui.core.units import format_count, format_duration, format_size
 from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog, LayoutItem
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, QuotaLimit
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, QuotaLimit
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, row
 
@@ -36,13 +36,13 @@ class QuotaLimitDialog(CompactPlanDialog):
         self,
         volume: str,
         existing: Sequence[DirectoryQuota],
-        plan: Callable[[str, str, str, bool], Plan],
+        plan_factory: Callable[[str, str, str, bool], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
         """`existing` holds the current limits.
 
-        `plan` receives the path, the amount, the soft limit percentage ("" for the default) and whether it is a file
+        `plan_factory` receives the path, amount, soft limit percentage ("" for the default) and whether it is a file
         count limit.
         """
         title = _("Set a quota limit on {volume}").format(volume=volume)
@@ -80,19 +80,21 @@ class QuotaLimitDialog(CompactPlanDialog):
         ]
         self.set_form(
             items,
-            lambda: plan(self.path.text(), self.amount.text(), self.percent.text(), self.by_file_count.isChecked()),
+            lambda: plan_factory(
+                self.path.text(), self.amount.text(), self.percent.text(), self.by_file_count.isChecked()
+            ),
         )
         self._on_kind()
         self._on_path()
 
-    def edit(self, limit: DirectoryQuota, files: bool) -> None:
-        """Fill in the directory's size limit or, with `files`, its file count limit."""
+    def prefill(self, limit: DirectoryQuota, is_object_limit: bool) -> None:
+        """Fill in the directory's size limit or, with `is_object_limit`, its file count limit."""
         self.path.setText(limit.path)
-        self.by_file_count.setChecked(files)
-        quota_limit = limit.objects if files else limit.size
+        self.by_file_count.setChecked(is_object_limit)
+        quota_limit = limit.object_limit if is_object_limit else limit.size_limit
         if quota_limit is not None and quota_limit.hard is not None:
-            self.amount.setText(str(quota_limit.hard) if files else _size_input_text(quota_limit.hard))
-            self.percent.setText("" if quota_limit.percent is None else str(quota_limit.percent))
+            self.amount.setText(str(quota_limit.hard) if is_object_limit else _size_input_text(quota_limit.hard))
+            self.percent.setText("" if quota_limit.soft_percent is None else str(quota_limit.soft_percent))
         self.amount.selectAll()
         self.amount.setFocus()
 
@@ -139,11 +141,11 @@ class QuotaLimitDialog(CompactPlanDialog):
         existing = self._existing.get(self.path.text().rstrip("/") or "/")
         limit = None
         if existing is not None:
-            limit = existing.objects if self.by_file_count.isChecked() else existing.size
+            limit = existing.object_limit if self.by_file_count.isChecked() else existing.size_limit
         self._usage_label.set_text(
             _usage_text(limit, self.by_file_count.isChecked())
             if limit is not None
-            else _("This directory has no such limit yet.")
+            else _("This directory has no limit of this type yet.")
         )
 
 
@@ -151,19 +153,23 @@ class QuotaSettingDialog(CompactPlanDialog):
     def __init__(
         self,
         volume: str,
-        current: Mapping[str, str],
-        plan: Callable[[str, str], Plan],
+        current_settings: Mapping[str, str],
+        plan_factory: Callable[[str, str], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
-        """`current` maps each key of SETTINGS to its effective value. `plan` receives the key and the new value."""
+        """`current_settings` has the effective value of each setting. `plan_factory` gets a key and its new value."""
         title = _("Quota settings of {volume}").format(volume=volume)
         super().__init__(title, _("These settings apply to all limits on the volume."), profile, parent)
-        self._current = current
+        self._current = current_settings
         self.choices = QButtonGroup(self)
         labels = setting_labels()
-        for number, setting in enumerate(SETTINGS):
-            value = duration(int(current[setting])) if current[setting].isdigit() else current[setting]
+        for number, setting in enumerate(QUOTA_SETTINGS):
+            value = (
+                format_duration(int(current_settings[setting]))
+                if current_settings[setting].isdigit()
+                else current_settings[setting]
+            )
             choice = QRadioButton(_("{setting}: {value}").format(setting=labels[setting], value=value))
             self.choices.addButton(choice, number)
         self.value = QLineEdit()
@@ -173,10 +179,10 @@ class QuotaSettingDialog(CompactPlanDialog):
         self.choices.idToggled.connect(self._on_choice)
         self.choices.button(0).setChecked(True)
         items: list[QWidget] = [*self.choices.buttons(), self.fields["value"]]
-        self.set_form(items, lambda: plan(self.selected_setting(), self.value.text()))
+        self.set_form(items, lambda: plan_factory(self.selected_setting(), self.value.text()))
 
     def selected_setting(self) -> str:
-        return tuple(SETTINGS)[self.choices.checkedId()]
+        return tuple(QUOTA_SETTINGS)[self.choices.checkedId()]
 
     def _on_choice(self, _number: int, on: bool) -> None:
         if on:
@@ -205,5 +211,9 @@ def _size_input_text(n: int) -> str:
 def _usage_text(limit: QuotaLimit, files: bool) -> str:
     if limit.used is None or limit.hard is None:
         return _("Usage has not been counted yet.")
-    used, hard = (count(limit.used), count(limit.hard)) if files else (size(limit.used), size(limit.hard))
+    used, hard = (
+        (format_count(limit.used), format_count(limit.hard))
+        if files
+        else (format_size(limit.used), format_size(limit.hard))
+    )
     return _("Currently {used} of {limit} used.").format(used=used, limit=hard)

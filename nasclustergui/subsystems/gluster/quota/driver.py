@@ -13,21 +13,21 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH
-from nasclustergui.subsystems.gluster.pool import Arguments, Check, Pool, Verifier
-from nasclustergui.subsystems.gluster.quota.model import is_enabled
+from nasclustergui.subsystems.gluster.pool import Pool, PostconditionVerifier, PreconditionCheck, VerifierArgs
+from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.read import NoSuchDirectory, read_limits
 
 
 def quota_on(pool: Pool, step: Step, job: Job) -> str:
     """Check that quotas are still enabled."""
-    text = _("Quotas have been disabled on {volume} in the meantime.").format(volume=step.args["volume"])
-    return "" if is_enabled(pool.volume(step.args["volume"], job).options) else text
+    text = _("Quotas have been disabled on {volume} in the meantime.").format(volume=step.driver_args["volume"])
+    return "" if is_quota_enabled(pool.read_volume(step.driver_args["volume"], job).options) else text
 
 
 def quota_off(pool: Pool, step: Step, job: Job) -> str:
     """Check that quotas are still disabled."""
-    text = _("Quotas have been enabled on {volume} in the meantime.").format(volume=step.args["volume"])
-    return text if is_enabled(pool.volume(step.args["volume"], job).options) else ""
+    text = _("Quotas have been enabled on {volume} in the meantime.").format(volume=step.driver_args["volume"])
+    return text if is_quota_enabled(pool.read_volume(step.driver_args["volume"], job).options) else ""
 
 
 def limit_unchanged(pool: Pool, step: Step, job: Job) -> str:
@@ -35,19 +35,19 @@ def limit_unchanged(pool: Pool, step: Step, job: Job) -> str:
 
     The argument "old" is "HARD PERCENT", "" if there was no limit, or "?" if it was unknown, so that any value passes.
     """
-    args = step.args
+    args = step.driver_args
     if args["old"] == "?":
         return ""
     try:
         limit = read_limits(pool, args["volume"], bool(args["objects"]), job, args["path"]).get(args["path"])
     except NoSuchDirectory:
         return _("Directory {path} does not exist on {volume}.").format(path=args["path"], volume=args["volume"])
-    current = f"{limit.hard} {limit.percent}" if limit is not None else ""
+    current = f"{limit.hard} {limit.soft_percent}" if limit is not None else ""
     text = _("Someone else has changed the limit on {path} in the meantime.")
     return "" if current == args["old"] else text.format(path=args["path"])
 
 
-def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def quota_limit_is(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the hard limit equals the argument "hard", or that there is none if that is "".
 
     A limit passes while gluster hides its numbers, which it does until usage is counted. If a path is not UTF-8,
@@ -56,7 +56,7 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     path = args["path"]
     limit = read_limits(pool, args["volume"], bool(args["objects"]), job, path).get(path)
     if limit is None:
-        return _("{path} has no such limit.").format(path=printable(path)) if args["hard"] else ""
+        return _("{path} has no quota limit of this type.").format(path=printable(path)) if args["hard"] else ""
     tolerance = 0.05 if limit.rounded else 0.0
     if args["hard"] and (limit.hard is None or isclose(limit.hard, int(args["hard"]), rel_tol=tolerance)):
         return ""
@@ -65,7 +65,7 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (quota_on, quota_off, limit_unchanged)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (quota_on, quota_off, limit_unchanged)
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
-VERIFIERS: tuple[Verifier, ...] = (quota_limit_is,)
+VERIFIERS: tuple[PostconditionVerifier, ...] = (quota_limit_is,)

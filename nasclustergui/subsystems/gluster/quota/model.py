@@ -20,13 +20,13 @@ class QuotaLimit:
 
     Attributes:
         hard, soft: In bytes or objects (files and directories). None if neither gluster nor a brick reported it.
-        percent: The soft limit as a percentage of the hard limit. None if the volume's default applies and is unknown.
+        soft_percent: A percentage of the hard limit. None if the volume's default applies and is unknown.
         used, available: In the same unit as `hard`. None until usage has been counted.
         rounded: Whether the numbers come from gluster's rounded plain text output.
     """
 
     hard: int | None
-    percent: int | None
+    soft_percent: int | None
     soft: int | None
     used: int | None
     available: int | None
@@ -51,8 +51,8 @@ class QuotaLimit:
         return self.used / self.hard if self.hard else 1.0
 
 
-UNCOUNTED = QuotaLimit(
-    hard=None, percent=None, soft=None, used=None, available=None, soft_exceeded=False, hard_exceeded=False
+UNCOUNTED_LIMIT = QuotaLimit(
+    hard=None, soft_percent=None, soft=None, used=None, available=None, soft_exceeded=False, hard_exceeded=False
 )
 
 
@@ -61,13 +61,13 @@ class DirectoryQuota:
     """A directory with a size limit, an object limit, or both. `path` starts with "/"."""
 
     path: str
-    size: QuotaLimit | None = None
-    objects: QuotaLimit | None = None
+    size_limit: QuotaLimit | None = None
+    object_limit: QuotaLimit | None = None
 
     @property
     def status(self) -> LimitStatus:
         """The worse status of the two limits. UNKNOWN ranks worse than BELOW."""
-        statuses = [limit.status for limit in (self.size, self.objects) if limit is not None]
+        statuses = [limit.status for limit in (self.size_limit, self.object_limit) if limit is not None]
         for status in (LimitStatus.FULL, LimitStatus.SOFT_EXCEEDED, LimitStatus.UNKNOWN):
             if status in statuses:
                 return status
@@ -105,7 +105,7 @@ class VolumeQuota:
 
 
 # subcommand → (option that holds the value, gluster's default)
-SETTINGS: Mapping[str, tuple[str, str]] = {
+QUOTA_SETTINGS: Mapping[str, tuple[str, str]] = {
     "default-soft-limit": ("features.default-soft-limit", "80%"),
     "soft-timeout": ("features.soft-timeout", "60"),
     "hard-timeout": ("features.hard-timeout", "5"),
@@ -113,5 +113,5 @@ SETTINGS: Mapping[str, tuple[str, str]] = {
 }
 
 
-def is_enabled(options: Mapping[str, str]) -> bool:
+def is_quota_enabled(options: Mapping[str, str]) -> bool:
     return options.get("features.quota", "off") == "on"

@@ -19,13 +19,20 @@ from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import count, parse_size, size
+from nasclustergui.core.units import format_count, format_size, parse_size
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.options.read import set_option
+from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.change import plan_change
-from nasclustergui.subsystems.gluster.pool import change_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS, UNCOUNTED, QuotaLimit, VolumeQuota, is_enabled
+from nasclustergui.subsystems.gluster.quota.model import (
+    QUOTA_SETTINGS,
+    UNCOUNTED_LIMIT,
+    QuotaLimit,
+    VolumeQuota,
+    is_quota_enabled,
+)
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 DISABLE_PROMPT = "Disabling quota will delete all the quota configuration. Do you want to continue?"
 MAX_LIMIT = 2**63 - 1
@@ -53,7 +60,7 @@ def plan_enable(target: QuotaTarget) -> Plan:
     """Plan enabling quotas. Gluster then crawls all existing files."""
     name = target.volume.name
     _require_started(target.volume)
-    if is_enabled(target.volume.options):
+    if is_quota_enabled(target.volume.options):
         raise AlreadyInEffect(_("Quotas are already enabled on {volume}.").format(volume=name))
     busy = _(
         "This takes minutes to hours, depending on the number of files, and adds load on the bricks. "
@@ -68,14 +75,14 @@ def plan_enable(target: QuotaTarget) -> Plan:
         title=_("Enable quotas on {volume}").format(volume=name),
         subcommand=("enable",),
         consequences=consequences,
-        check="quota_off",
-        undo=change_command("volume", "quota", name, "disable"),
+        precondition=Require.QUOTA_DISABLED,
+        undo=gluster_change_command("volume", "quota", name, "disable"),
         undo_text=_("Undo: disable quotas"),
         undo_advice=_("Disable quotas again."),
-        cancel=_("Quotas are disabled again."),
-        seconds=5.0,
-        verify=[option_is(name, "features.quota", "on")],
-        verify_undo=[option_is_off(name, "features.quota")],
+        cancel_effect_text=_("Cancelling disables quotas again."),
+        estimated_seconds=5.0,
+        postconditions=[option_is(name, "features.quota", "on")],
+        undo_postconditions=[option_is_off(name, "features.quota")],
     )
 
 
@@ -90,7 +97,7 @@ def plan_disable(target: QuotaTarget) -> Plan:
         ", …" if len(limits) > MAX_LISTED_PATHS else ""
     )
     consequences = (
-        Consequence(Severity.CRITICAL, loss_text.format(n=count(len(limits))), paths),
+        Consequence(Severity.CRITICAL, loss_text.format(n=format_count(len(limits))), paths),
         Consequence(Severity.WARN, _("Any client can fill the entire volume")),
         Consequence(Severity.INFO, _("Files are not affected")),
     )
@@ -101,70 +108,85 @@ def plan_disable(target: QuotaTarget) -> Plan:
         consequences,
         undo_text=_("Cannot be undone"),
         risk=Risk.DESTRUCTIVE,
-        prompt=DISABLE_PROMPT,
+        auto_confirmed_prompt=DISABLE_PROMPT,
         undo_advice=_("Enable quotas and set every limit again. All files are then recounted."),
-        cancel=_("Quotas may already be disabled."),
-        seconds=5.0,
-        verify=[option_is_off(name, "features.quota")],
+        cancel_effect_text=_("Quotas may already be disabled."),
+        estimated_seconds=5.0,
+        postconditions=[option_is_off(name, "features.quota")],
     )
 
 
 @replannable
-def plan_limit(target: QuotaTarget, path: str, amount: str, percent: str = "", objects: bool = False) -> Plan:
-    """Plan a size limit (`amount` such as "10GB") or, with `objects`, a limit on the number of files and
+def plan_limit(
+    target: QuotaTarget, path: str, amount: str, soft_percent: str = "", is_object_limit: bool = False
+) -> Plan:
+    """Plan a size limit (`amount` such as "10GB") or, with `is_object_limit`, a limit on the number of files and
     directories.
     """
     _require_enabled(target.volume)
     path = normalize_path(path)
-    hard = _parse_object_limit(amount) if objects else _parse_size_limit(amount)
-    soft = _parse_percent(percent)
-    previous = _limit_at(target.quota, path, objects)
-    subcommand = ("limit-objects" if objects else "limit-usage", path, str(hard), *((soft,) if soft else ()))
-    undo_args = _undo_arguments(target, path, previous, objects)
+    hard = _parse_object_limit(amount) if is_object_limit else _parse_size_limit(amount)
+    soft = _parse_percent(soft_percent)
+    previous = _limit_at(target.quota, path, is_object_limit)
+    subcommand = ("limit-objects" if is_object_limit else "limit-usage", path, str(hard), *((soft,) if soft else ()))
+    undo_args = _undo_arguments(target, path, previous, is_object_limit)
     if (
         previous is not None
         and not previous.rounded
-        and (previous.hard, f"{previous.percent}%") == (hard, soft or _default_soft_limit(target))
+        and (previous.hard, f"{previous.soft_percent}%") == (hard, soft or _default_soft_limit(target))
     ):
         # the limit is unchanged, so the undo command is the same
-        undo_args["undo"] = change_command("volume", "quota", target.volume.name, *subcommand)
-    title = _("Limit {path} to {amount}").format(path=printable(path), amount=_format_amount(hard, objects))
+        undo_args["undo"] = gluster_change_command("volume", "quota", target.volume.name, *subcommand)
+    title = _("Limit {path} to {amount}").format(path=printable(path), amount=_format_amount(hard, is_object_limit))
     already_exceeded = previous is not None and previous.used is not None and previous.used >= hard
     risk = Risk.CAUTION if already_exceeded else Risk.SAFE
-    consequences = _limit_consequences(target, path, hard, previous, objects=objects)
-    verify = [_limit_is(target.volume.name, path, hard, objects)]
+    consequences = _limit_consequences(target, path, hard, previous, objects=is_object_limit)
+    postconditions = [_limit_is(target.volume.name, path, hard, is_object_limit)]
     return _quota_plan(
-        target, title, subcommand, consequences, check="quota_on limit_unchanged", risk=risk, verify=verify, **undo_args
+        target,
+        title,
+        subcommand,
+        consequences,
+        precondition=all_of(Require.QUOTA_ENABLED, Require.LIMIT_UNCHANGED),
+        risk=risk,
+        postconditions=postconditions,
+        **undo_args,
     )
 
 
 @replannable
-def plan_remove(target: QuotaTarget, path: str, objects: bool = False) -> Plan:
+def plan_remove(target: QuotaTarget, path: str, is_object_limit: bool = False) -> Plan:
     _require_enabled(target.volume)
     path = normalize_path(path)
-    previous = _limit_at(target.quota, path, objects)
+    previous = _limit_at(target.quota, path, is_object_limit)
     if target.quota.read_at and previous is None:
-        raise AlreadyInEffect(_("{path} has no such limit.").format(path=printable(path)), field="path")
-    title = _("Remove the file count limit from {path}") if objects else _("Remove the size limit from {path}")
+        raise AlreadyInEffect(_("{path} has no quota limit of this type.").format(path=printable(path)), field="path")
+    title = _("Remove the file count limit from {path}") if is_object_limit else _("Remove the size limit from {path}")
     text = _("Limits on parent directories still apply.")
     consequences = (Consequence(Severity.INFO, _("The directory can grow until the volume is full"), text),)
-    undo_args = _undo_arguments(target, path, previous or UNCOUNTED, objects)
+    undo_args = _undo_arguments(target, path, previous or UNCOUNTED_LIMIT, is_object_limit)
     if previous is None:
         undo_args["undo_advice"] = ""
-    subcommand = ("remove-objects" if objects else "remove", path)
+    subcommand = ("remove-objects" if is_object_limit else "remove", path)
     title = title.format(path=printable(path))
-    verify = [_limit_is(target.volume.name, path, hard=None, objects=objects)]
+    postconditions = [_limit_is(target.volume.name, path, hard=None, objects=is_object_limit)]
     return _quota_plan(
-        target, title, subcommand, consequences, check="quota_on limit_unchanged", verify=verify, **undo_args
+        target,
+        title,
+        subcommand,
+        consequences,
+        precondition=all_of(Require.QUOTA_ENABLED, Require.LIMIT_UNCHANGED),
+        postconditions=postconditions,
+        **undo_args,
     )
 
 
 @replannable
 def plan_setting(target: QuotaTarget, setting: str, value: str) -> Plan:
-    """Plan a change of one of `SETTINGS`: default-soft-limit, soft-timeout, hard-timeout or alert-time."""
+    """Plan a change of one of `QUOTA_SETTINGS`: default-soft-limit, soft-timeout, hard-timeout or alert-time."""
     _require_enabled(target.volume)
     value = value.strip()
-    option, default = SETTINGS[setting]
+    option, default = QUOTA_SETTINGS[setting]
     name = target.volume.name
     if setting == "default-soft-limit":
         value = _parse_percent(value) or default
@@ -178,16 +200,16 @@ def plan_setting(target: QuotaTarget, setting: str, value: str) -> Plan:
         title=_("Set {setting} on {volume} to {value}").format(setting=setting, volume=name, value=value),
         subcommand=(setting, value),
         consequences=(_setting_consequence(setting, value),),
-        check="quota_on option_unchanged",
-        args={"option": option, "was_set": "yes" if previous is not None else "", "old": previous or ""},
-        undo=change_command("volume", "quota", name, setting, previous)
+        precondition=all_of(Require.QUOTA_ENABLED, Require.OPTION_UNCHANGED),
+        driver_args={"option": option, "was_set": "yes" if previous is not None else "", "old": previous or ""},
+        undo=gluster_change_command("volume", "quota", name, setting, previous)
         if previous
-        else set_option(name, option, value=None),
+        else set_option_command(name, option, value=None),
         undo_text=_("Undo: restore {value}").format(value=previous or default),
         undo_advice=_("Restore the previous value."),
-        seconds=2.0,
-        verify=[option_is(name, option, value)],
-        verify_undo=[option_is(name, option, previous)],
+        estimated_seconds=2.0,
+        postconditions=[option_is(name, option, value)],
+        undo_postconditions=[option_is(name, option, previous)],
     )
 
 
@@ -206,14 +228,14 @@ def _quota_plan(
     title: str,
     subcommand: Sequence[str],
     consequences: Sequence[Consequence],
-    check: str = "quota_on",
+    precondition: str = Require.QUOTA_ENABLED,
     **plan_args: Any,
 ) -> Plan:
     """Build a plan with one `volume quota` command. Extra keyword arguments are passed to `plan_change`."""
     volume = target.volume
-    command = change_command("volume", "quota", target.volume.name, *subcommand)
-    plan_args = {"cancel": _("The limits may already have been changed."), "icon": ICON} | plan_args
-    check = f"same_volume volume_started {check}"
+    command = gluster_change_command("volume", "quota", target.volume.name, *subcommand)
+    plan_args = {"cancel_effect_text": _("The limits may already have been changed."), "icon": ICON} | plan_args
+    precondition = all_of(Require.VOLUME_UUID_UNCHANGED, Require.VOLUME_STARTED, precondition)
     return plan_change(
         volume,
         target.state,
@@ -221,7 +243,7 @@ def _quota_plan(
         title,
         command=command,
         consequences=consequences,
-        check=check,
+        precondition=precondition,
         **plan_args,
     )
 
@@ -236,8 +258,8 @@ def _limit_consequences(
         text = _("Programs get “disk quota exceeded” errors. Existing files are kept.")
         consequences.append(Consequence(Severity.CRITICAL, title.format(path=printable(path), used=used), text))
     volume = target.volume
-    if not objects and path != "/" and volume.usable is not None and hard > volume.usable:
-        title = _("The limit is larger than the entire volume ({size})").format(size=size(volume.usable))
+    if not objects and path != "/" and volume.usable_bytes is not None and hard > volume.usable_bytes:
+        title = _("The limit is larger than the entire volume ({size})").format(size=format_size(volume.usable_bytes))
         consequences.append(Consequence(Severity.WARN, title))
     if any(0xDC80 <= ord(char) <= 0xDCFF for char in path):  # bytes that surrogateescape could not decode
         title = _("The path is not valid UTF-8, so gluster will list all limits with rounded numbers")
@@ -270,7 +292,7 @@ def _limit_at(quota: VolumeQuota, path: str, objects: bool) -> QuotaLimit | None
     directory = quota.for_path(path)
     if directory is None:
         return None
-    return directory.objects if objects else directory.size
+    return directory.object_limit if objects else directory.size_limit
 
 
 def _undo_arguments(target: QuotaTarget, path: str, previous: QuotaLimit | None, objects: bool) -> dict[str, Any]:
@@ -283,7 +305,7 @@ def _undo_arguments(target: QuotaTarget, path: str, previous: QuotaLimit | None,
     elif previous.rounded or previous.used is None:
         old = "?"
     else:
-        old = f"{previous.hard} {previous.percent}"
+        old = f"{previous.hard} {previous.soft_percent}"
     undo: tuple[str, ...] = ()
     if previous is None:
         undo = ("remove-objects" if objects else "remove", path)
@@ -295,7 +317,7 @@ def _undo_arguments(target: QuotaTarget, path: str, previous: QuotaLimit | None,
             "Set the previous limit manually. Gluster does not report it until usage has been counted."
         )
     else:
-        soft = () if previous.percent is None else (f"{previous.percent}%",)
+        soft = () if previous.soft_percent is None else (f"{previous.soft_percent}%",)
         if soft == (_default_soft_limit(target),):  # passing it explicitly would stop it from following the default
             soft = ()
         undo = ("limit-objects" if objects else "limit-usage", path, str(previous.hard), *soft)
@@ -304,20 +326,20 @@ def _undo_arguments(target: QuotaTarget, path: str, previous: QuotaLimit | None,
             amount=_format_amount(previous.hard, objects)
         )
     return {
-        "undo": change_command("volume", "quota", target.volume.name, *undo) if undo else None,
-        "verify_undo": [_limit_is(target.volume.name, path, previous.hard if previous else None, objects)]
+        "undo": gluster_change_command("volume", "quota", target.volume.name, *undo) if undo else None,
+        "undo_postconditions": [_limit_is(target.volume.name, path, previous.hard if previous else None, objects)]
         if undo
         else [],
         "undo_text": undo_text,
         "undo_advice": undo_description,
-        "args": {"path": path, "objects": "yes" if objects else "", "old": old},
+        "driver_args": {"path": path, "objects": "yes" if objects else "", "old": old},
     }
 
 
 def _limit_is(volume: str, path: str, hard: int | None, objects: bool) -> Postcondition:
     """Return the postcondition that the directory has this hard limit, or no limit if `hard` is None."""
     if hard is None:
-        description = _("{path} has no such limit").format(path=printable(path))
+        description = _("{path} has no quota limit of this type").format(path=printable(path))
     else:
         description = _("{path} is limited to {amount}").format(
             path=printable(path), amount=_format_amount(hard, objects)
@@ -327,11 +349,11 @@ def _limit_is(volume: str, path: str, hard: int | None, objects: bool) -> Postco
 
 
 def _default_soft_limit(target: QuotaTarget) -> str:
-    return target.volume.options.get(*SETTINGS["default-soft-limit"])
+    return target.volume.options.get(*QUOTA_SETTINGS["default-soft-limit"])
 
 
 def _format_amount(n: int, objects: bool) -> str:
-    return ngettext("{n} file", "{n} files", n).format(n=count(n)) if objects else size(n)
+    return ngettext("{n} file", "{n} files", n).format(n=format_count(n)) if objects else format_size(n)
 
 
 def _parse_size_limit(text: str) -> int:
@@ -367,6 +389,6 @@ def _require_started(volume: Volume) -> None:
 
 def _require_enabled(volume: Volume, error_type: type[InvalidInput] = InvalidInput) -> None:
     _require_started(volume)
-    if not is_enabled(volume.options):
+    if not is_quota_enabled(volume.options):
         text = _("Quotas are disabled on {volume}.").format(volume=volume.name)
-        raise error_type(text, hint=_("Enable them first."))
+        raise error_type(text, hint=_("Enable quotas first."))

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from nasclustergui.core.clock import response_time
+from nasclustergui.core.clock import oldest_response_timestamp
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown
 from nasclustergui.core.i18n import _
@@ -17,23 +17,23 @@ from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    ensure_daemon,
     failed_on_non_utf8,
-    parsing,
-    read_xml,
+    raise_if_glusterd_down,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.quota.model import (
-    SETTINGS,
-    UNCOUNTED,
+    QUOTA_SETTINGS,
+    UNCOUNTED_LIMIT,
     DirectoryQuota,
     QuotaDaemons,
     QuotaLimit,
     VolumeQuota,
-    is_enabled,
+    is_quota_enabled,
 )
 
 NO_QUOTA_CONFIGURED = re.compile(r"No (inode )?quota configured on volume")
@@ -87,7 +87,7 @@ def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
     """Parse `quota VOLUME list [PATH]` or `list-objects` into limits by path. Paths without a limit are omitted.
 
     Return None if gluster printed nothing because a path is not UTF-8; the caller must then request the plain text
-    list. Raises the same errors as `read_xml`, and NoSuchDirectory if a requested path does not exist.
+    list. Raises the same errors as `xml_or_raise`, and NoSuchDirectory if a requested path does not exist.
     """
     if failed_on_non_utf8(response):
         return None
@@ -96,7 +96,7 @@ def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
         hint = _(
             "This happens when the quota daemon is not running. To start it, run: gluster volume start {volume} force"
         )
-        hint_text = hint.format(volume=response.words[2])
+        hint_text = hint.format(volume=response.command_arguments[2])
         raise QuotaListFailed(
             response.node, str(response.command), response.result.status, stderr="", message=message, hint=hint_text
         )
@@ -104,7 +104,7 @@ def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
     if uncounted and not response.result.stdout.strip():
         return uncounted
     try:
-        root = read_xml(response)
+        root = xml_or_raise(response)
     except CommandFailed as error:
         if NO_QUOTA_CONFIGURED.search(error.details) or NO_QUOTA_CONFIGURED.search(response.result.stdout):
             return {}
@@ -116,7 +116,7 @@ def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
         )
     if root.find("volQuota") is None:
         raise unexpected_output_error(response, _("it contains no quota list"))
-    with parsing(response):
+    with translate_parse_errors(response):
         elements = (limit for limit in root.findall("volQuota/limit") if limit.findtext("hard_limit") != "N/A")
         return uncounted | {_parse_path(limit): _parse_limit(limit) for limit in elements}
 
@@ -126,7 +126,7 @@ def parse_plain_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit]:
 
     Sizes are rounded to a tenth of their unit; paths may hold any bytes.
     """
-    ensure_daemon(response)
+    raise_if_glusterd_down(response)
     uncounted, response = _split_uncounted(response)
     output = WITHOUT_LIMIT.sub("", response.result.stdout)
     if NO_QUOTA_CONFIGURED.search(output) or (uncounted and not output.strip()):
@@ -136,7 +136,7 @@ def parse_plain_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit]:
     lines = list(PLAIN_LINE.finditer(body))
     if response.result.status or not rule or "\n".join(match[0] for match in lines).split() != body.split():
         raise unexpected_output_error(response, _("it is not a quota list"))
-    with parsing(response):
+    with translate_parse_errors(response):
         return uncounted | {match["path"]: _plain_limit(match) for match in lines}
 
 
@@ -157,7 +157,7 @@ def parse_directories(result: Result) -> tuple[str, ...] | None:
 def _split_uncounted(response: GlusterResponse) -> tuple[dict[str, QuotaLimit], GlusterResponse]:
     """Return the limits whose usage is not counted yet, by path, and the output without their lines."""
     output = response.result.stdout
-    limits = {match["path"]: UNCOUNTED for match in UNCOUNTED_LINE.finditer(output)}
+    limits = {match["path"]: UNCOUNTED_LIMIT for match in UNCOUNTED_LINE.finditer(output)}
     return limits, replace(response, result=replace(response.result, stdout=UNCOUNTED_LINE.sub("", output)))
 
 
@@ -173,7 +173,7 @@ def _parse_limit(limit: Element) -> QuotaLimit:
     is_size_limit = limit.find("used_space") is not None
     return QuotaLimit(
         hard=required_integer(limit, "hard_limit"),
-        percent=int(float(required_text(limit, "soft_limit_percent").removesuffix("%"))),
+        soft_percent=int(float(required_text(limit, "soft_limit_percent").removesuffix("%"))),
         soft=required_integer(limit, "soft_limit_value"),
         used=required_integer(limit, "used_space")
         if is_size_limit
@@ -194,7 +194,7 @@ def _parse_flag(limit: Element, name: str) -> bool:
 def _plain_limit(match: re.Match[str]) -> QuotaLimit:
     return QuotaLimit(
         hard=_plain_number(match["hard"]),
-        percent=int(match["percent"]),
+        soft_percent=int(match["percent"]),
         soft=_plain_number(match["soft"]),
         used=_plain_number(match["used"]) + int(match["dirs"] or 0),
         available=_plain_number(match["available"]),
@@ -215,24 +215,28 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
     fails.
     """
     options = volume.options
-    settings = {word: options[name] for word, (name, _default) in SETTINGS.items() if name in options}
-    if not is_enabled(options) or volume.status is not VolumeStatus.STARTED:
-        return VolumeQuota(is_enabled(options), (), settings, read_at=response_time())
+    settings = {word: options[name] for word, (name, _default) in QUOTA_SETTINGS.items() if name in options}
+    if not is_quota_enabled(options) or volume.status is not VolumeStatus.STARTED:
+        return VolumeQuota(is_quota_enabled(options), (), settings, read_at=oldest_response_timestamp())
     sizes = with_stored_limits(
-        pool, volume, limits=read_limits(pool, volume.name, objects=False, job=job), objects=False, job=job
+        pool, volume, limits=read_limits(pool, volume.name, is_object_limit=False, job=job), objects=False, job=job
     )
     has_inode_quota = options.get("features.inode-quota", "off") == "on"
     objects = with_stored_limits(
         pool,
         volume,
-        limits=read_limits(pool, volume.name, objects=True, job=job) if has_inode_quota else {},
+        limits=read_limits(pool, volume.name, is_object_limit=True, job=job) if has_inode_quota else {},
         objects=True,
         job=job,
     )
     paths = sorted({*sizes, *objects}, key=lambda path: path.split("/"))
     limits = tuple(DirectoryQuota(path, sizes.get(path), objects.get(path)) for path in paths)
     return VolumeQuota(
-        enabled=True, limits=limits, settings=settings, daemons=read_daemons(pool, volume, job), read_at=response_time()
+        enabled=True,
+        limits=limits,
+        settings=settings,
+        daemons=read_daemons(pool, volume, job),
+        read_at=oldest_response_timestamp(),
     )
 
 
@@ -243,7 +247,7 @@ def with_stored_limits(
     on a brick.
     """
     paths = [path for path, limit in limits.items() if limit.hard is None]
-    default_text = volume.options.get(*SETTINGS["default-soft-limit"]).strip().removesuffix("%")
+    default_text = volume.options.get(*QUOTA_SETTINGS["default-soft-limit"]).strip().removesuffix("%")
     default = int(default_text) if default_text.isdigit() else None
     name = "limit-objects" if objects else "limit-set"
 
@@ -264,14 +268,14 @@ def with_stored_limits(
 
 def _with_stored_values(limit: QuotaLimit, hard: int, percent: int | None, default: int | None) -> QuotaLimit:
     percent = default if percent is None else percent
-    return replace(limit, hard=hard, percent=percent, soft=None if percent is None else hard * percent // 100)
+    return replace(limit, hard=hard, soft_percent=percent, soft=None if percent is None else hard * percent // 100)
 
 
 def read_daemons(pool: Pool, volume: Volume, job: Job) -> Mapping[str, QuotaDaemons]:
     """Read which quota processes run on the volume's nodes. Queries the nodes directly, without the lock."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node in set(pool.nodes))
     command = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeout=5.0)
-    daemons, _errors = query_each(nodes, lambda node: parse_processes(pool.run_on_node(node, command, job)))
+    daemons, _errors = query_in_parallel(nodes, lambda node: parse_processes(pool.run_on_node(node, command, job)))
     return {node: daemons.get(node) or QuotaDaemons() for node in nodes}
 
 
@@ -296,12 +300,12 @@ def _run_on_bricks(pool: Pool, volume: Volume, command: Callable[[Brick], Comman
             yield result
 
 
-def read_limits(pool: Pool, volume: str, objects: bool, job: Job, *paths: str) -> Mapping[str, QuotaLimit]:
+def read_limits(pool: Pool, volume: str, is_object_limit: bool, job: Job, *paths: str) -> Mapping[str, QuotaLimit]:
     """Read the size or object limits and their usage, for the given paths or for all. Takes the volume lock.
 
     Raises NoSuchDirectory if a path does not exist.
     """
-    words = ("volume", "quota", volume, "list-objects" if objects else "list", *paths)
+    words = ("volume", "quota", volume, "list-objects" if is_object_limit else "list", *paths)
     xml, plain = (gluster(*words, timeout=LIST_TIMEOUT, locks_glusterd=True, xml=xml) for xml in (True, False))
     limits, node = _list_on_working_node(pool, xml, job)
     if limits is not None:
@@ -316,10 +320,10 @@ def _list_on_working_node(pool: Pool, command: Command, job: Job) -> tuple[Mappi
     try:
         return client.query(command, parse_limits, job)
     except QuotaListFailed as error:
-        for node in client.candidates():
-            if node not in {error.node, *client.faults, *client.non_pool_nodes}:
+        for node in client.nodes_by_preference():
+            if node not in {error.node, *client.faults_by_node, *client.non_pool_nodes}:
                 with suppress(QuotaListFailed, NodeError, ServiceDown):
                     limits = client.query_node(node, command, parse_limits, job)
-                    client.prefer(node)
+                    client.prefer_node(node)
                     return limits, node
         raise

@@ -7,9 +7,15 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import count, short_time, size
+from nasclustergui.core.units import format_count, format_size, short_time
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, LimitStatus, QuotaLimit, VolumeQuota
+from nasclustergui.subsystems.gluster.quota.model import (
+    QUOTA_SETTINGS,
+    DirectoryQuota,
+    LimitStatus,
+    QuotaLimit,
+    VolumeQuota,
+)
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
@@ -40,40 +46,43 @@ def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
             ColumnKind.NAME,
             width=STRETCH,
             icon="folder",
-            strong=lambda directory: directory.status is not below,
+            bold=lambda directory: directory.status is not below,
         ),
         Column(_("Status"), lambda directory: states[directory.status], ColumnKind.STATE),
         Column(
             _("Usage"),
-            lambda directory: _usage_meter(directory.size),
-            ColumnKind.LEVEL,
+            lambda directory: _usage_meter(directory.size_limit),
+            ColumnKind.METER,
             width=146,
-            tip=lambda directory: _usage_tooltip(directory.size, used, size),
+            tip=lambda directory: _usage_tooltip(directory.size_limit, used, format_size),
         ),
         Column(
-            _("Used"), lambda directory: directory.size and directory.size.used, ColumnKind.SIZE, hide_below_width=700
+            _("Used"),
+            lambda directory: directory.size_limit and directory.size_limit.used,
+            ColumnKind.SIZE,
+            hide_below_width=700,
         ),
-        Column(_("Limit"), lambda directory: directory.size and directory.size.hard, ColumnKind.SIZE),
+        Column(_("Limit"), lambda directory: directory.size_limit and directory.size_limit.hard, ColumnKind.SIZE),
         Column(
             _("Free"),
-            lambda directory: directory.size and directory.size.available,
+            lambda directory: directory.size_limit and directory.size_limit.available,
             ColumnKind.SIZE,
             hide_below_width=800,
         ),
         Column(
             title=_("Soft limit"),
-            value=lambda directory: directory.size and directory.size.percent,
+            value=lambda directory: directory.size_limit and directory.size_limit.soft_percent,
             kind=ColumnKind.PERCENT,
             width=86,
             hide_below_width=980,
         ),
         Column(
             title=_("Files"),
-            value=lambda directory: _usage_meter(directory.objects),
-            kind=ColumnKind.LEVEL,
+            value=lambda directory: _usage_meter(directory.object_limit),
+            kind=ColumnKind.METER,
             width=146,
             hide_below_width=900,
-            tip=lambda directory: _usage_tooltip(directory.objects, files, count),
+            tip=lambda directory: _usage_tooltip(directory.object_limit, files, format_count),
         ),
     )
 
@@ -115,7 +124,7 @@ def _usage_tooltip(limit: QuotaLimit | None, template: str, format_amount: Calla
 
 def summary_line(quota: VolumeQuota, options: Mapping[str, str]) -> str:
     """Return a summary line with the time of the reading and the quota settings."""
-    values = {setting: options.get(option, default) for setting, (option, default) in SETTINGS.items()}
+    values = {setting: options.get(option, default) for setting, (option, default) in QUOTA_SETTINGS.items()}
     soft, hard = (f"{n}\u00a0s" if n.isdigit() else n for n in (values["soft-timeout"], values["hard-timeout"]))
     parts = [
         _("as of {time}, not refreshed automatically").format(time=short_time(quota.read_at)),
@@ -124,7 +133,7 @@ def summary_line(quota: VolumeQuota, options: Mapping[str, str]) -> str:
             soft_timeout=soft, hard_timeout=hard
         ),
     ]
-    if any(directory.size is not None and directory.size.rounded for directory in quota.limits):
+    if any(directory.size_limit is not None and directory.size_limit.rounded for directory in quota.limits):
         parts.append(_("numbers are rounded because a path is not UTF-8"))
     text = " · ".join(parts)
     return text[:1].upper() + text[1:]
@@ -145,7 +154,9 @@ def worst_problem(quota: VolumeQuota) -> QuotaProblem | None:
     full = [limit for limit in quota.limits if limit.status is LimitStatus.FULL]
     counting = sorted(node for node, daemons in quota.daemons.items() if daemons.crawling)
     if full:
-        title = ngettext("{n} directory is full", "{n} directories are full", len(full)).format(n=count(len(full)))
+        title = ngettext("{n} directory is full", "{n} directories are full", len(full)).format(
+            n=format_count(len(full))
+        )
         names = ", ".join(printable(limit.path) for limit in full[:5]) + (", …" if len(full) > 5 else "")
         text = _("Writes fail with “disk quota exceeded” in: {paths}")
         return QuotaProblem("critical", title, text.format(paths=names))
@@ -154,8 +165,6 @@ def worst_problem(quota: VolumeQuota) -> QuotaProblem | None:
         title = _("The quota daemon is not running on {nodes}").format(nodes=", ".join(without_daemon))
         return QuotaProblem("warn", title, text, can_start_daemon=True)
     if counting:
-        text = _(
-            "Until counting finishes, reported usage is too low and limits are enforced late. It is running on {nodes}."
-        )
+        text = _("Until counting finishes on {nodes}, reported usage is too low and limits are enforced late.")
         return QuotaProblem("busy", _("Files are still being counted"), text.format(nodes=", ".join(counting)))
     return None

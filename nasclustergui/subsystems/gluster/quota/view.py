@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.subsystems.gluster.quota import plans
 from nasclustergui.subsystems.gluster.quota import text as quota_text
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaLimitDialog, QuotaSettingDialog
-from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, VolumeQuota, is_enabled
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, VolumeQuota, is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.read import read_directories, read_quota
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -29,7 +29,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     Banner,
     ContentStack,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -41,28 +41,28 @@ READ_TIMEOUT_MS = 90_000  # while a node is offline, gluster takes ten seconds f
 
 
 class QuotaSection(StorageSection):
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
-        self.tree = build_table(_("Directories with limits"), quota_text.quota_columns(), severity_first=False)
+        self.tree = build_table(_("Directories with limits"), quota_text.quota_columns(), sort_by_severity=False)
         self.tree.set_width(1, state_column_width([word for _state, word in quota_text.status_labels().values()]))
         self._make_buttons()
         self.banner = Banner(DisplayState.WARNING, title="", text="", buttons=[self.start_daemon_button])
-        self.list_stack = ContentStack(self.tree, loading="")
+        self.list_stack = ContentStack(self.tree, loading_text="")
         self.action_bar: ActionBar = ActionBar(
             [self.refresh_button, self.limit_button],
             menu=lambda: [[self.limit_button, *self._row_actions()], [self.settings_button, self.disable_button]],
         )
-        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
-        content = box(col(self.action_bar, self._banner_row, stretched(self.list_stack), gap=0))
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(12, 8, 12, 8)))
+        content = as_widget(col(self.action_bar, self._banner_row, stretched(self.list_stack), gap=0))
         self.stack = ContentStack(content, _("Loading quotas…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_activated.connect(lambda _key: self.open_limit_dialog(self.selected_item(DirectoryQuota)))
         self.tree.delete_requested.connect(lambda _key: self.remove_limit())
-        self.tree.set_menu(lambda _row: self.row_menu(self._row_actions()))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(self._row_actions()))
         # Not refreshed automatically: listing holds the volume lock, which makes other clients' commands fail.
-        self.reading = self.add_query(self._read_quota, self._show, self.stack, timeout_ms=READ_TIMEOUT_MS)
+        self.reading = self.add_polled_query(self._read_quota, self._show, self.stack, timeout_ms=READ_TIMEOUT_MS)
         self.setFocusProxy(self.tree)
 
     def _make_buttons(self) -> None:
@@ -71,7 +71,7 @@ class QuotaSection(StorageSection):
         start = partial(plan_start, force=True)  # starts any missing processes of the volume, including quota daemons
         self.limit_button = tool_button(_("Set limit…"), "plus", self.open_limit_dialog)
         self.first_limit_button = button(_("Set limit…"), "primary", "plus", on_click=self.open_limit_dialog)
-        self.refresh_button = self.read_button()
+        self.refresh_button = self.create_refresh_button()
         self.settings_button = tool_button(_("Settings…"), "settings", self.change_settings, "quiet")
         self.enable_button = button(_("Enable quotas…"), "primary", "gauge", on_click=enable)
         self.disable_button = tool_button(_("Disable…"), icon="power", callback=disable, kind="danger-quiet")
@@ -81,10 +81,10 @@ class QuotaSection(StorageSection):
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Show a new state, and reload the limits if quotas were enabled or disabled."""
         before = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if before is not None and view.volume is not None and _reload_key(before) != _reload_key(view.volume):
             self.reading.refresh()
         self._show()
@@ -100,7 +100,7 @@ class QuotaSection(StorageSection):
         No limits are requested if quotas are disabled or the volume is stopped.
         """
         volume = self.volume
-        fresh = pool.read_info(job).volume(volume.name) if volume is not None else None
+        fresh = pool.read_volumes_and_peers(job).volume(volume.name) if volume is not None else None
         return read_quota(pool, fresh, job) if fresh is not None else VolumeQuota(enabled=False)
 
     def _show(self) -> None:
@@ -109,12 +109,12 @@ class QuotaSection(StorageSection):
         is_stale = self.reading.error is not None
         if volume is None:
             return
-        blocker = self.unreadable()
+        blocker = self.read_only_reason()
         started = volume.status is VolumeStatus.STARTED
         changes = (self.limit_button, self.first_limit_button, self.settings_button, self.disable_button)
         for action_button in (*changes, self.enable_button, self.start_daemon_button):
             action_button.set_enabled(not blocker, blocker)
-        if not started or not is_enabled(volume.options):
+        if not started or not is_quota_enabled(volume.options):
             title, text = _unavailable_text(started)
             self.stack.show_empty("gauge", title.format(volume=volume.name), text, [self.enable_button])
             self.enable_button.setVisible(started)
@@ -144,9 +144,9 @@ class QuotaSection(StorageSection):
         if limit is None:
             return []
         entries: list[MenuItem] = [MenuEntry("pencil", _("Edit limit…"), partial(self.open_limit_dialog, limit))]
-        if limit.size is not None:
+        if limit.size_limit is not None:
             entries.append(MenuEntry("x", _("Remove size limit…"), partial(self.remove_limit, objects=False)))
-        if limit.objects is not None:
+        if limit.object_limit is not None:
             entries.append(MenuEntry("x", _("Remove file count limit…"), partial(self.remove_limit, objects=True)))
         return entries
 
@@ -158,17 +158,23 @@ class QuotaSection(StorageSection):
         """
         limit = self.selected_item(DirectoryQuota)
         if limit is not None:
-            self._propose(plans.plan_remove, limit.path, limit.size is None if objects is None else objects)
+            self._propose(plans.plan_remove, limit.path, limit.size_limit is None if objects is None else objects)
 
     def change_settings(self) -> QuotaSettingDialog:
         volume = self._target().volume
-        current = {setting: volume.options.get(option, default) for setting, (option, default) in SETTINGS.items()}
+        current = {
+            setting: volume.options.get(option, default) for setting, (option, default) in QUOTA_SETTINGS.items()
+        }
 
         def planner(setting: str, value: str) -> Plan:
             return plans.plan_setting(self._target(), setting, value)
 
         dialog = QuotaSettingDialog(
-            volume=volume.name, current=current, plan=planner, profile=self.reader.profile, parent=self.window()
+            volume=volume.name,
+            current_settings=current,
+            plan_factory=planner,
+            profile=self.reader.profile,
+            parent=self.window(),
         )
         self.open_plan_dialog(dialog)
         return dialog
@@ -192,13 +198,13 @@ class QuotaSection(StorageSection):
         dialog = QuotaLimitDialog(
             volume=target.volume.name,
             existing=existing,
-            plan=planner,
+            plan_factory=planner,
             profile=self.reader.profile,
             parent=self.window(),
         )
         dialog.listing_requested.connect(load_subdirectories)
         if limit is not None:
-            dialog.edit(limit, files=limit.size is None)
+            dialog.prefill(limit, is_object_limit=limit.size_limit is None)
         self.open_plan_dialog(dialog)
         return dialog
 
@@ -208,13 +214,13 @@ class QuotaSection(StorageSection):
     def _target(self) -> plans.QuotaTarget:
         assert self.volume is not None
         return plans.QuotaTarget(
-            self.volume, self.reading.value or VolumeQuota(enabled=False), self.state, self.reader.cluster
+            self.volume, self.reading.value or VolumeQuota(enabled=False), self.state, self.reader.cluster_name
         )
 
 
 def _reload_key(volume: Volume) -> tuple[object, ...]:
     """Return the values that determine whether there are limits to read."""
-    return volume.status, is_enabled(volume.options)
+    return volume.status, is_quota_enabled(volume.options)
 
 
 def _unavailable_text(started: bool) -> tuple[str, str]:

@@ -16,16 +16,16 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import DASH, count, duration, estimate_text, percent, size
+from nasclustergui.core.units import DASH, estimate_text, format_count, format_duration, format_percent, format_size
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume, run_query
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.heal.cli import finding_json
 from nasclustergui.subsystems.gluster.model import GlusterState, NodeProgress, Task, TaskKind, Volume
 from nasclustergui.subsystems.gluster.plans.steps import running_rebalance
 from nasclustergui.subsystems.gluster.rebalance import model
 from nasclustergui.subsystems.gluster.rebalance.findings import RebalanceFinding, node_name, rebalance_findings
-from nasclustergui.subsystems.gluster.rebalance.meter import meter_for, node_key
+from nasclustergui.subsystems.gluster.rebalance.meter import create_rebalance_meter, node_key
 from nasclustergui.subsystems.gluster.rebalance.model import RebalanceSurvey
 from nasclustergui.subsystems.gluster.rebalance.plans import (
     plan_clear_stale_record,
@@ -51,7 +51,7 @@ def run(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(text, hint="gluster volume rebalance NAME start")
     if action == "status":
         return _run_status(session, options)
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     cluster = session.profile.name
     if action == "stop":
         plan = plans.plan_rebalance_stop(volume, state, cluster)
@@ -64,13 +64,13 @@ def run(session: Session, options: Namespace) -> Exit:
 
 def _run_status(session: Session, options: Namespace) -> Exit:
     """Print the status. With `--watch`, wait for the rebalance to end first."""
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     if options.watch and running_rebalance(volume) is not None:
         step = plan_monitor_rebalance(volume, state, session.profile.name).steps[0]
-        monitor_job = Job(step.title, quiet=options.json)
+        monitor_job = Job(step.title, unlisted=options.json)
         # raises if the rebalance fails
-        run_job(monitor_job, lambda job: session.require_manager(GLUSTER).follow(step, job), read_only=True)
-        state, volume = read_volume(session, options)
+        run_job(monitor_job, lambda job: session.require_manager(GLUSTER).wait_for_task(step, job), read_only=True)
+        state, volume = read_pool_and_volume(session, options)
     return _print_status(volume, state, _read_survey(session, volume), options.json)
 
 
@@ -80,7 +80,7 @@ def _plan_repair(volume: Volume, state: GlusterState, survey: RebalanceSurvey, c
     An orphaned rebalance process, which the rest of the pool no longer knows of, is terminated or, with `wait`, waited
     for. If a glusterd only has a stale record of a rebalance, it is restarted.
     """
-    orphaned = model.orphaned_nodes(volume, survey)
+    orphaned = model.nodes_with_orphaned_process(volume, survey)
     if not orphaned and survey.stale_record_nodes:
         return plan_clear_stale_record(volume, survey.stale_record_nodes, state, cluster)
     return (plan_wait_for_orphans if wait else plan_terminate_orphans)(volume, orphaned, state, cluster)
@@ -99,7 +99,7 @@ def _print_status(volume: Volume, state: GlusterState, survey: RebalanceSurvey, 
     estimate = ProgressEstimate()
     by_node = EstimatesByNode()
     if task is not None:  # one reading is enough, since GlusterFS reports the run time
-        meter = meter_for(volume, task)
+        meter = create_rebalance_meter(volume, task)
         estimate = meter.add(time.monotonic(), task)
         by_node = dict(meter.by_node)
     all_findings = rebalance_findings(volume, state, progress=None, survey=survey, now=wall_time())
@@ -107,17 +107,17 @@ def _print_status(volume: Volume, state: GlusterState, survey: RebalanceSurvey, 
         print_json(_status_json(volume, state, survey, all_findings, running=(task, estimate, by_node)))
         return Exit.OK
     if task is not None:
-        progress = "" if estimate.progress is None else f", {percent(int(100 * estimate.progress))}"
-        time_left = estimate_text(*estimate.seconds_left) if estimate.seconds_left else _("no estimate yet")
+        progress = "" if estimate.progress is None else f", {format_percent(int(100 * estimate.progress))}"
+        time_left = estimate_text(*estimate.seconds_left_range) if estimate.seconds_left_range else _("no estimate yet")
         print_line(f"{task.kind}: {task.state}{progress}, {time_left}")
-    if nodes := task.nodes if task is not None else model.last_run_progress(survey):
+    if nodes := task.node_progress if task is not None else model.last_run_progress(survey):
         has_counters = (task.kind if task is not None else model.last_run_kind(survey)) is not TaskKind.FIX_LAYOUT
         _print_node_table(nodes, state, has_counters, by_node)
     for finding in all_findings:
         print_line(f"{finding.title}. {finding.text}".strip() if finding.text else finding.title)
-        for line in finding.todo:
+        for line in finding.advice:
             print_line(f"  {line}")
-    if model.orphaned_nodes(volume, survey) or survey.stale_record_nodes:
+    if model.nodes_with_orphaned_process(volume, survey) or survey.stale_record_nodes:
         print_line(f"  nasclustergui gluster volume rebalance {volume.name} repair [--wait]")
     return Exit.OK
 
@@ -129,13 +129,21 @@ def _print_node_table(
     rows: list[tuple[str, ...]] = [(*headers, _("Run time"), _("Time left"))]
     for node in sorted(nodes, key=lambda n: node_name(n, state)):
         estimate = by_node.get(node_key(node), ProgressEstimate())
-        done = percent(int(100 * estimate.progress)) if estimate.progress is not None else DASH
+        done = format_percent(int(100 * estimate.progress)) if estimate.progress is not None else DASH
         time_left = (
-            estimate_text(*estimate.seconds_left) if estimate.seconds_left and estimate.progress != 1.0 else DASH
+            estimate_text(*estimate.seconds_left_range)
+            if estimate.seconds_left_range and estimate.progress != 1.0
+            else DASH
         )
-        numbers = (count(node.files), size(node.bytes), *map(count, (node.lookups, node.failures, node.skipped)))
+        numbers = (
+            format_count(node.files),
+            format_size(node.bytes),
+            *map(format_count, (node.lookups, node.failures, node.skipped)),
+        )
         counters = numbers if has_counters else (DASH,) * 5
-        rows.append((node_name(node, state), node.state, done, *counters, duration(node.seconds), time_left))
+        rows.append(
+            (node_name(node, state), node.state, done, *counters, format_duration(node.run_time_seconds), time_left)
+        )
     print_table(rows)
 
 
@@ -155,18 +163,20 @@ def _status_json(
     if task is not None:
         nodes = [
             _node_json(node, state) | _estimate_json(by_node.get(node_key(node), ProgressEstimate()))
-            for node in task.nodes
+            for node in task.node_progress
         ]
         data["task"] = pick_fields(task, "kind state id") | _estimate_json(estimate) | {"nodes": nodes}
     elif (last := model.last_run_state(survey)) is not None:
         data["last"] = {"state": last, "nodes": [_node_json(node, state) for node in model.last_run_progress(survey)]}
-    stuck_nodes = {"left_over": model.orphaned_nodes(volume, survey), "held": survey.stale_record_nodes}
+    stuck_nodes = {"left_over": model.nodes_with_orphaned_process(volume, survey), "held": survey.stale_record_nodes}
     return data | stuck_nodes | {"findings": [finding_json(finding) for finding in all_findings]}
 
 
 def _estimate_json(estimate: ProgressEstimate) -> dict[str, Any]:
     """Return an estimate as JSON data. The seconds left are [low, likely, high], or null if unknown."""
-    seconds_left = [round(seconds, 1) for seconds in estimate.seconds_left] if estimate.seconds_left else None
+    seconds_left = (
+        [round(seconds, 1) for seconds in estimate.seconds_left_range] if estimate.seconds_left_range else None
+    )
     return {"progress": estimate.progress, "seconds_left": seconds_left, "files_per_second": estimate.rate}
 
 

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, duration
+from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
     NodeProgress,
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.rebalance.model import (
     last_run_kind,
     last_run_progress,
     last_run_state,
-    orphaned_nodes,
+    nodes_with_orphaned_process,
 )
 
 NO_PROGRESS_NOTICE_AFTER = 300.0  # seconds without a migrated file after which an explanation is shown
@@ -47,14 +47,14 @@ class RebalanceAction(StrEnum):
 class RebalanceFinding:
     """One result of the assessment.
 
-    `title` has no full stop, `text` explains it, `todo` lists steps in order, and `offers` are the buttons to show.
+    `title` has no full stop, `text` explains it, `advice` lists steps in order, and `offered_actions` are buttons.
     """
 
     severity: Severity
     title: str
     text: str = ""
-    todo: tuple[str, ...] = ()
-    offers: tuple[RebalanceAction, ...] = ()
+    advice: tuple[str, ...] = ()
+    offered_actions: tuple[RebalanceAction, ...] = ()
 
 
 def rebalance_findings(
@@ -85,7 +85,7 @@ def _collect_findings(
     if task is not None:
         yield from _running_findings(task, state, progress, now)
         return
-    orphaned = orphaned_nodes(volume, survey) if survey is not None else ()
+    orphaned = nodes_with_orphaned_process(volume, survey) if survey is not None else ()
     stale = any(task.state is TaskState.STALE for task in volume.tasks)
     if orphaned:
         yield _orphan_finding(orphaned)
@@ -93,9 +93,9 @@ def _collect_findings(
         yield _stale_record_finding(survey.stale_record_nodes if survey is not None else ())
     if survey is not None and not orphaned:
         yield from _last_run_findings(volume, survey)
-    if survey is not None and survey.unreachable:
-        title = _("Not checked: {nodes}").format(nodes=", ".join(survey.unreachable))
-        yield RebalanceFinding(Severity.INFO, title, "; ".join(dict.fromkeys(survey.unreachable.values())))
+    if survey is not None and survey.node_errors:
+        title = _("Not checked: {nodes}").format(nodes=", ".join(survey.node_errors))
+        yield RebalanceFinding(Severity.INFO, title, "; ".join(dict.fromkeys(survey.node_errors.values())))
 
 
 def _offline_brick_findings(volume: Volume, state: GlusterState, running: bool) -> Iterator[RebalanceFinding]:
@@ -107,24 +107,27 @@ def _offline_brick_findings(volume: Volume, state: GlusterState, running: bool) 
     if not names:
         return
     text = _("A rebalance fails immediately if a whole set is offline. It continues if only a replica is missing.")
-    todo = () if running else (_("Bring the bricks back online before starting a rebalance."),)
+    advice = () if running else (_("Bring the bricks back online before starting a rebalance."),)
     title = _("Bricks on {nodes} are offline").format(nodes=", ".join(names))
-    yield RebalanceFinding(Severity.WARN, title, text, todo)
+    yield RebalanceFinding(Severity.WARN, title, text, advice)
 
 
 def _running_findings(
     task: Task, state: GlusterState, progress: TaskProgress | None, now: float
 ) -> Iterator[RebalanceFinding]:
-    if failed := [node_name(node, state) for node in task.nodes if node.state is TaskState.FAILED]:
+    if failed := [node_name(node, state) for node in task.node_progress if node.state is TaskState.FAILED]:
         title = _("Failed on {nodes}, still running on the other nodes").format(nodes=", ".join(failed))
         text = _(
             "A brick or node went offline during the rebalance. No files are lost: those not migrated remain in place."
         )
-        todo = _("Let the other nodes finish, or stop the rebalance."), _("Rebalance again once all bricks are online.")
-        yield RebalanceFinding(Severity.WARN, title, text, todo)
+        advice = (
+            _("Let the other nodes finish, or stop the rebalance."),
+            _("Rebalance again once all bricks are online."),
+        )
+        yield RebalanceFinding(Severity.WARN, title, text, advice)
     if stalled := [
         node_name(node, state)
-        for node in task.nodes
+        for node in task.node_progress
         if progress is not None and node_key(node) in progress.stalled_nodes
     ]:
         title = _("The rebalance has stalled on {nodes}").format(nodes=", ".join(stalled))
@@ -137,11 +140,13 @@ def _running_findings(
         text = _("GlusterFS reports only the run time of a fix-layout, so its progress is unknown.")
         yield RebalanceFinding(Severity.BUSY, _("The layout of all directories is being updated"), text)
         return
-    idle_seconds = progress.idle_for(now) if progress is not None else 0.0
+    idle_seconds = progress.seconds_idle(now) if progress is not None else 0.0
     if idle_seconds > NO_PROGRESS_NOTICE_AFTER:
         text = _("A file is only counted once it is fully copied. A large file may take hours.")
         yield RebalanceFinding(
-            Severity.INFO, _("No file has been completed for {time}").format(time=duration(int(idle_seconds))), text
+            Severity.INFO,
+            _("No file has been completed for {time}").format(time=format_duration(int(idle_seconds))),
+            text,
         )
     text = _("Files remain readable and writable. The bricks and the network are under higher load until it finishes.")
     yield RebalanceFinding(Severity.BUSY, _("Files are being migrated"), text)
@@ -159,21 +164,21 @@ def _stale_record_finding(nodes: Sequence[str]) -> RebalanceFinding:
         text = _("No node appears to be migrating files.")
         offers = (RebalanceAction.START, RebalanceAction.RESTART_VOLUME)
         return RebalanceFinding(
-            severity=Severity.WARN, title=title, text=text, todo=(restart_text, force_text), offers=offers
+            severity=Severity.WARN, title=title, text=text, advice=(restart_text, force_text), offered_actions=offers
         )
     title = ngettext(
         "{nodes} has a stale rebalance that the rest of the pool no longer knows of",
         "{nodes} have a stale rebalance that the rest of the pool no longer knows of",
         len(nodes),
     )
-    text = _("Its process is no longer running. No files are lost: those not migrated remain in place.")
-    todo = (restart_text, _("If GlusterFS reports “already started”, restart glusterd there."))
+    text = _("The rebalance process is no longer running. No files are lost: those not migrated remain in place.")
+    advice = (restart_text, _("If GlusterFS reports “already started”, restart glusterd there."))
     return RebalanceFinding(
         severity=Severity.WARN,
         title=title.format(nodes=", ".join(nodes)),
         text=text,
-        todo=todo,
-        offers=(RebalanceAction.START, RebalanceAction.RESTART_GLUSTERD),
+        advice=advice,
+        offered_actions=(RebalanceAction.START, RebalanceAction.RESTART_GLUSTERD),
     )
 
 
@@ -188,13 +193,13 @@ def _orphan_finding(nodes: Sequence[str]) -> RebalanceFinding:
         "Until that finishes, GlusterFS refuses a new rebalance (“already started”). No files are lost."
     )
     wait = _("Wait for it to finish, then rebalance. The remaining time is unknown.")
-    todo = (wait, _("Or terminate the process. Files that it migrated are not moved back."))
+    advice = (wait, _("Or terminate the process. Files that it migrated are not moved back."))
     return RebalanceFinding(
         severity=Severity.WARN,
         title=title.format(nodes=", ".join(nodes)),
         text=text,
-        todo=todo,
-        offers=(RebalanceAction.WAIT, RebalanceAction.TERMINATE),
+        advice=advice,
+        offered_actions=(RebalanceAction.WAIT, RebalanceAction.TERMINATE),
     )
 
 
@@ -202,7 +207,7 @@ def _last_run_findings(volume: Volume, survey: RebalanceSurvey) -> Iterator[Reba
     state = last_run_state(survey)
     nodes = last_run_progress(survey)
     if state is None or last_run_kind(survey) is TaskKind.REMOVE_BRICK:
-        if survey.unreachable:
+        if survey.node_errors:
             return
         text = _("After adding bricks, existing files stay where they are until you rebalance.")
         yield RebalanceFinding(
@@ -217,28 +222,32 @@ def _last_run_findings(volume: Volume, survey: RebalanceSurvey) -> Iterator[Reba
             "A rebalance fails on a node when a brick or node goes offline. No files are lost: "
             "those not migrated remain in place."
         )
-        todo = (_("Check that all bricks are online, then rebalance again. It skips files that are already in place."),)
+        advice = (
+            _("Check that all bricks are online, then rebalance again. It skips files that are already in place."),
+        )
         yield RebalanceFinding(
-            severity=Severity.WARN, title=title, text=text, todo=todo, offers=(RebalanceAction.START,)
+            severity=Severity.WARN, title=title, text=text, advice=advice, offered_actions=(RebalanceAction.START,)
         )
     elif state is TaskState.STOPPED:
-        text = _("It was stopped after {files} files; the others remain in place.").format(files=count(files))
-        todo = (_("Rebalance again. It skips files that are already in place."),)
+        text = _("The rebalance was stopped after {files} files; the others remain in place.").format(
+            files=format_count(files)
+        )
+        advice = (_("Rebalance again. It skips files that are already in place."),)
         yield RebalanceFinding(
             severity=Severity.INFO,
             title=_("The last rebalance was stopped"),
             text=text,
-            todo=todo,
-            offers=(RebalanceAction.START,),
+            advice=advice,
+            offered_actions=(RebalanceAction.START,),
         )
     yield from _not_moved_findings(volume, nodes)
-    if state is TaskState.COMPLETED and not survey.unreachable and not any(node.failures for node in nodes):
+    if state is TaskState.COMPLETED and not survey.node_errors and not any(node.failures for node in nodes):
         if last_run_kind(survey) is TaskKind.FIX_LAYOUT:
             yield RebalanceFinding(
                 Severity.OK, _("New files are distributed across all sets"), _("Existing files stay where they are.")
             )
         else:
-            text = ngettext("{n} file was migrated.", "{n} files were migrated.", files).format(n=count(files))
+            text = ngettext("{n} file was migrated.", "{n} files were migrated.", files).format(n=format_count(files))
             yield RebalanceFinding(Severity.OK, _("The last rebalance completed successfully"), text)
 
 
@@ -246,12 +255,12 @@ def _not_moved_findings(volume: Volume, nodes: Sequence[NodeProgress]) -> Iterat
     failures = sum(node.failures for node in nodes)
     skipped = sum(node.skipped for node in nodes)
     if failures:
-        by_node = ", ".join(f"{node.node} {count(node.failures)}" for node in nodes if node.failures)
+        by_node = ", ".join(f"{node.node} {format_count(node.failures)}" for node in nodes if node.failures)
         text = _("By node: {nodes}. The files remain in place and accessible to clients. See {log} for the reasons.")
         text = text.format(nodes=by_node, log=f"/var/log/glusterfs/{volume.name}-rebalance.log")
         title = ngettext("{n} file could not be migrated", "{n} files could not be migrated", failures)
         yield RebalanceFinding(
-            Severity.WARN, title.format(n=count(failures)), text, offers=(RebalanceAction.SHOW_FILES,)
+            Severity.WARN, title.format(n=format_count(failures)), text, offered_actions=(RebalanceAction.SHOW_FILES,)
         )
     if skipped:
         title = ngettext("{n} file was skipped", "{n} files were skipped", skipped)
@@ -260,10 +269,10 @@ def _not_moved_findings(volume: Volume, nodes: Sequence[NodeProgress]) -> Iterat
         )
         yield RebalanceFinding(
             severity=Severity.INFO,
-            title=title.format(n=count(skipped)),
+            title=title.format(n=format_count(skipped)),
             text=text,
-            todo=(),
-            offers=(RebalanceAction.SHOW_FILES,),
+            advice=(),
+            offered_actions=(RebalanceAction.SHOW_FILES,),
         )
 
 

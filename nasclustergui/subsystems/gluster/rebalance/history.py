@@ -9,7 +9,7 @@ from nasclustergui.core.series import Series
 from nasclustergui.subsystems.gluster.bricks.removal import RemovalMeter, estimate_files_on
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskKind, TaskState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, StallDetector, meter_for
+from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, StallDetector, create_rebalance_meter
 
 CAPACITY = 2400  # readings: over an hour at one every two seconds
 
@@ -40,7 +40,7 @@ class TaskProgress:
     stalled_nodes: tuple[str, ...] = ()
     _stall_detector: StallDetector = field(default_factory=StallDetector)
 
-    def idle_for(self, now: float) -> float:
+    def seconds_idle(self, now: float) -> float:
         """Return the seconds since a file was last completed, or since the first reading if none was."""
         return max(0.0, now - self.changed_at) if self.changed_at else 0.0
 
@@ -60,7 +60,7 @@ class TaskProgress:
     def record_gap(self, at: float) -> None:
         """Record that the task could not be read, which leaves a gap in the chart."""
         for series in (self.file_rates, self.byte_rates):
-            if len(series) and not math.isnan(series.last):
+            if len(series) and not math.isnan(series.last_value):
                 series.append(at, math.nan)
 
 
@@ -82,13 +82,13 @@ class TaskHistory:
 
     def record(self, state: GlusterState) -> None:
         """Record a reading, unless its brick status is unchanged since the last one."""
-        if state.status_at == self._read_at:
+        if state.status_read_at == self._read_at:
             return
-        self._read_at = state.status_at
+        self._read_at = state.status_read_at
         known = {volume.uuid for volume in state.volumes}
         self._by_volume = {uuid: progress for uuid, progress in self._by_volume.items() if uuid in known}
         for volume in state.volumes:
-            self._record_volume(volume, state.status_at)
+            self._record_volume(volume, state.status_read_at)
 
     def clear(self) -> None:
         """Discard the history, as needed when playback jumps to another time."""
@@ -108,7 +108,7 @@ class TaskHistory:
                 progress.running = False
                 progress.record_gap(at)
             return
-        if not task.nodes:  # its counters could not be read this time
+        if not task.node_progress:  # its counters could not be read this time
             return
         if progress is None or progress.task.id != task.id:
             progress = self._by_volume[volume.uuid] = TaskProgress(task, _create_meter(volume, task))
@@ -120,12 +120,12 @@ def _create_meter(volume: Volume, task: Task) -> RebalanceMeter | RemovalMeter:
     """Return the same kind of meter that the job uses for this task."""
     if task.kind is TaskKind.REMOVE_BRICK:
         return RemovalMeter(estimate_files_on(volume, task.bricks))
-    return meter_for(volume, task)
+    return create_rebalance_meter(volume, task)
 
 
 def _total_files(task: Task) -> int:
-    return sum(node.files for node in task.nodes)
+    return sum(node.files for node in task.node_progress)
 
 
 def _total_bytes(task: Task) -> int:
-    return sum(node.bytes for node in task.nodes)
+    return sum(node.bytes for node in task.node_progress)

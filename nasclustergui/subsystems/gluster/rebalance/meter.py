@@ -11,7 +11,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from nasclustergui.subsystems.gluster.estimate import MIN_MEASURING_TIME, ProgressEstimate, RateEstimator
+from nasclustergui.subsystems.gluster.estimate import MIN_MEASURING_SECONDS, ProgressEstimate, RateEstimator
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskKind, TaskState, Volume
 
 GFID_DIRS = 65536  # .glusterfs/xx/yy directories, created on first use
@@ -23,7 +23,7 @@ MIN_MOVES_FOR_RATE = 20  # with fewer migrations, the rate is estimated from sca
 STALL_TIMEOUT = 30.0  # seconds within which an active node's run time must change
 NEGLIGIBLE_FRACTION = 0.1  # a node with less than this fraction of the largest file count is ignored for the time left
 ACTIVE_STATES = (TaskState.RUNNING, TaskState.NOT_STARTED)
-COMPLETED_ESTIMATE = ProgressEstimate(progress=1.0, seconds_left=(0.0, 0.0, 0.0))
+COMPLETED_ESTIMATE = ProgressEstimate(progress=1.0, seconds_left_range=(0.0, 0.0, 0.0))
 
 SecondsLeft = tuple[float, float, float]  # the lowest, the most likely and the highest estimate
 
@@ -36,7 +36,7 @@ class Workload:
     files_to_migrate: float = 0.0
 
 
-def files_for_inodes(used_inodes: float) -> float:
+def estimate_file_count(used_inodes: float) -> float:
     """Estimate the number of files and directories on a brick from its used inodes.
 
     Each file uses one inode (its entry below `.glusterfs` is a hard link), but the `.glusterfs/xx/yy` directories use
@@ -58,12 +58,12 @@ def files_per_set(volume: Volume, moved: Mapping[str, float] | None = None) -> t
     estimate is too high if another volume has bricks on the same file systems.
     """
     counts = []
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         known = [used for brick in brick_set if (used := brick.inodes_used) is not None]
         if not known:
             return None
         migrated = sum((moved or {}).get(node, 0.0) for node in nodes_of(brick_set))
-        counts.append(files_for_inodes(max(known) + migrated))
+        counts.append(estimate_file_count(max(known) + migrated))
     return tuple(counts)
 
 
@@ -79,23 +79,23 @@ def node_workloads(volume: Volume, task: Task | None = None) -> dict[str, Worklo
     `task` gives the work already done if the rebalance is in progress. In a replica set, every node scans all files and
     migrates its part of them.
     """
-    moved = {node_key(node): float(node.files) for node in task.nodes} if task else {}
+    moved = {node_key(node): float(node.files) for node in task.node_progress} if task else {}
     current = files_per_set(volume)
     initial = files_per_set(volume, moved)
     if current is None or initial is None:
         return {}
     workloads: dict[str, Workload] = {}
-    for group, files, surplus in zip(volume.sets, initial, _surplus_files(volume, current), strict=True):
+    for group, files, surplus in zip(volume.brick_sets, initial, _surplus_files(volume, current), strict=True):
         nodes = nodes_of(group)
         for node in nodes:
             before = workloads.get(node, Workload(0.0))
-            done = moved.get(node, 0.0) / sum(node in nodes_of(brick_set) for brick_set in volume.sets)
+            done = moved.get(node, 0.0) / sum(node in nodes_of(brick_set) for brick_set in volume.brick_sets)
             moves = surplus / len(nodes) + done if surplus else 0.0
             workloads[node] = Workload(before.files_to_scan + files, before.files_to_migrate + moves)
     return workloads
 
 
-def meter_for(volume: Volume, task: Task | None = None) -> RebalanceMeter:
+def create_rebalance_meter(volume: Volume, task: Task | None = None) -> RebalanceMeter:
     """Return a meter initialised with the volume's estimated workload."""
     return RebalanceMeter(total_workload(volume), node_workloads(volume, task))
 
@@ -117,15 +117,15 @@ class RebalanceMeter:
     def add(self, timestamp: float, task: Task) -> ProgressEstimate:
         """Add a reading and return the new estimate. `timestamp` is in seconds, on any clock."""
         if task.state is TaskState.COMPLETED:
-            self.by_node = {node_key(node): COMPLETED_ESTIMATE for node in task.nodes}
+            self.by_node = {node_key(node): COMPLETED_ESTIMATE for node in task.node_progress}
             return COMPLETED_ESTIMATE
         overall = self._overall.add(timestamp, _sum_progress(task))
         if task.kind is TaskKind.FIX_LAYOUT:
             return ProgressEstimate()  # a fix-layout reports only its run time
-        if not all(node_key(node) in self._workloads for node in task.nodes) or not task.nodes:
+        if not all(node_key(node) in self._workloads for node in task.node_progress) or not task.node_progress:
             self.by_node = {}
             return overall
-        for node in task.nodes:
+        for node in task.node_progress:
             key = node_key(node)
             meter = self._meters.setdefault(key, NodeMeter(self._workloads[key]))
             self.by_node[key] = meter.add(timestamp, node)
@@ -140,11 +140,11 @@ class RebalanceMeter:
     def _slowest_time(self, task: Task) -> SecondsLeft | None:
         """Return the remaining time of the slowest node, ignoring nodes that have very few files."""
         largest_total = max(meter.total_files for meter in self._meters.values())
-        working = [node_key(node) for node in task.nodes if node.state in ACTIVE_STATES]
+        working = [node_key(node) for node in task.node_progress if node.state in ACTIVE_STATES]
         working = [
             key for key in working if self._meters[key].total_files >= NEGLIGIBLE_FRACTION * largest_total
         ] or working
-        known = [left for key in working if (left := self.by_node[key].seconds_left) is not None]
+        known = [left for key in working if (left := self.by_node[key].seconds_left_range) is not None]
         if not known:
             return None
         lows, likelies, highs = zip(*known, strict=True)
@@ -172,8 +172,8 @@ class NodeMeter:
     def add(self, at: float, node: NodeProgress) -> ProgressEstimate:
         moved = node.files + node.failures + node.skipped
         for rates, count in ((self._scan_rates, node.lookups), (self._move_rates, moved)):
-            if rates.empty and count and node.seconds > MIN_MEASURING_TIME:
-                rates.add(at - node.seconds, 0.0)  # already running: use the run time that GlusterFS reports
+            if rates.empty and count and node.run_time_seconds > MIN_MEASURING_SECONDS:
+                rates.add(at - node.run_time_seconds, 0.0)  # already running: use the run time that GlusterFS reports
             rates.add(at, count)
         rate = (self._move_rates if moved else self._scan_rates).rate
         if node.state not in ACTIVE_STATES:
@@ -209,8 +209,10 @@ class NodeMeter:
     def _time_left(self, fraction: float, moved: float, scanned: float) -> SecondsLeft | None:
         """Estimate the remaining time from the migration rate, or from the scan rate if few files are migrated."""
         if moved >= MIN_MOVES_FOR_RATE or fraction * self.total_files > MAX_UNPROCESSED:
-            return _widen_range(self._move_rates.time_for(max(1.0, fraction * self.total_files - moved)), moved)
-        return _widen_range(self._scan_rates.time_for(max(1.0, self.total_files - scanned)), scanned)
+            return _widen_range(
+                self._move_rates.estimate_seconds_range(max(1.0, fraction * self.total_files - moved)), moved
+            )
+        return _widen_range(self._scan_rates.estimate_seconds_range(max(1.0, self.total_files - scanned)), scanned)
 
 
 class StallDetector:
@@ -224,7 +226,9 @@ class StallDetector:
 
     def add(self, at: float, task: Task) -> tuple[str, ...]:
         """Add a reading and return the keys of the stalled nodes. `at` is in seconds, on any clock."""
-        working = {node_key(node): node.seconds for node in task.nodes if node.state is TaskState.RUNNING}
+        working = {
+            node_key(node): node.run_time_seconds for node in task.node_progress if node.state is TaskState.RUNNING
+        }
         self._seen = {
             key: self._seen[key] if key in self._seen and self._seen[key][0] == seconds else (seconds, at)
             for key, seconds in working.items()
@@ -253,7 +257,9 @@ def _widen_range(time_range: SecondsLeft | None, sample_count: float) -> Seconds
 
 def _surplus_files(volume: Volume, files: tuple[float, ...]) -> tuple[float, ...]:
     """Return the number of files by which each set exceeds its share by size. All 0 if a size is unknown."""
-    sizes = [max((brick.size or 0 for brick in brick_set if not brick.arbiter), default=0) for brick_set in volume.sets]
+    sizes = [
+        max((brick.size or 0 for brick in brick_set if not brick.arbiter), default=0) for brick_set in volume.brick_sets
+    ]
     if not all(sizes):
         return tuple(0.0 for __ in files)
     return tuple(max(0.0, n - sum(files) * size / sum(sizes)) for n, size in zip(files, sizes, strict=True))
@@ -261,12 +267,12 @@ def _surplus_files(volume: Volume, files: tuple[float, ...]) -> tuple[float, ...
 
 def _sum_progress(task: Task) -> NodeProgress:
     kinds = ("files", "bytes", "lookups", "failures", "skipped")
-    counts = {kind: sum(getattr(node, kind) for node in task.nodes) for kind in kinds}
+    counts = {kind: sum(getattr(node, kind) for node in task.node_progress) for kind in kinds}
     return NodeProgress(
         node="",
         host_uuid="",
         state=task.state,
-        seconds=max((node.seconds for node in task.nodes), default=0.0),
+        run_time_seconds=max((node.run_time_seconds for node in task.node_progress), default=0.0),
         **counts,
     )
 

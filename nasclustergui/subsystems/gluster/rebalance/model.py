@@ -35,14 +35,14 @@ class RebalanceSurvey:
     Attributes:
         read_at: Unix time of the reading.
         nodes: The state of each node.
-        unreachable: The nodes that could not be queried, with the reason.
+        node_errors: The nodes that could not be queried, with the reason.
         stale_record_nodes: The nodes whose glusterd still has a rebalance that the others no longer know of, if that
             was checked.
     """
 
     read_at: float = 0.0
     nodes: Mapping[str, NodeRebalance] = field(default_factory=dict)
-    unreachable: Mapping[str, str] = field(default_factory=dict)
+    node_errors: Mapping[str, str] = field(default_factory=dict)
     stale_record_nodes: tuple[str, ...] = ()
 
 
@@ -73,16 +73,16 @@ class NotMovedFile:
 class NotMovedList:
     """The first files that were not migrated.
 
-    `unreachable` maps nodes to the reason why their log was unreadable. `truncated_nodes` lists the nodes that have
+    `node_errors` maps nodes to the reason why their log was unreadable. `truncated_nodes` lists the nodes that have
     further files.
     """
 
     files: tuple[NotMovedFile, ...] = ()
-    unreachable: Mapping[str, str] = field(default_factory=dict)
+    node_errors: Mapping[str, str] = field(default_factory=dict)
     truncated_nodes: tuple[str, ...] = ()
 
 
-def orphaned_nodes(volume: Volume, survey: RebalanceSurvey) -> tuple[str, ...]:
+def nodes_with_orphaned_process(volume: Volume, survey: RebalanceSurvey) -> tuple[str, ...]:
     """Return the nodes with an orphaned rebalance process: they were offline when the rebalance was stopped.
 
     GlusterFS restarts the process when the node returns, and refuses a new rebalance while it is running.
@@ -97,7 +97,7 @@ def may_have_stale_record(volume: Volume, survey: RebalanceSurvey) -> bool:
     """Return whether a rebalance ended abnormally, so that a glusterd may still have a stale record of it."""
     if any(task.state is TaskState.STALE for task in volume.tasks):
         return True
-    if any(task.state is TaskState.RUNNING for task in volume.tasks) or orphaned_nodes(volume, survey):
+    if any(task.state is TaskState.RUNNING for task in volume.tasks) or nodes_with_orphaned_process(volume, survey):
         return False
     states = {run.progress.state for run in survey.nodes.values() if run.kind is not None}
     return bool(states & {TaskState.FAILED, TaskState.RUNNING})

@@ -22,13 +22,13 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.peers.commands import RESTART
+from nasclustergui.subsystems.gluster.peers.commands import RESTART_GLUSTERD
 from nasclustergui.subsystems.gluster.peers.plans import PEERS_RESOURCE
 from nasclustergui.subsystems.gluster.plans.steps import (
     STOP_PROMPT,
-    command_node,
     gluster_step,
     lost_access_consequence,
+    pick_command_node,
     rebalance_consequence,
     rebalance_step,
     require_no_task,
@@ -40,8 +40,7 @@ from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import no_rebalance, volume_started, volume_stopped
 from nasclustergui.subsystems.gluster.rebalance.read import TERMINATE_SCRIPT, node_state_command
 from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
-
-ORPHAN_HOOK = "rebalance_left_over"  # as a `check`: the orphan still runs; as a `follow`: wait until it ends
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 
 @replannable
@@ -52,10 +51,18 @@ def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) ->
         raise InvalidInput(_("No rebalance is running on volume {volume}.").format(volume=name))
     title = _("Monitor the rebalance of {volume}").format(volume=name)
     command = gluster.volume_rebalance(name, "status")
-    node = command_node(state)
-    check = "volume_started"
+    node = pick_command_node(state)
+    precondition = Require.VOLUME_STARTED
     text = _("Read-only")
-    step = gluster_step(title, node, command, check, args={"volume": name}, undo_text=text, follow="rebalance")
+    step = gluster_step(
+        title,
+        node,
+        command,
+        precondition,
+        driver_args={"volume": name},
+        undo_text=text,
+        background_task=WaitFor.REBALANCE_FINISHED,
+    )
     consequence = Consequence(Severity.INFO, _("Nothing is changed; the job shows the progress and the result"))
     undo_summary = _("Nothing needs to be undone.")
     cancel_effect = _("Only the monitoring stops; the rebalance continues.")
@@ -80,12 +87,12 @@ def plan_wait_for_orphans(
     names = ", ".join(nodes)
     title = _("Wait for {nodes}, then rebalance {volume}") if then_rebalance else _("Wait for the rebalance on {nodes}")
     first = _("The migration on {nodes} finishes first").format(nodes=names)
-    text = _("Its progress is unknown. Files remain readable and writable throughout.")
+    text = _("The progress of the migration is unknown. Files remain readable and writable throughout.")
     steps = [_wait_step(volume, node) for node in nodes]
     consequences = [Consequence(Severity.BUSY, first, text)]
     if then_rebalance:
         _add_rebalance(volume, state, steps, consequences)
-    undo_summary = _("Stopping it leaves every file where it currently is. No files are lost.")
+    undo_summary = _("Stopping the rebalance leaves every file where it currently is. No files are lost.")
     cancel_effect = _("Only the waiting stops; the migration on {nodes} continues.").format(nodes=names)
     return _build_rebalance_plan(
         volume,
@@ -158,11 +165,11 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
         cancel_effect=cancel_effect,
         icon="rotate-cw",
     )
-    return replace(plan, confirmation_name=volume.name, touches=(*plan.touches, PEERS_RESOURCE))
+    return replace(plan, confirmation_name=volume.name, affected_resources=(*plan.affected_resources, PEERS_RESOURCE))
 
 
 def _add_rebalance(volume: Volume, state: GlusterState, steps: list[Step], consequences: list[Consequence]) -> None:
-    steps.append(rebalance_step(volume.name, command_node(state), fix_layout=False))
+    steps.append(rebalance_step(volume.name, pick_command_node(state), fix_layout=False))
     consequences.append(rebalance_consequence())
 
 
@@ -182,11 +189,11 @@ def _build_rebalance_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo_summary,
+        undo_text=undo_summary,
         confirmation_name="",
-        touches=touches,
-        seconds=None,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=None,
+        cancel_effect_text=cancel_effect,
         icon=icon,
     )
 
@@ -207,7 +214,7 @@ def _brick_restart_consequence(state: GlusterState, nodes: Sequence[str]) -> Con
 
 
 @replannable
-def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Plan:
+def plan_clear_by_volume_restart(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping and starting the volume: the last resort for "already started" if there is no process to end."""
     name = volume.name
     if volume.status is not VolumeStatus.STARTED:
@@ -215,8 +222,10 @@ def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Pl
     if running_rebalance(volume) is not None:
         text = _("A rebalance of {volume} is running.").format(volume=name)
         raise InvalidInput(text, hint=_("Stop the rebalance. This does not require stopping the volume."))
-    node = command_node(state)
-    check = "volume_started same_volume no_task"
+    node = pick_command_node(state)
+    precondition = all_of(
+        Require.VOLUME_STARTED, Require.VOLUME_UUID_UNCHANGED, Require.NO_REBALANCE_OR_REMOVAL_RUNNING
+    )
     title = _("Force-stop volume {volume}").format(volume=name)
     command = gluster.volume_stop(name, force=True)
     undo = gluster.volume_start(name)
@@ -224,14 +233,24 @@ def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Pl
     args = _volume_args(volume)
     risk = Risk.CAUTION
     stop = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, prompt=STOP_PROMPT
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        auto_confirmed_prompt=STOP_PROMPT,
     )
-    stop = stop.verified_by(volume_stopped(name), undo=[volume_started(name)])
+    stop = stop.with_postconditions(volume_stopped(name), after_undo=[volume_started(name)])
     steps = (
         stop,
-        start_step(name, node, "same_volume volume_not_started", force=False).verified_by(no_rebalance(name)),
+        start_step(
+            name, node, precondition=all_of(Require.VOLUME_UUID_UNCHANGED, Require.VOLUME_NOT_STARTED), force=False
+        ).with_postconditions(no_rebalance(name)),
     )
-    text = _("This lasts a few seconds, until it is started again. The stuck rebalance is discarded.")
+    text = _("The outage lasts a few seconds, until the volume is started again. The stuck rebalance is discarded.")
     consequences = (
         lost_access_consequence(volume),
         Consequence(Severity.WARN, _("The volume is unavailable between the two steps"), text),
@@ -245,13 +264,13 @@ def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Pl
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_summary,
+        undo_text=undo_summary,
         confirmation_name=name,
-        touches=touches,
-        seconds=5.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=5.0,
+        cancel_effect_text=cancel_effect,
         icon="rotate-cw",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -261,7 +280,14 @@ def _wait_step(volume: Volume, node: str) -> Step:
     args = {"volume": volume.name, "node": node}
     text = _("Read-only")
     return gluster_step(
-        title, node, command, check="volume_exists", args=args, undo_text=text, follow=ORPHAN_HOOK, expect=""
+        title,
+        node,
+        command,
+        precondition=Require.VOLUME_EXISTS,
+        driver_args=args,
+        undo_text=text,
+        background_task=WaitFor.ORPHANED_REBALANCE_FINISHED,
+        expected_output="",
     )
 
 
@@ -270,23 +296,37 @@ def _terminate_step(volume: Volume, node: str) -> Step:
     # The script first waits until the process is a few seconds old. Killing it before glusterd has connected to it
     # leaves glusterd reporting "already started" until it is restarted.
     command = shell_command(TERMINATE_SCRIPT, volume.name, timeout=40.0)
-    check = f"same_volume no_task {ORPHAN_HOOK}"
+    precondition = all_of(
+        Require.VOLUME_UUID_UNCHANGED, Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.ORPHANED_REBALANCE_RUNNING
+    )
     args = _volume_args(volume) | {"node": node}
     text = _("The rebalance can be started again")
     risk = Risk.CAUTION
-    step = gluster_step(title, node, command, check, args=args, undo_text=text, risk=risk, expect="")
+    step = gluster_step(
+        title, node, command, precondition, driver_args=args, undo_text=text, risk=risk, expected_output=""
+    )
     description = _("No rebalance process for {volume} is running on {node}").format(volume=volume.name, node=node)
-    return step.verified_by(Postcondition(description, "rebalance_process_ended"))
+    return step.with_postconditions(Postcondition(description, "rebalance_process_ended"))
 
 
 def _restart_step(volume: Volume, node: str) -> Step:
     title = _("Restart glusterd on {node}").format(node=node)
-    command = RESTART
-    check = "same_volume no_task no_rebalance_left_over"
+    command = RESTART_GLUSTERD
+    precondition = all_of(
+        Require.VOLUME_UUID_UNCHANGED, Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.NO_ORPHANED_REBALANCE
+    )
     args = _volume_args(volume)
     text = _("Nothing to undo")
     return gluster_step(
-        title, node, command, check, args=args, undo_text=text, risk=Risk.CAUTION, follow="bricks_up", expect=""
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=text,
+        risk=Risk.CAUTION,
+        background_task=WaitFor.BRICKS_ONLINE,
+        expected_output="",
     )
 
 

@@ -18,14 +18,14 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
-    parsing,
-    read_xml,
     rejection_error,
+    translate_parse_errors,
     unexpected_output_error,
+    xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.tasks import reports_no_task, task_state
 from nasclustergui.subsystems.gluster.model import NodeProgress, TaskKind, TaskState, Volume
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.rebalance.model import (
     NodeRebalance,
     NotMovedFile,
@@ -114,14 +114,14 @@ def node_state_command(volume: str) -> Command:
 
 def parse_node_rebalance(response: GlusterResponse, peer_uuid: str = "") -> NodeRebalance | None:
     """Parse a node's rebalance state. Return None if its glusterd doesn't know the volume. `peer_uuid` is its UUID."""
-    text = script_output(response)
+    text = checked_script_output(response)
     if text.strip() == "unknown":
         return None
     pairs = (line.partition("=") for line in text.splitlines())
     values = {key.strip(): value.strip() for key, sign, value in pairs if sign}
     if "rebalanced-files" not in values:
         raise unexpected_output_error(response, _("the node's counters are missing"))
-    with parsing(response):
+    with translate_parse_errors(response):
         state, fix_layout = task_state(int(values.get("status", "0")))
         fix_layout = fix_layout or values.get("rebalance_status") == FIX_LAYOUT
         progress = NodeProgress(
@@ -133,7 +133,7 @@ def parse_node_rebalance(response: GlusterResponse, peer_uuid: str = "") -> Node
             failures=int(values.get("failures", "0")),
             skipped=int(values.get("skipped", "0")),
             state=state,
-            seconds=float(values.get("run-time") or 0),
+            run_time_seconds=float(values.get("run-time") or 0),
         )
         kind = TaskKind.FIX_LAYOUT if fix_layout else TaskKind.REBALANCE
         if values.get("rebalance_op", "0") not in REBALANCE_OPS:
@@ -184,7 +184,7 @@ def survey_rebalance(pool: Pool, volume: Volume, job: Job) -> RebalanceSurvey:
     def read_node(node: str) -> NodeRebalance | None:
         return pool.query_node(node, command, partial(parse_node_rebalance, peer_uuid=peers[node]), job)
 
-    runs, unreachable = query_each(peers, read_node)
+    runs, unreachable = query_in_parallel(peers, read_node)
     return RebalanceSurvey(
         wall_time(),
         {node: _with_corrected_state(run, volume) for node, run in runs.items() if run is not None},
@@ -234,14 +234,14 @@ def _has_stale_record(response: GlusterResponse) -> bool:
     """
     if reports_no_task(response):
         return "Pre Validation failed on" in response.result.stdout
-    read_xml(response)  # raises if the lock is busy, so that the query is retried
+    xml_or_raise(response)  # raises if the lock is busy, so that the query is retried
     return False
 
 
 def read_not_moved(pool: Pool, volume: Volume, job: Job) -> NotMovedList:
     """Read the first files that the last rebalance didn't migrate from every node's log. Raises Cancelled."""
     command = shell_command(NOT_MOVED_SCRIPT, volume.name, str(MAX_FILES_PER_NODE * MAX_LINES_PER_FILE), timeout=30.0)
-    by_node, unreachable = query_each(
+    by_node, unreachable = query_in_parallel(
         volume_nodes(volume), lambda node: pool.query_node(node, command, parse_not_moved, job)
     )
     files = tuple(file for node_files in by_node.values() for file in node_files[:MAX_FILES_PER_NODE])

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.snapshots.model import BrickStorage
 
 FIRST_RELEASE_WITH_ZFS = 11
@@ -43,7 +43,7 @@ def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> t
     """Parse one entry per brick, in order. Raises UnexpectedOutput if lines are missing."""
     rows = [line.split("\t") for line in result.stdout.splitlines()]
     if result.status or len(rows) != len(bricks) or any(len(row) != 4 for row in rows):
-        text = _("{node}: cannot determine the storage below the bricks").format(node=node)
+        text = _("{node}: cannot determine the bricks' underlying storage").format(node=node)
         raise UnexpectedOutput(text, details=result.stdout + result.stderr)
     return tuple(_classify(brick, *row) for brick, row in zip(bricks, rows, strict=True))
 
@@ -79,7 +79,7 @@ def read_brick_storage(pool: Pool, volumes: Sequence[Volume], job: Job) -> Mappi
         command = shell_command(SCRIPT, *(brick.path for brick in bricks_by_node[node]), timeout=15.0)
         return parse_brick_storage(node, bricks_by_node[node], pool.run_on_node(node, command, job))
 
-    by_node, errors = query_each(filter(None, bricks_by_node), read_node)
+    by_node, errors = query_in_parallel(filter(None, bricks_by_node), read_node)
     by_brick = {storage.brick: storage for storages in by_node.values() for storage in storages}
     errors[""] = _("its node is not in the profile")  # such bricks have "" as their node
     return {

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_pool, read_pool_info, require_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool, read_pool_without_status, require_volume, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.snapshots import plans, schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
@@ -24,13 +24,13 @@ from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotI
 from nasclustergui.subsystems.gluster.snapshots.read import read_bricks, read_inventory
 from nasclustergui.subsystems.gluster.snapshots.schedule import (
     DAYS,
-    DEFAULT_KEEP,
+    DEFAULT_KEEP_COUNTS,
     SchedulePeriod,
     ScheduleStatus,
     SnapshotSchedule,
     read_schedules,
 )
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import describe_schedule, schedule_peers
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import describe_schedule, peers_in_failover_order
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage
 
 BOOLEAN_WORDS = {"on": True, "enable": True, "off": False, "disable": False}
@@ -137,7 +137,7 @@ def parse_config_args(words: Sequence[str]) -> tuple[str, plans.SnapshotConfigSp
 def _plan_schedule(session: Session, options: Namespace, state: GlusterState, inventory: SnapshotInventory) -> Plan:
     """Plan `schedule VOLUME PERIOD [--at HH:MM] [--day MON] [--keep N]` or `schedule VOLUME PERIOD remove`."""
     cluster = session.profile.name
-    nodes = [peer.node for peer in schedule_peers(state)]
+    nodes = [peer.node for peer in peers_in_failover_order(state)]
     statuses = run_query(session, read_schedules, nodes)
     period = SchedulePeriod(options.period)
     status = next((status for status in statuses if (status.volume, status.period) == (options.volume, period)), None)
@@ -158,7 +158,7 @@ def schedule_from_options(options: Namespace, current: SnapshotSchedule | None) 
     """Build the requested schedule, keeping the current value of any option not given. Raises InvalidInput."""
     period = SchedulePeriod(options.period)
     base = current or SnapshotSchedule(
-        options.volume, period, DEFAULT_KEEP[period], hour=0 if period is SchedulePeriod.HOURLY else 2
+        options.volume, period, DEFAULT_KEEP_COUNTS[period], hour=0 if period is SchedulePeriod.HOURLY else 2
     )
     hour = base.hour
     minute = base.minute
@@ -202,7 +202,7 @@ def show_list(session: Session, options: Namespace) -> Exit:
     headers = (_("Snapshot"), _("Volume"), _("Status"), _("Created"), _("Description"))
     labels = {True: _("active"), False: _("inactive")}
     rows = [
-        (snapshot.name, snapshot.volume, labels[snapshot.active], short_time(snapshot.created), snapshot.description)
+        (snapshot.name, snapshot.volume, labels[snapshot.active], short_time(snapshot.created_at), snapshot.description)
         for snapshot in snapshots
     ]
     return print_result(options, data, [headers, *rows], _("There are no snapshots."))
@@ -224,7 +224,7 @@ def show_info(session: Session, options: Namespace) -> Exit:
                 if not storage.supports_snapshots
             ],
             "snapshots": len(inventory.of_volume(volume.name)),
-            "limit": inventory.config.limit(volume.name),
+            "limit": inventory.config.effective_limit(volume.name),
         }
         for volume in volumes
     ]
@@ -252,12 +252,14 @@ def show_status(session: Session, options: Namespace) -> Exit:
 
 
 def show_schedules(session: Session, options: Namespace) -> Exit:
-    statuses = run_query(session, read_schedules, [peer.node for peer in schedule_peers(read_pool_info(session))])
+    statuses = run_query(
+        session, read_schedules, [peer.node for peer in peers_in_failover_order(read_pool_without_status(session))]
+    )
     rows: list[tuple[str, ...]] = [(_("Volume"), _("Schedule"), _("Next run"), _("Last run"), _("Result"))]
     for status in statuses:
         last = status.last_run
         schedule_text = describe_schedule(status.schedule) if status.schedule is not None else status.period.value
-        result = f"{last.outcome} ({last.node}): {last.text}" if last is not None else DASH
+        result = f"{last.outcome} ({last.node}): {last.outcome_message}" if last is not None else DASH
         rows.append(
             (
                 status.volume,
@@ -282,6 +284,6 @@ def _schedule_json(status: ScheduleStatus) -> dict[str, Any]:
         "without": status.missing_on,
         "nodes": [
             {"last": node.last_run_at, "outcome": node.outcome or None, **pick_fields(node, "node active text")}
-            for node in status.installed_on
+            for node in status.node_schedules
         ],
     }

@@ -16,9 +16,9 @@ from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog
 from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS, Snapshot, SnapshotConfig
 from nasclustergui.subsystems.gluster.snapshots.plans import SnapshotConfigSpec
-from nasclustergui.subsystems.gluster.snapshots.schedule import DEFAULT_KEEP, SchedulePeriod, SnapshotSchedule
+from nasclustergui.subsystems.gluster.snapshots.schedule import DEFAULT_KEEP_COUNTS, SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, combo, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, combo, row
 
 TIMESTAMP_FORMAT = "%Y%m%d-%H%M"
 
@@ -32,32 +32,34 @@ class TakeSnapshotDialog(CompactPlanDialog):
     def __init__(
         self,
         volume: str,
-        others: Sequence[str],
-        plan: Callable[[str, str, tuple[str, ...]], Plan],
+        other_volumes: Sequence[str],
+        plan_factory: Callable[[str, str, tuple[str, ...]], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
-        """`plan` receives the name, the description and the volumes."""
+        """`plan_factory` receives the name, the description and the volumes."""
         subtitle = _("A point-in-time copy of the volume's files. Nothing is interrupted.")
         super().__init__(_("Take a snapshot of {volume}").format(volume=volume), subtitle, profile, parent)
         self._volume = volume
         self.name = QLineEdit(default_snapshot_name(volume))
         self.description = QLineEdit(placeholderText=_("Purpose of this snapshot"))
-        self.other_volume_boxes = {other: QCheckBox(other) for other in others}
+        self.other_volume_boxes = {other: QCheckBox(other) for other in other_volumes}
         name = Field(_("Name"), self.name, _("Letters, digits, - and _. Must be unique in the pool."))
         self.fields = {"snapshot": name, "description": Field(_("Description (optional)"), self.description)}
         items: list[QWidget] = list(self.fields.values())
-        if others:
+        if other_volumes:
             hint = _(
                 "Each volume gets its own snapshot, one after another. The volume name is appended to the name above."
             )
             head = Label(_("Also snapshot these volumes"), "label", "text_secondary")
             items.append(
-                box(
+                as_widget(
                     col(head, *self.other_volume_boxes.values(), Label(hint, "caption", "text_muted", wrap=True), gap=4)
                 )
             )
-        self.set_form(items, lambda: plan(self.name.text().strip(), self.description.text().strip(), self.volumes()))
+        self.set_form(
+            items, lambda: plan_factory(self.name.text().strip(), self.description.text().strip(), self.volumes())
+        )
         self.name.selectAll()
         self.name.setFocus()
 
@@ -67,14 +69,14 @@ class TakeSnapshotDialog(CompactPlanDialog):
 
 class CloneSnapshotDialog(CompactPlanDialog):
     def __init__(
-        self, snapshot: Snapshot, plan: Callable[[str], Plan], profile: Profile | None, parent: QWidget
+        self, snapshot: Snapshot, plan_factory: Callable[[str], Plan], profile: Profile | None, parent: QWidget
     ) -> None:
         subtitle = _("Creates a new, writable volume from the snapshot. The snapshot is kept.")
         super().__init__(_("Clone {snapshot}").format(snapshot=snapshot.name), subtitle, profile, parent)
         self.name = QLineEdit(f"{snapshot.volume}-clone")
         field = Field(_("Name of the new volume"), self.name, _("Letters, digits, - and _."))
         self.fields = {"name": field, "volume": field}
-        self.set_form([field], lambda: plan(self.name.text().strip()))
+        self.set_form([field], lambda: plan_factory(self.name.text().strip()))
         self.name.selectAll()
         self.name.setFocus()
 
@@ -85,33 +87,33 @@ class RestoreSnapshotDialog(CompactPlanDialog):
     def __init__(
         self,
         snapshot: Snapshot,
-        keep_blocker: str,
-        plan: Callable[[str], Plan],
+        backup_disabled_reason: str,
+        plan_factory: Callable[[str], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
-        """`keep_blocker` says why the current state cannot be saved, if so.
+        """`backup_disabled_reason` says why the current state cannot be saved, if so.
 
-        `plan` receives the new snapshot's name or "".
+        `plan_factory` receives the new snapshot's name or "".
         """
         title = _("Restore {volume} from {snapshot}").format(volume=snapshot.volume, snapshot=snapshot.name)
-        taken = short_time(snapshot.created) if snapshot.created is not None else _("an unknown time")
+        taken = short_time(snapshot.created_at) if snapshot.created_at is not None else _("an unknown time")
         subtitle = _("The volume is reverted to its state at {time}.").format(time=taken)
         super().__init__(title, subtitle, profile, parent)
         self.snapshot_first = QCheckBox(_("Take a snapshot of the current state first"))
-        self.snapshot_first.setChecked(not keep_blocker)
-        self.snapshot_first.setEnabled(not keep_blocker)
+        self.snapshot_first.setChecked(not backup_disabled_reason)
+        self.snapshot_first.setEnabled(not backup_disabled_reason)
         self.name = QLineEdit(f"before-restore-{datetime.now().strftime(TIMESTAMP_FORMAT)}")
         field = Field(_("Snapshot name"), self.name, _("This snapshot lets you undo the restore."))
         self.fields = {"snapshot": field}
         self.snapshot_first.toggled.connect(field.setEnabled)
-        field.setEnabled(not keep_blocker)
+        field.setEnabled(not backup_disabled_reason)
         lost = _("The volume is stopped during the restore. Everything written to it since the snapshot is lost.")
         items: list[QWidget] = [Label(lost, wrap=True), self.snapshot_first, field]
-        if keep_blocker:
-            text = _("The current state cannot be saved: {reason}").format(reason=keep_blocker)
+        if backup_disabled_reason:
+            text = _("The current state cannot be saved: {reason}").format(reason=backup_disabled_reason)
             items.append(Label(text, "body", "warn", wrap=True))
-        self.set_form(items, lambda: plan(self.name.text().strip() if self.snapshot_first.isChecked() else ""))
+        self.set_form(items, lambda: plan_factory(self.name.text().strip() if self.snapshot_first.isChecked() else ""))
 
 
 class SnapshotLimitsDialog(CompactPlanDialog):
@@ -121,7 +123,7 @@ class SnapshotLimitsDialog(CompactPlanDialog):
         self,
         volume: str,
         config: SnapshotConfig,
-        plan: Callable[[SnapshotConfigSpec], Plan],
+        plan_factory: Callable[[SnapshotConfigSpec], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
@@ -131,7 +133,7 @@ class SnapshotLimitsDialog(CompactPlanDialog):
             title = _("Change snapshot limits of {volume}").format(volume=volume)
             subtitle = _("The lower of this limit and the pool's limit applies.")
         super().__init__(title, subtitle, profile, parent)
-        hard_limit = config.volumes[volume].hard if volume in config.volumes else config.hard_limit
+        hard_limit = config.limits_by_volume[volume].hard if volume in config.limits_by_volume else config.hard_limit
         self.hard_limit = QSpinBox(minimum=1, maximum=MAX_SNAPSHOTS, value=hard_limit)
         self.soft_limit = QSpinBox(minimum=1, maximum=100, value=config.soft_percent, suffix="\u00a0%")
         self.auto_delete = QCheckBox(_("Delete the oldest snapshot when the soft limit is exceeded"))
@@ -146,8 +148,8 @@ class SnapshotLimitsDialog(CompactPlanDialog):
             self.fields["soft_percent"] = Field(_("Soft limit (share of the hard limit)"), self.soft_limit, hint)
             text = _("This applies to every volume and includes manually created snapshots.")
             warning = Label(text, "caption", "text_muted", wrap=True)
-            extra_widgets = [box(col(self.auto_delete, warning, gap=4)), self.activate_on_create]
-        self.set_form([*self.fields.values(), *extra_widgets], lambda: plan(self.spec(volume)))
+            extra_widgets = [as_widget(col(self.auto_delete, warning, gap=4)), self.activate_on_create]
+        self.set_form([*self.fields.values(), *extra_widgets], lambda: plan_factory(self.spec(volume)))
 
     def spec(self, volume: str) -> SnapshotConfigSpec:
         if volume:
@@ -168,7 +170,7 @@ class ScheduleDialog(CompactPlanDialog):
         volume: str,
         existing: dict[SchedulePeriod, SnapshotSchedule],
         period: SchedulePeriod,
-        plan: Callable[[SnapshotSchedule], Plan],
+        plan_factory: Callable[[SnapshotSchedule], Plan],
         profile: Profile | None,
         parent: QWidget,
     ) -> None:
@@ -204,7 +206,7 @@ class ScheduleDialog(CompactPlanDialog):
             FLEXIBLE_SPACE,
             gap=16,
         )
-        self.set_form([when, self._note], lambda: plan(self.schedule()))
+        self.set_form([when, self._note], lambda: plan_factory(self.schedule()))
         self.period.currentIndexChanged.connect(self._on_period_changed)
         self.period.setCurrentIndex(self.period.findData(period))
         self._on_period_changed()
@@ -224,7 +226,9 @@ class ScheduleDialog(CompactPlanDialog):
 
     def _on_period_changed(self) -> None:
         period = SchedulePeriod(self.period.currentData())
-        current = self._existing.get(period) or SnapshotSchedule(self._volume, period, DEFAULT_KEEP[period], hour=2)
+        current = self._existing.get(period) or SnapshotSchedule(
+            self._volume, period, DEFAULT_KEEP_COUNTS[period], hour=2
+        )
         self.time_edit.setTime(QTime(current.hour, current.minute))
         self.minute.setValue(current.minute)
         self.day.setCurrentIndex(current.weekday)

@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from nasclustergui.core.stored import stored_as
+
 MAX_SNAPSHOTS = 256  # glusterd's upper limit per volume
 
 
+@stored_as(created_at="created")
 @dataclass(frozen=True)
 class Snapshot:
     """A snapshot as reported by `snapshot info`.
@@ -15,14 +18,14 @@ class Snapshot:
     Attributes:
         volume: The origin volume.
         active: Whether its bricks are mounted and served.
-        created: Unix time, None if it could not be parsed.
+        created_at: Unix time, None if it could not be parsed.
     """
 
     name: str
     uuid: str
     volume: str
     active: bool
-    created: float | None = None
+    created_at: float | None = None
     description: str = ""
 
 
@@ -34,6 +37,7 @@ class SnapshotLimits:
     effective: int
 
 
+@stored_as(limits_by_volume="volumes")
 @dataclass(frozen=True)
 class SnapshotConfig:
     """The output of `snapshot config`.
@@ -41,17 +45,17 @@ class SnapshotConfig:
     Attributes:
         hard_limit: The pool-wide limit. The smaller of this and a volume's own limit applies.
         soft_percent: The percentage of the hard limit at which warnings and auto-delete begin.
-        volumes: The limits by volume name.
+        limits_by_volume: The limits by volume name.
     """
 
     hard_limit: int
     soft_percent: int
     auto_delete: bool
     activate_on_create: bool
-    volumes: Mapping[str, SnapshotLimits] = field(default_factory=dict)
+    limits_by_volume: Mapping[str, SnapshotLimits] = field(default_factory=dict)
 
-    def limit(self, volume: str) -> int:
-        limits = self.volumes.get(volume)
+    def effective_limit(self, volume: str) -> int:
+        limits = self.limits_by_volume.get(volume)
         return limits.effective if limits is not None else self.hard_limit
 
 
@@ -98,7 +102,7 @@ class SnapshotInventory:
     def of_volume(self, volume: str) -> tuple[Snapshot, ...]:
         """Return the snapshots of a volume, newest first."""
         snapshots = [snapshot for snapshot in self.snapshots if snapshot.volume == volume]
-        return tuple(sorted(snapshots, key=lambda snapshot: (snapshot.created or 0.0, snapshot.name), reverse=True))
+        return tuple(sorted(snapshots, key=lambda snapshot: (snapshot.created_at or 0.0, snapshot.name), reverse=True))
 
     def by_name(self, name: str) -> Snapshot | None:
         return next((snapshot for snapshot in self.snapshots if snapshot.name == name), None)

@@ -22,9 +22,9 @@ from nasclustergui.subsystems.gluster.commands import volume_delete
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.names import check_volume_name
 from nasclustergui.subsystems.gluster.plans.steps import (
-    command_node,
     gluster_step,
     lost_access_consequence,
+    pick_command_node,
     require_no_task,
     start_step,
     stop_step,
@@ -47,6 +47,7 @@ from nasclustergui.subsystems.gluster.snapshots.validation import (
     check_name_unused,
     snapshot_args,
 )
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 # The CLI's confirmation prompts, which --mode=script answers with yes.
 DELETE_PROMPT = "Deleting snap will erase all the information about the snap. Do you still want to continue?"
@@ -85,7 +86,7 @@ def plan_create(
         check_name_unused(names[volume.name], inventory, volume.name if all_exist else "")
         check_can_snapshot(volume, inventory, state)
     check_description(description)
-    node = command_node(state)
+    node = pick_command_node(state)
     volume_names = ", ".join(volume.name for volume in volumes)
     title = _("Create snapshot {snapshot} of {volume}").format(snapshot=name, volume=volume_names)
     undo_description = _("Delete the snapshot.")
@@ -102,11 +103,11 @@ def plan_create(
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=volumes[0].name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel_effect,
         icon="camera",
     )
 
@@ -118,7 +119,13 @@ def create_step(
     title = _("Take snapshot {snapshot} of {volume}").format(snapshot=name, volume=volume.name)
     command = create_command(name, volume.name, description)
     undo_text = _("Undo: delete the snapshot") if undo else _("The snapshot is kept")
-    check = "volume_started same_volume peers_connected snapshot_absent snapshot_room"
+    precondition = all_of(
+        Require.VOLUME_STARTED,
+        Require.VOLUME_UUID_UNCHANGED,
+        Require.PEERS_CONNECTED,
+        Require.SNAPSHOT_ABSENT,
+        Require.BELOW_SNAPSHOT_LIMIT,
+    )
     args = {"volume": volume.name, "id": volume.uuid, "snapshot": name}
     risk = Risk.SAFE
     if (oldest := _next_auto_deleted(volume.name, inventory)) is not None:
@@ -128,20 +135,20 @@ def create_step(
         title,
         node,
         command,
-        check,
-        args=args,
+        precondition,
+        driver_args=args,
         undo_text=undo_text,
         undo=snapshot_command("delete", name) if undo else None,
         risk=risk,
     )
-    return step.verified_by(snapshot_exists(name), undo=[snapshot_is_gone(name)] if undo else [])
+    return step.with_postconditions(snapshot_exists(name), after_undo=[snapshot_is_gone(name)] if undo else [])
 
 
 def _next_auto_deleted(volume: str, inventory: SnapshotInventory) -> Snapshot | None:
     """Return the snapshot that auto-delete would remove when another one is created, if any."""
     config = inventory.config
     existing = inventory.of_volume(volume)
-    above_soft_limit = len(existing) + 1 > config.limit(volume) * config.soft_percent / 100
+    above_soft_limit = len(existing) + 1 > config.effective_limit(volume) * config.soft_percent / 100
     return existing[-1] if existing and config.auto_delete and above_soft_limit else None
 
 
@@ -156,7 +163,7 @@ def _create_consequences(volumes: Sequence[Volume], inventory: SnapshotInventory
     config = inventory.config
     for volume in volumes:
         snapshot_count = len(inventory.of_volume(volume.name)) + 1
-        limit = config.limit(volume.name)
+        limit = config.effective_limit(volume.name)
         if snapshot_count > limit * config.soft_percent / 100 and config.auto_delete:
             title = _("Gluster deletes the oldest snapshot of {volume} to make room").format(volume=volume.name)
             text = _("Auto-delete is enabled, and more than {percent} % of the {limit} allowed snapshots exist.")
@@ -182,48 +189,62 @@ def plan_activate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan
         ),
         Consequence(Severity.INFO, _("One process per brick runs until the snapshot is deactivated")),
     )
-    step = activate_step(snapshot, command_node(state))
+    step = activate_step(snapshot, pick_command_node(state))
     return _single_step_plan(
-        snapshot, step, cluster, consequences, undo_description=_("Deactivate it again."), icon="play"
+        snapshot, step, cluster, consequences, undo_description=_("Deactivate the snapshot again."), icon="play"
     )
 
 
 def activate_step(snapshot: Snapshot, node: str) -> Step:
     """Build the step that activates an inactive snapshot."""
     name = snapshot.name
-    check = "same_snapshot snapshot_inactive peers_connected"
+    precondition = all_of(Require.SNAPSHOT_NOT_REPLACED, Require.SNAPSHOT_INACTIVE, Require.PEERS_CONNECTED)
     title = _("Activate snapshot {snapshot}").format(snapshot=name)
     undo_text = _("Undo: deactivate it")
     command = snapshot_command("activate", name)
     undo = snapshot_command("deactivate", name)
-    step = gluster_step(title, node, command, check, args=snapshot_args(snapshot), undo_text=undo_text, undo=undo)
-    return step.verified_by(snapshot_is_active(name, active=True), undo=[snapshot_is_active(name, active=False)])
+    step = gluster_step(
+        title, node, command, precondition, driver_args=snapshot_args(snapshot), undo_text=undo_text, undo=undo
+    )
+    return step.with_postconditions(
+        snapshot_is_active(name, active=True), after_undo=[snapshot_is_active(name, active=False)]
+    )
 
 
 @replannable
 def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
-    node = command_node(state)
+    node = pick_command_node(state)
     if not snapshot.active:
         raise AlreadyInEffect(_("Snapshot {snapshot} is not active.").format(snapshot=name))
     title = _("Deactivate snapshot {snapshot}").format(snapshot=name)
     command = snapshot_command("deactivate", name)
-    check = "same_snapshot snapshot_active"
+    precondition = all_of(Require.SNAPSHOT_NOT_REPLACED, Require.SNAPSHOT_ACTIVE)
     args = snapshot_args(snapshot)
     risk = Risk.CAUTION
     undo_text = _("Undo: activate it")
     undo = snapshot_command("activate", name)
     prompt = DEACTIVATE_PROMPT
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, prompt=prompt
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        auto_confirmed_prompt=prompt,
     )
-    step = step.verified_by(snapshot_is_active(name, active=False), undo=[snapshot_is_active(name, active=True)])
+    step = step.with_postconditions(
+        snapshot_is_active(name, active=False), after_undo=[snapshot_is_active(name, active=True)]
+    )
     consequences = (
         Consequence(Severity.WARN, _("Clients that have mounted the snapshot lose access to it")),
         Consequence(Severity.OK, _("The snapshot and the volume are not modified")),
     )
     return _single_step_plan(
-        snapshot, step, cluster, consequences, undo_description=_("Activate it again."), icon="circle-stop"
+        snapshot, step, cluster, consequences, undo_description=_("Activate the snapshot again."), icon="circle-stop"
     )
 
 
@@ -237,22 +258,32 @@ def plan_clone(
         raise NameTaken(_("A volume named {volume} already exists.").format(volume=volume), field="volume")
     name = snapshot.name
     origin = snapshot.volume
-    node = command_node(state)
+    node = pick_command_node(state)
     title = _("Create volume {volume} from snapshot {snapshot}").format(volume=volume, snapshot=name)
-    check = "volume_absent same_snapshot snapshot_running peers_connected"
+    precondition = all_of(
+        Require.VOLUME_ABSENT, Require.SNAPSHOT_NOT_REPLACED, Require.SNAPSHOT_BRICKS_RUNNING, Require.PEERS_CONNECTED
+    )
     args = snapshot_args(snapshot)
     undo_text = _("Undo: delete the volume")
     command = snapshot_command("clone", volume, name, timeout=SNAPSHOT_TIMEOUT)
     clone = gluster_step(
-        title, node, command, check, args=args | {"volume": volume}, undo_text=undo_text, undo=volume_delete(volume)
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args | {"volume": volume},
+        undo_text=undo_text,
+        undo=volume_delete(volume),
     )
-    clone = clone.verified_by(volume_exists(volume), undo=[volume_deleted(volume)])
+    clone = clone.with_postconditions(volume_exists(volume), after_undo=[volume_deleted(volume)])
     steps = (clone,) if snapshot.active else (activate_step(snapshot, node), clone)
     title = _("Volume {volume} contains the files as they were when the snapshot was taken").format(volume=volume)
-    text = _("It is not started yet. Writing to it affects neither the snapshot nor volume {origin}.")
+    text = _("The new volume is not started yet. Writing to it affects neither the snapshot nor volume {origin}.")
     consequences = (
         Consequence(Severity.OK, title, text.format(origin=origin)),
-        Consequence(Severity.INFO, _("It is stored in the same thin pools as {origin}").format(origin=origin)),
+        Consequence(
+            Severity.INFO, _("The new volume is stored in the same thin pools as {origin}").format(origin=origin)
+        ),
     )
     title = _("Clone {snapshot} to volume {volume}").format(snapshot=name, volume=volume)
     undo_description = _("Delete volume {volume}.").format(volume=volume)
@@ -262,13 +293,13 @@ def plan_clone(
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=volume,
-        touches=volume_resources(origin),
-        seconds=5.0,
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(origin),
+        estimated_seconds=5.0,
+        cancel_effect_text=cancel_effect,
         icon="copy",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -276,7 +307,7 @@ def plan_clone(
 def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
     volume = snapshot.volume
-    node = command_node(state)
+    node = pick_command_node(state)
     title = _("Delete snapshot {snapshot}").format(snapshot=name)
     command = snapshot_command("delete", name)
     args = snapshot_args(snapshot)
@@ -286,14 +317,14 @@ def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
         title,
         node,
         command,
-        check="same_snapshot",
-        args=args,
+        precondition=Require.SNAPSHOT_NOT_REPLACED,
+        driver_args=args,
         undo_text=_("Cannot be undone"),
         risk=risk,
-        prompt=prompt,
+        auto_confirmed_prompt=prompt,
     )
-    step = step.verified_by(snapshot_is_gone(name))
-    text = _("Files changed or deleted in {volume} since then can no longer be recovered from it.")
+    step = step.with_postconditions(snapshot_is_gone(name))
+    text = _("Files changed or deleted in {volume} since the snapshot was taken can no longer be recovered from it.")
     deleted = Consequence(Severity.CRITICAL, _("The snapshot is permanently deleted"), text.format(volume=volume))
     undo_description = _("A deleted snapshot cannot be recovered.")
     return _single_step_plan(
@@ -312,7 +343,7 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
     if not snapshots:
         raise AlreadyInEffect(_("{volume} has no snapshots.").format(volume=volume))
     n = len(snapshots)
-    node = command_node(state)
+    node = pick_command_node(state)
     title = ngettext("Delete {n} snapshot of {volume}", "Delete {n} snapshots of {volume}", n)
     title = title.format(n=n, volume=volume)
     prompt = DELETE_ALL_PROMPT.format(volume=volume, n=n)
@@ -323,13 +354,13 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         title,
         node,
         command,
-        check="same_snapshots",
-        args=args,
+        precondition=Require.SNAPSHOT_LIST_UNCHANGED,
+        driver_args=args,
         undo_text=_("Cannot be undone"),
         risk=risk,
-        prompt=prompt,
+        auto_confirmed_prompt=prompt,
     )
-    step = step.verified_by(snapshots_are_gone(volume, [snapshot.name for snapshot in snapshots]))
+    step = step.with_postconditions(snapshots_are_gone(volume, [snapshot.name for snapshot in snapshots]))
     names = ", ".join(snapshot.name for snapshot in snapshots[:8]) + (", …" if n > 8 else "")
     deleted = Consequence(
         Severity.CRITICAL, _("All snapshots of {volume} are permanently deleted").format(volume=volume), names
@@ -342,11 +373,11 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=volume,
-        touches=volume_resources(volume),
-        seconds=1.0 * n,
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(volume),
+        estimated_seconds=1.0 * n,
+        cancel_effect_text=cancel_effect,
         icon="trash-2",
     )
 
@@ -370,22 +401,22 @@ def _single_step_plan(
         cluster=cluster,
         steps=(step,),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=snapshot.name,
-        touches=touches,
-        seconds=3.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=3.0,
+        cancel_effect_text=cancel_effect,
         icon=icon,
     )
 
 
 @replannable
 def plan_restore(
-    snapshot: Snapshot, inventory: SnapshotInventory, state: GlusterState, cluster: str, keep: str = ""
+    snapshot: Snapshot, inventory: SnapshotInventory, state: GlusterState, cluster: str, backup_snapshot_name: str = ""
 ) -> Plan:
     """Plan a restore: activate the snapshot, then stop, restore and start the volume.
 
-    With `keep`, the current state is first saved as a snapshot of that name.
+    With `backup_snapshot_name`, the current state is first saved as a snapshot of that name.
 
     The snapshot must be active. With an inactive one, gluster 10.3 failed midway, listed the volume twice from then on
     and could no longer start it, and `snapshot info` failed for the entire pool.
@@ -398,48 +429,56 @@ def plan_restore(
     if disconnected := state.disconnected_peer_names:
         hint = _("The bricks of an offline node would not be restored. Bring the node back online first.")
         raise InvalidInput(_("Some peers are disconnected: {nodes}.").format(nodes=", ".join(disconnected)), hint=hint)
-    node = command_node(state)
+    node = pick_command_node(state)
     started = volume.status is VolumeStatus.STARTED
     steps: list[Step] = []
-    if keep:
-        check_name(keep)
-        check_name_unused(keep, inventory)
+    if backup_snapshot_name:
+        check_name(backup_snapshot_name)
+        check_name_unused(backup_snapshot_name, inventory)
         check_can_snapshot(volume, inventory, state)
         if _next_auto_deleted(volume.name, inventory) == snapshot:
             text = _("Taking another snapshot would make auto-delete remove {snapshot} before it is restored.")
             hint = _("Disable auto-delete, or delete another snapshot first.")
             raise InvalidInput(text.format(snapshot=snapshot.name), hint=hint)
         text = _("State before {snapshot} was restored").format(snapshot=snapshot.name)
-        steps.append(create_step(volume, name=keep, node=node, inventory=inventory, description=text, undo=False))
+        steps.append(
+            create_step(volume, name=backup_snapshot_name, node=node, inventory=inventory, description=text, undo=False)
+        )
     if not snapshot.active:
         steps.append(activate_step(snapshot, node))
     if started:
-        stop = stop_step(volume, node, "peers_connected same_snapshot snapshot_running")
-        steps.append(replace(stop, args=dict(stop.args) | snapshot_args(snapshot)))
+        stop = stop_step(
+            volume,
+            node,
+            all_of(Require.PEERS_CONNECTED, Require.SNAPSHOT_NOT_REPLACED, Require.SNAPSHOT_BRICKS_RUNNING),
+        )
+        steps.append(replace(stop, driver_args=dict(stop.driver_args) | snapshot_args(snapshot)))
     steps.append(_restore_step(snapshot, volume, node))
     if started:
-        steps.append(start_step(volume.name, node, "volume_not_started"))
+        steps.append(start_step(volume.name, node, precondition=Require.VOLUME_NOT_STARTED))
     title = _("Restore {volume} from snapshot {snapshot}").format(volume=volume.name, snapshot=snapshot.name)
     undo_description = _("The current contents of the volume cannot be recovered.")
-    if keep:
-        undo_description = _("Restore snapshot {snapshot_name}, which is created first.").format(snapshot_name=keep)
+    if backup_snapshot_name:
+        undo_description = _("Restore snapshot {snapshot_name}, which is created first.").format(
+            snapshot_name=backup_snapshot_name
+        )
     cancel_effect = _(
         "If cancelled before the restore step, the volume is started again. After that step, it stays stopped."
     )
-    consequences = _restore_consequences(snapshot, volume, keep)
+    consequences = _restore_consequences(snapshot, volume, backup_snapshot_name)
     touches = volume_resources(volume.name, "settings", "bricks", "rebalance")
     return Plan(
         title=title,
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=15.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=15.0,
+        cancel_effect_text=cancel_effect,
         icon="undo-2",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -447,26 +486,41 @@ def _restore_step(snapshot: Snapshot, volume: Volume, node: str) -> Step:
     title = _("Replace {volume} with snapshot {snapshot}").format(snapshot=snapshot.name, volume=volume.name)
     command = snapshot_command("restore", snapshot.name, timeout=SNAPSHOT_TIMEOUT)
     args = snapshot_args(snapshot) | {"id": volume.uuid}
-    check = "volume_not_started same_volume peers_connected same_snapshot snapshot_running"
+    precondition = all_of(
+        Require.VOLUME_NOT_STARTED,
+        Require.VOLUME_UUID_UNCHANGED,
+        Require.PEERS_CONNECTED,
+        Require.SNAPSHOT_NOT_REPLACED,
+        Require.SNAPSHOT_BRICKS_RUNNING,
+    )
     risk = Risk.DESTRUCTIVE
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=_("Cannot be undone"), risk=risk, prompt=RESTORE_PROMPT
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=_("Cannot be undone"),
+        risk=risk,
+        auto_confirmed_prompt=RESTORE_PROMPT,
     )
     old_bricks = [brick.name for brick in volume.bricks]
-    return step.verified_by(snapshot_is_gone(snapshot.name), lacks_bricks(volume.name, old_bricks))
+    return step.with_postconditions(snapshot_is_gone(snapshot.name), lacks_bricks(volume.name, old_bricks))
 
 
-def _restore_consequences(snapshot: Snapshot, volume: Volume, keep: str) -> tuple[Consequence, ...]:
+def _restore_consequences(snapshot: Snapshot, volume: Volume, backup_snapshot_name: str) -> tuple[Consequence, ...]:
     loss_text = _("Everything written to {volume} since the snapshot is lost")
-    if snapshot.created is not None:
+    if snapshot.created_at is not None:
         loss_text = _("Everything written to {volume} since {time} is lost")
-    loss_text = loss_text.format(volume=volume.name, time=short_time(snapshot.created))
+    loss_text = loss_text.format(volume=volume.name, time=short_time(snapshot.created_at))
     safety_note = _("Data written before this plan runs remains readable in snapshot {snapshot_name}.").format(
-        snapshot_name=keep
+        snapshot_name=backup_snapshot_name
     )
     consequences = [
         Consequence(
-            Severity.CRITICAL, loss_text, safety_note if keep else _("No snapshot of the current state is taken first.")
+            Severity.CRITICAL,
+            loss_text,
+            safety_note if backup_snapshot_name else _("No snapshot of the current state is taken first."),
         )
     ]
     if volume.status is VolumeStatus.STARTED:
@@ -497,14 +551,16 @@ def plan_config(
     """Plan a change of the limits of a volume, or of the pool if `volume` is "". Only changed values are set."""
     _check_limits(volume, spec)
     config = inventory.config
-    current_hard_limit = config.volumes[volume].hard if volume in config.volumes else config.hard_limit
+    current_hard_limit = (
+        config.limits_by_volume[volume].hard if volume in config.limits_by_volume else config.hard_limit
+    )
     settings = (
         ("snap-max-hard-limit", spec.hard_limit, current_hard_limit, HARD_LIMIT_PROMPT),
         ("snap-max-soft-limit", spec.soft_percent, config.soft_percent, SOFT_LIMIT_PROMPT),
         ("auto-delete", spec.auto_delete, config.auto_delete, ""),
         ("activate-on-create", spec.activate_on_create, config.activate_on_create, ""),
     )
-    node = command_node(state)
+    node = pick_command_node(state)
     steps = [
         _config_step(volume, node, option=name, new=new, current=old, prompt=prompt)
         for name, new, old, prompt in settings
@@ -528,11 +584,11 @@ def plan_config(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=volume or cluster,
-        touches=touches,
-        seconds=1.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=1.0,
+        cancel_effect_text=cancel_effect,
         icon="sliders-horizontal",
     )
 
@@ -561,15 +617,25 @@ def _config_step(volume: str, node: str, option: str, new: int | None, current: 
     title = _("Set {option} to {value}")
     undo_text = _("Undo: restore {value}").format(value=old)
     title = title.format(option=option, value=value)
-    check = "volume_exists" if volume else ""
+    precondition = Require.VOLUME_EXISTS if volume else ""
     scope = [volume] if volume else []  # no argument for the pool
     command = snapshot_command("config", *scope, option, value)
     undo = snapshot_command("config", *scope, option, old)
     risk = Risk.CAUTION if (option, value) == ("auto-delete", "enable") else Risk.SAFE
     step = gluster_step(
-        title, node, command, check, args={"volume": volume}, undo_text=undo_text, undo=undo, risk=risk, prompt=prompt
+        title,
+        node,
+        command,
+        precondition,
+        driver_args={"volume": volume},
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        auto_confirmed_prompt=prompt,
     )
-    return step.verified_by(snapshot_setting_is(volume, option, value), undo=[snapshot_setting_is(volume, option, old)])
+    return step.with_postconditions(
+        snapshot_setting_is(volume, option, value), after_undo=[snapshot_setting_is(volume, option, old)]
+    )
 
 
 def _limits_consequences(

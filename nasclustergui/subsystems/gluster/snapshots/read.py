@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands import CHANGE_TIMEOUT, STATUS_TIMEOUT, gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, read_xml
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
 from nasclustergui.subsystems.gluster.commands.values import find_all, optional_text, required_integer, required_text
 from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp
 from nasclustergui.subsystems.gluster.snapshots.model import (
@@ -38,8 +38,8 @@ def create_command(name: str, volume: str, description: str = "") -> Command:
 
 
 def parse_info(response: GlusterResponse) -> tuple[Snapshot, ...]:
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         info = next(find_all(root, "snapInfo"))
         snapshots = tuple(_parse_snapshot(entry) for entry in find_all(info, "snapshots/snapshot"))
         if required_integer(info, "count") != len(snapshots):
@@ -54,22 +54,22 @@ def _parse_snapshot(entry: Element) -> Snapshot:
         uuid=required_text(entry, "uuid"),
         volume=required_text(next(find_all(snap_volume, "originVolume")), "name"),
         active=required_text(snap_volume, "status") == "Started",
-        created=parse_timestamp(optional_text(entry, "createTime")),
+        created_at=parse_timestamp(optional_text(entry, "createTime")),
         description=optional_text(entry, "description"),
     )
 
 
 def parse_config(response: GlusterResponse) -> SnapshotConfig:
     """Parse the limits. After a failed restore, glusterd lists a volume twice; it is counted once."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         pool = next(find_all(next(find_all(root, "snapConfig")), "systemConfig"))
         return SnapshotConfig(
             hard_limit=required_integer(pool, "hardLimit"),
             soft_percent=int(required_text(pool, "softLimit").removesuffix("%")),
             auto_delete=required_text(pool, "autoDelete") == "enable",
             activate_on_create=required_text(pool, "activateOnCreate") == "enable",
-            volumes={
+            limits_by_volume={
                 required_text(entry, "name"): SnapshotLimits(
                     required_integer(entry, "hardLimit"), required_integer(entry, "effectiveHardLimit")
                 )
@@ -80,8 +80,8 @@ def parse_config(response: GlusterResponse) -> SnapshotConfig:
 
 def parse_status(response: GlusterResponse) -> tuple[SnapshotBrick, ...]:
     """Parse the bricks of the requested snapshots. A snapshot that does not exist has none."""
-    root = read_xml(response)
-    with parsing(response):
+    root = xml_or_raise(response)
+    with translate_parse_errors(response):
         return tuple(
             SnapshotBrick(
                 required_text(brick, "path"),

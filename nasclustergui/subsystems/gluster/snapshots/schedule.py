@@ -11,8 +11,9 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_each, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import LIST_SCRIPT, SCRIPT_PATH
 
@@ -36,7 +37,7 @@ class RunOutcome(StrEnum):
     FAILED = "failed"
 
 
-DEFAULT_KEEP = {SchedulePeriod.HOURLY: 24, SchedulePeriod.DAILY: 7, SchedulePeriod.WEEKLY: 4}
+DEFAULT_KEEP_COUNTS = {SchedulePeriod.HOURLY: 24, SchedulePeriod.DAILY: 7, SchedulePeriod.WEEKLY: 4}
 
 
 @dataclass(frozen=True)
@@ -85,6 +86,7 @@ class SnapshotSchedule:
             raise InvalidInput(_("This is not a valid time."), field="at")
 
 
+@stored_as(outcome_message="text", timer_active="active")
 @dataclass(frozen=True)
 class NodeSchedule:
     """The status of a schedule on one node.
@@ -93,10 +95,10 @@ class NodeSchedule:
         node: The name in the profile.
         schedule: None if the unit files were edited manually and cannot be parsed.
         peer_uuids: The UUIDs of the peers that the schedule names.
-        active: Whether the timer is enabled and running.
+        timer_active: Whether the timer is enabled and running.
         next_run_at, last_run_at: Unix times.
         running: Whether a snapshot is being taken right now.
-        text: The script's message about the outcome.
+        outcome_message: The script's message about the outcome.
     """
 
     node: str
@@ -104,12 +106,12 @@ class NodeSchedule:
     period: SchedulePeriod
     schedule: SnapshotSchedule | None
     peer_uuids: tuple[str, ...] = ()
-    active: bool = False
+    timer_active: bool = False
     next_run_at: float | None = None
     last_run_at: float | None = None
     running: bool = False
     outcome: RunOutcome = RunOutcome.NOT_RUN
-    text: str = ""
+    outcome_message: str = ""
 
 
 @dataclass(frozen=True)
@@ -117,36 +119,38 @@ class ScheduleStatus:
     """The status of one schedule across all nodes.
 
     Attributes:
-        installed_on: The nodes that have the schedule.
+        node_schedules: The nodes that have the schedule.
         missing_on: Nodes of the pool that were read and do not have it.
         node_errors: The nodes that could not be read, each with the error.
     """
 
     volume: str
     period: SchedulePeriod
-    installed_on: tuple[NodeSchedule, ...]
+    node_schedules: tuple[NodeSchedule, ...]
     missing_on: tuple[str, ...] = ()
     node_errors: tuple[tuple[str, str], ...] = ()
 
     @property
     def schedule(self) -> SnapshotSchedule | None:
         """The first schedule that could be parsed."""
-        return next((node.schedule for node in self.installed_on if node.schedule is not None), None)
+        return next((node.schedule for node in self.node_schedules if node.schedule is not None), None)
 
     @property
     def is_consistent(self) -> bool:
         """Whether all nodes that have the schedule agree on it."""
-        return len({(node.schedule, node.peer_uuids) for node in self.installed_on}) == 1 and self.schedule is not None
+        return (
+            len({(node.schedule, node.peer_uuids) for node in self.node_schedules}) == 1 and self.schedule is not None
+        )
 
     @property
-    def active(self) -> bool:
+    def timer_active(self) -> bool:
         """Whether the timer is running on at least one node."""
-        return any(node.active for node in self.installed_on)
+        return any(node.timer_active for node in self.node_schedules)
 
     @property
     def next_run_at(self) -> float | None:
         """The Unix time of the next snapshot."""
-        return min((node.next_run_at for node in self.installed_on if node.next_run_at is not None), default=None)
+        return min((node.next_run_at for node in self.node_schedules if node.next_run_at is not None), default=None)
 
     @property
     def last_run(self) -> NodeSchedule | None:
@@ -154,7 +158,7 @@ class ScheduleStatus:
 
         A node that takes over always runs after the one that failed.
         """
-        nodes_with_runs = [node for node in self.installed_on if node.last_run_at is not None and node.outcome]
+        nodes_with_runs = [node for node in self.node_schedules if node.last_run_at is not None and node.outcome]
         decisive = [node for node in nodes_with_runs if node.outcome != RunOutcome.SKIPPED] or nodes_with_runs
         return max(decisive, key=lambda node: node.last_run_at or 0.0, default=None)
 
@@ -193,12 +197,13 @@ def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -
         period=period,
         schedule=_parse_schedule(volume, period, argv, unit_lines.get("calendar", "")),
         peer_uuids=tuple(argv[4:]),
-        active=properties.get("timer ActiveState") == "active" and properties.get("timer UnitFileState") == "enabled",
+        timer_active=properties.get("timer ActiveState") == "active"
+        and properties.get("timer UnitFileState") == "enabled",
         next_run_at=parse_timestamp(next_at.replace("UTC", "+0000")),
         last_run_at=float(last[0]) if has_result else None,
         running=properties.get("service ActiveState") == "activating",
         outcome=RunOutcome(last[1]) if has_result else RunOutcome.NOT_RUN,
-        text=last[2] if has_result else "",
+        outcome_message=last[2] if has_result else "",
     )
 
 
@@ -217,7 +222,7 @@ def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], ca
 def read_schedules(pool: Pool, nodes: Sequence[str], job: Job) -> tuple[ScheduleStatus, ...]:
     """Read all schedules from the given nodes in parallel, recording the nodes that cannot be read."""
     command = shell_command(LIST_SCRIPT, timeout=15.0)
-    by_node, errors = query_each(nodes, lambda node: parse_schedules(node, pool.run_on_node(node, command, job)))
+    by_node, errors = query_in_parallel(nodes, lambda node: parse_schedules(node, pool.run_on_node(node, command, job)))
     by_schedule = group_by_key(
         ((entry.volume, list(SchedulePeriod).index(entry.period)), entry)
         for entries in by_node.values()
@@ -230,7 +235,7 @@ def read_schedules(pool: Pool, nodes: Sequence[str], job: Job) -> tuple[Schedule
             ScheduleStatus(
                 volume=installed[0].volume,
                 period=installed[0].period,
-                installed_on=tuple(installed),
+                node_schedules=tuple(installed),
                 missing_on=missing_on,
                 node_errors=tuple(errors.items()),
             )

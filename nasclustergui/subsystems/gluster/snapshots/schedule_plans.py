@@ -20,9 +20,10 @@ from nasclustergui.subsystems.gluster.postconditions import path_is_free
 from nasclustergui.subsystems.gluster.snapshots import schedule_script
 from nasclustergui.subsystems.gluster.snapshots.model import SnapshotInventory
 from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, ScheduleStatus, SnapshotSchedule
+from nasclustergui.subsystems.gluster.step_conditions import Require
 
 
-def schedule_peers(state: GlusterState) -> tuple[Peer, ...]:
+def peers_in_failover_order(state: GlusterState) -> tuple[Peer, ...]:
     """Return the connected peers that are in the profile, in the order in which they take over from each other."""
     connected = [peer for peer in state.peers if peer.node and peer.state is PeerState.CONNECTED]
     return tuple(sorted(connected, key=lambda peer: peer.uuid))
@@ -41,10 +42,10 @@ def plan_schedule(
     status.
     """
     schedule.validate()
-    peers = schedule_peers(state)
+    peers = peers_in_failover_order(state)
     if not peers:
         raise InvalidInput(_("None of the profile's nodes is a connected peer of the pool."))
-    limit = inventory.config.limit(volume.name)
+    limit = inventory.config.effective_limit(volume.name)
     if schedule.keep + 1 > limit:
         text = _("{volume} is limited to {limit} snapshots, and a schedule that keeps {keep} briefly needs one more.")
         text = text.format(volume=volume.name, limit=limit, keep=schedule.keep)
@@ -67,11 +68,11 @@ def plan_schedule(
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=seconds,
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(name),
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel_effect,
         icon="history",
     )
 
@@ -91,20 +92,20 @@ def _install_step(
         title,
         peer.node,
         command,
-        check="volume_exists",
-        args=args,
+        precondition=Require.VOLUME_EXISTS,
+        driver_args=args,
         undo_text=undo_text,
         undo=undo,
         risk=risk,
-        expect="",
+        expected_output="",
     )
     unit = f"{schedule.unit_name}.timer"
-    return step.verified_by(unit_is_active(unit), unit_is_enabled(unit))
+    return step.with_postconditions(unit_is_active(unit), unit_is_enabled(unit))
 
 
 @replannable
 def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
-    if not status.installed_on:
+    if not status.node_schedules:
         raise AlreadyInEffect(_("This schedule is not installed on any node."))
     name = status.volume
     unit = SnapshotSchedule(name, status.period, keep=1).unit_name  # the name does not depend on `keep`
@@ -118,17 +119,17 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
             title=title.format(node=entry.node),
             node=entry.node,
             command=remove,
-            check="",
-            args=args,
+            precondition="",
+            driver_args=args,
             undo_text=undo_text,
-            expect="",
-        ).verified_by(removed)
-        for entry in status.installed_on
+            expected_output="",
+        ).with_postconditions(removed)
+        for entry in status.node_schedules
     )
-    kept_title = _("Its existing snapshots are kept and are no longer deleted automatically")
+    kept_title = _("The schedule's existing snapshots are kept and are no longer deleted automatically")
     consequences: tuple[Consequence, ...] = (
         Consequence(Severity.WARN, _("This schedule takes no further snapshots")),
-        Consequence(Severity.INFO, kept_title, _("They count towards the volume's snapshot limit.")),
+        Consequence(Severity.INFO, kept_title, _("These snapshots count towards the volume's snapshot limit.")),
     )
     if status.node_errors:
         nodes = ", ".join(node for node, _why in status.node_errors)
@@ -152,11 +153,11 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo_description,
+        undo_text=undo_description,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=1.0 * len(steps),
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(name),
+        estimated_seconds=1.0 * len(steps),
+        cancel_effect_text=cancel_effect,
         icon="trash-2",
     )
 

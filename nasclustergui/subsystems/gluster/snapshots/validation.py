@@ -55,7 +55,7 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
         hint = _("Gluster can only snapshot started volumes. Start the volume first.")
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=volume.name), hint=hint)
     snapshot_count = len(inventory.of_volume(volume.name))
-    limit = inventory.config.limit(volume.name)
+    limit = inventory.config.effective_limit(volume.name)
     if snapshot_count >= limit:
         text = ngettext(
             "{volume} has reached its limit of {n} snapshot.",

@@ -9,7 +9,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.pool import Pool, query_each, script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType
 
 BACKUP_DIR = "/var/lib/nasclustergui/split-brain"
@@ -61,13 +61,13 @@ def has_enough_space(space: BackupSpace | None, copies: Sequence[BrickCopy]) -> 
 def read_backup_space(pool: Pool, nodes: Sequence[str], job: Job) -> Mapping[str, BackupSpace | None]:
     """Return the backup space on each node, or None where it is unknown. Raises Cancelled."""
     command = shell_command(FREE_SPACE_SCRIPT, BACKUP_DIR, timeout=10.0)
-    results, _errors = query_each(nodes, lambda node: pool.query_node(node, command, parse_backup_space, job))
+    results, _errors = query_in_parallel(nodes, lambda node: pool.query_node(node, command, parse_backup_space, job))
     return {node: results.get(node) for node in nodes}
 
 
 def parse_backup_space(response: GlusterResponse) -> BackupSpace:
     """Parse one line of `df -P -k`. Raises CommandFailed or UnexpectedOutput."""
-    fields = script_output(response).split()
+    fields = checked_script_output(response).split()
     try:
         _device, total_kib, _used, free_kib, _percent, mount, *_rest = fields
         return BackupSpace(size=int(total_kib) * 1024, free=int(free_kib) * 1024, mount=mount)

@@ -9,11 +9,11 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_result, print_table
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import read_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import read_pool_and_volume, run_query
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume
 from nasclustergui.subsystems.gluster.split_brain import backup, compare
 from nasclustergui.subsystems.gluster.split_brain.contents import read_checksums
@@ -28,16 +28,16 @@ def run(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(
             _("“list” takes no paths: it lists all entries."), hint=_("Use “show” for individual entries.")
         )
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     # a stopped volume must not be reported as free of split-brain
     if volume.type in REPLICATED_TYPES and not can_have_split_brain(volume):
         text = _("Volume {name} is not started, so it cannot be checked for split-brain.")
         raise InvalidInput(text.format(name=volume.name), hint=_("Start the volume first."))
     split_brains = run_query(session, read_split_brains, volume)
     for brick, reason in split_brains.unreadable_bricks.items():
-        print_note(_("Could not read {brick}: {reason}").format(brick=brick, reason=reason))
+        print_stderr(_("Could not read {brick}: {reason}").format(brick=brick, reason=reason))
     if split_brains.total > len(split_brains.entries):
-        print_note(_("Details are read only for the first {n} entries.").format(n=len(split_brains.entries)))
+        print_stderr(_("Details are read only for the first {n} entries.").format(n=len(split_brains.entries)))
     if options.operation == "list":
         return _print_list(split_brains, options)
     if options.operation == "show":
@@ -47,7 +47,7 @@ def run(session: Session, options: Namespace) -> Exit:
     if back_up:
         _require_backup_space(session, decisions)
     return run_plan_command(
-        session, plan_resolve(volume, decisions, state, session.profile.name, keep=back_up), options
+        session, plan_resolve(volume, decisions, state, session.profile.name, back_up_losers=back_up), options
     )
 
 
@@ -69,7 +69,7 @@ def decisions_from_options(volume: Volume, split_brains: SplitBrainList, options
     decisions = decide_all(entries, policy, options.brick)
     for decision in decisions:
         if decision.unresolved_reason:
-            print_note(
+            print_stderr(
                 _("{path} remains in split-brain: {reason}").format(
                     path=decision.entry.display_path, reason=decision.unresolved_reason
                 )
@@ -145,7 +145,11 @@ def _require_backup_space(session: Session, decisions: Sequence[Resolution]) -> 
 
 
 def _entry_json(entry: SplitBrainEntry) -> dict[str, Any]:
-    details = {"set": entry.set_number, "names": entry.names, "copies": [_copy_json(copy) for copy in entry.copies]}
+    details = {
+        "set": entry.set_number,
+        "names": entry.bricks_lacking_name,
+        "copies": [_copy_json(copy) for copy in entry.copies],
+    }
     return {"path": entry.path, "shown": entry.display_path, **pick_fields(entry, "item kind"), **details}
 
 
@@ -158,7 +162,7 @@ def _copy_json(copy: BrickCopy) -> dict[str, Any]:
         **pick_fields(copy, "gfid type owner group"),
         "size": None if copy.arbiter else copy.size,
         "mode": f"{copy.mode:04o}",
-        "mtime_ns": copy.mtime,
+        "mtime_ns": copy.mtime_ns,
         "ctime_ns": copy.ctime_ns,
         "atime_ns": copy.atime_ns,
         "blames": {brick: [p.data, p.metadata, p.entry] for brick, p in copy.blames.items()},

@@ -1,7 +1,7 @@
 """Commands that inspect the copies of split-brain entries on the bricks.
 
 Values are passed as arguments or input, never inlined. The shell functions `handle` (a GFID's link below .glusterfs)
-and `path_of` (its path in the volume) come from `PATH_FUNCTIONS`.
+and `path_of` (its path in the volume) come from `GFID_PATH_SHELL_FUNCTIONS`.
 """
 
 from __future__ import annotations
@@ -12,12 +12,16 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.pool import script_output, shell_command
-from nasclustergui.subsystems.gluster.split_brain.gfid_paths import GFID_PATTERN, PATH_FUNCTIONS, split_records
+from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.split_brain.gfid_paths import (
+    GFID_PATH_SHELL_FUNCTIONS,
+    GFID_PATTERN,
+    split_records,
+)
 
 INSPECT_TIMEOUT = 120.0
 INDEX_LIMIT = 10_000  # maximum number of pending entries whose attributes are read
-NAMES_LIMIT = 2000  # maximum number of names compared per directory
+MAX_NAMES_PER_DIRECTORY = 2000  # maximum number of names compared per directory
 
 _REQUIRE_BRICK = """brick=$1; shift
 [ -d "$brick/.glusterfs" ] || { echo "there is no brick at $brick" >&2; exit 2; }
@@ -36,7 +40,7 @@ find_item() {
 }
 """
 
-INSPECT_SCRIPT = f"""{_REQUIRE_BRICK}{PATH_FUNCTIONS}{_FIND_ITEM_FUNCTION}
+INSPECT_SCRIPT = f"""{_REQUIRE_BRICK}{GFID_PATH_SHELL_FUNCTIONS}{_FIND_ITEM_FUNCTION}
 for item do
   find_item "$item"
   facts= link=x attributes=
@@ -50,7 +54,7 @@ for item do
 done
 exit 0"""
 
-NAMES_SCRIPT = f"""{_REQUIRE_BRICK}{PATH_FUNCTIONS}{_FIND_ITEM_FUNCTION}
+NAMES_SCRIPT = f"""{_REQUIRE_BRICK}{GFID_PATH_SHELL_FUNCTIONS}{_FIND_ITEM_FUNCTION}
 for item do
   find_item "$item"
   changes=$brick/.glusterfs/indices/entry-changes/${{item#gfid:}}
@@ -61,7 +65,7 @@ for item do
   else
     printf 'all\\0'
     [ ! -d "$target/" ] || find "$target/" -mindepth 1 -maxdepth 1 ! -name '.glusterfs*' -printf '/%P\\0' |
-      head -z -n {NAMES_LIMIT + 1}
+      head -z -n {MAX_NAMES_PER_DIRECTORY + 1}
   fi
   printf '\\0'
 done
@@ -89,23 +93,25 @@ def inspect_command(brick: str, items: Sequence[str]) -> Command:
 
 def parse_inspect(response: GlusterResponse, items: Sequence[str]) -> tuple[tuple[str, ...], ...]:
     """Return (item, path, stat, link target, attributes) for each item. Raises CommandFailed or UnexpectedOutput."""
-    rows = tuple(split_records(response, fields=5))
+    rows = tuple(split_records(response, fields_per_record=5))
     if [row[0] for row in rows] != list(items):
         raise unexpected_output_error(response, _("the output does not match the request"))
     return rows
 
 
-def names_command(brick: str, items: Sequence[str]) -> Command:
-    """Return the command that lists directories: the names recorded as changed, or else up to `NAMES_LIMIT` names."""
+def list_directories_command(brick: str, items: Sequence[str]) -> Command:
+    """Return the command that lists directories: the names recorded as changed, or else a limited number of names."""
     return _xargs_command(NAMES_SCRIPT, brick, items)
 
 
-def parse_names(response: GlusterResponse, items: Sequence[str]) -> Mapping[str, tuple[bool, frozenset[str]]]:
+def parse_directory_listings(
+    response: GlusterResponse, items: Sequence[str]
+) -> Mapping[str, tuple[bool, frozenset[str]]]:
     """Return, for each item, whether only the names recorded as changed were listed, and the names.
 
     Raises CommandFailed or UnexpectedOutput.
     """
-    *records, rest = script_output(response).split("\0\0")
+    *records, rest = checked_script_output(response).split("\0\0")
     rows = [record.split("\0") for record in records]
     if rest or any(len(row) < 2 or row[1] not in ("changes", "all") for row in rows):
         raise unexpected_output_error(response, _("the output is truncated"))
@@ -125,7 +131,7 @@ def brick_ids_command(volume: str) -> Command:
 def parse_brick_ids(response: GlusterResponse) -> Mapping[str, str]:
     """Map brick IDs to names, e.g. "data-client-0" to "node1:/bricks/d1/data". Empty if glusterd stores no IDs."""
     names_by_id = {}
-    for block in script_output(response).split("brick\n")[1:]:
+    for block in checked_script_output(response).split("brick\n")[1:]:
         values = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
         if values.get("brick-id"):
             names_by_id[values["brick-id"]] = f"{values.get('hostname', '')}:{values.get('path', '')}"
@@ -142,7 +148,7 @@ def parse_index(response: GlusterResponse) -> Mapping[str, Mapping[str, bytes]]:
     UnexpectedOutput.
     """
     changelogs: dict[str, dict[str, bytes]] = {}
-    for block in script_output(response).split("# file: ")[1:]:
+    for block in checked_script_output(response).split("# file: ")[1:]:
         name, *lines = block.splitlines()
         gfid = name.rsplit("/", 1)[-1]
         if not GFID_PATTERN.fullmatch(gfid):
@@ -156,7 +162,7 @@ def parse_index(response: GlusterResponse) -> Mapping[str, Mapping[str, bytes]]:
 
 
 def resolve_command(volume: str, brick: str, item: str) -> Command:
-    """Return the command that makes this brick's copy the heal source. See `heal.check_resolution`.
+    """Return the command that makes this brick's copy the heal source. See `heal.require_split_brain_resolved`.
 
     GlusterFS's own policies are avoided, because its "latest-mtime" equalises the times before comparing them.
     """

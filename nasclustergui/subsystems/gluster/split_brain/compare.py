@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, count, size
+from nasclustergui.core.units import DASH, format_count, format_size
 from nasclustergui.subsystems.gluster.split_brain.decode import NS_PER_SECOND
 from nasclustergui.subsystems.gluster.split_brain.model import (
     AfrChangelog,
@@ -42,8 +42,8 @@ def kind_label(kind: SplitBrainKind) -> str:
         SplitBrainKind.DATA: _("Content"),
         SplitBrainKind.METADATA: _("Metadata"),
         SplitBrainKind.DATA_AND_METADATA: _("Content and metadata"),
-        SplitBrainKind.NAMES: _("Directory entries"),
-        SplitBrainKind.NAMES_METADATA: _("Entries and metadata"),
+        SplitBrainKind.ENTRY: _("Directory entries"),
+        SplitBrainKind.ENTRY_AND_METADATA: _("Entries and metadata"),
         SplitBrainKind.GFID: _("GFID mismatch"),
         SplitBrainKind.TYPE: _("File type mismatch"),
         SplitBrainKind.UNCLEAR: _("Unclear"),
@@ -51,22 +51,24 @@ def kind_label(kind: SplitBrainKind) -> str:
 
 
 def kind_description(entry: SplitBrainEntry) -> str:
-    if entry.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA):
+    if entry.kind in (SplitBrainKind.ENTRY, SplitBrainKind.ENTRY_AND_METADATA):
         return _directory_description(entry)
     return {
-        SplitBrainKind.DATA: _("Its content was changed on each copy while the others were unreachable."),
+        SplitBrainKind.DATA: _("The file's content was changed on each copy while the others were unreachable."),
         SplitBrainKind.METADATA: _(
-            "Its owner, permissions or attributes were changed on each copy while the others were unreachable."
+            "The owner, permissions or attributes were changed on each copy while the others were unreachable."
         ),
         SplitBrainKind.DATA_AND_METADATA: _(
-            "Its content and its owner or permissions were changed on each copy while the others were unreachable."
+            "The file's content and its owner or permissions were changed on each copy while the others were "
+            "unreachable."
         ),
         SplitBrainKind.GFID: _(
             "A different file was created with this name on each brick while the others were unreachable."
         ),
         SplitBrainKind.TYPE: _("This name is a file on one brick and a directory on another."),
         SplitBrainKind.UNCLEAR: _(
-            "GlusterFS lists it, but its copies do not mark each other as outdated. It may just have been resolved."
+            "GlusterFS lists this entry as in split-brain, but its copies do not mark each other as outdated. "
+            "It may just have been resolved."
         ),
     }[entry.kind]
 
@@ -77,7 +79,7 @@ def comparison_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None 
     rows = [
         _comparison_row("type", _("Type"), copies, lambda copy: file_type_label(copy.type)),
         _comparison_row("size", _("Size"), copies, _size_text),
-        _comparison_row("mtime", _("Changed"), copies, lambda copy: format_time_ns(copy.mtime)),
+        _comparison_row("mtime", _("Changed"), copies, lambda copy: format_time_ns(copy.mtime_ns)),
         _comparison_row("ctime", _("Metadata changed"), copies, lambda copy: format_time_ns(copy.ctime_ns)),
         _comparison_row("atime", pgettext("time", "Accessed"), copies, lambda copy: format_time_ns(copy.atime_ns)),
         _comparison_row(
@@ -85,8 +87,8 @@ def comparison_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None 
         ),
         _comparison_row("owner", _("Owner"), copies, lambda copy: f"{copy.owner} ({copy.uid})"),
         _comparison_row("group", _("Group"), copies, lambda copy: f"{copy.group} ({copy.gid})"),
-        _comparison_row("nlink", _("Hard links"), copies, lambda copy: count(copy.nlink)),
-        _comparison_row("target", _("Link target"), copies, lambda copy: printable(copy.target) or DASH),
+        _comparison_row("nlink", _("Hard links"), copies, lambda copy: format_count(copy.nlink)),
+        _comparison_row("target", _("Link target"), copies, lambda copy: printable(copy.symlink_target) or DASH),
         _comparison_row("gfid", _("GFID"), copies, lambda copy: copy.gfid),
         _comparison_row("blames", _("Pending changes for"), copies, blames_text),
     ]
@@ -102,7 +104,7 @@ def differing_labels(entry: SplitBrainEntry) -> tuple[str, ...]:
     """Return the labels of the significant properties that differ, for a table column."""
     significant = ("type", "size", "mtime", "mode", "owner", "group", "target")
     labels = [row.label for row in comparison_rows(entry) if row.differs and row.key in significant]
-    if entry.names or entry.name_conflicts:
+    if entry.bricks_lacking_name or entry.name_conflict_count:
         labels.insert(0, _("Entries"))
     return tuple(labels)
 
@@ -122,7 +124,7 @@ def changelog_text(pending: AfrChangelog) -> str:
         (_("metadata {n}"), pending.metadata),
         (_("entries {n}"), pending.entry),
     )
-    return ", ".join(text.format(n=count(n)) for text, n in parts if n)
+    return ", ".join(text.format(n=format_count(n)) for text, n in parts if n)
 
 
 def file_type_label(kind: FileType | None) -> str:
@@ -146,14 +148,14 @@ def format_time_ns(nanoseconds: int) -> str:
 def summary_text(split_brains: SplitBrainList) -> str:
     """Return a summary such as "7 entries in split-brain", noting any bricks that couldn't be read."""
     n = split_brains.total
-    text = ngettext("{n} entry in split-brain", "{n} entries in split-brain", n).format(n=count(n))
+    text = ngettext("{n} entry in split-brain", "{n} entries in split-brain", n).format(n=format_count(n))
     # Entries beyond the total are names that refer to different files; GlusterFS counts only their directory.
     conflict_count = len(split_brains.entries) - min(n, len(split_brains.entries))
     if conflict_count:
-        conflicts_text = ngettext("{n} name in them refers", "{n} names in them refer", conflict_count).format(
-            n=count(conflict_count)
+        conflicts_text = ngettext("{n} directory entry", "{n} directory entries", conflict_count).format(
+            n=format_count(conflict_count)
         )
-        text = _("{entries}, {names} to different files").format(entries=text, names=conflicts_text)
+        text = _("{entries}, plus {names} with a GFID or type mismatch").format(entries=text, names=conflicts_text)
     return text if not split_brains.unreadable_bricks else _("{text}, not all bricks could be read").format(text=text)
 
 
@@ -161,20 +163,22 @@ def _directory_description(entry: SplitBrainEntry) -> str:
     parts = [
         _("Entries were created, renamed or deleted in each copy of this directory while the others were unreachable.")
     ]
-    if entry.name_conflicts:
+    if entry.name_conflict_count:
         text = ngettext(
-            "{n} name refers to different files.", "{n} names refer to different files.", entry.name_conflicts
+            "{n} entry has a GFID or file type mismatch.",
+            "{n} entries have a GFID or file type mismatch.",
+            entry.name_conflict_count,
         )
-        parts.append(text.format(n=count(entry.name_conflicts)))
-    if entry.names:
+        parts.append(text.format(n=format_count(entry.name_conflict_count)))
+    if entry.bricks_lacking_name:
         text = ngettext(
             "{n} name exists only in some copies: {names}.",
             "{n} names exist only in some copies: {names}.",
-            len(entry.names),
+            len(entry.bricks_lacking_name),
         )
-        names = [printable(name) for name in entry.names]
+        names = [printable(name) for name in entry.bricks_lacking_name]
         listed = ", ".join(names[:6]) + (", …" if len(names) > 6 else "")
-        parts.append(text.format(n=count(len(names)), names=listed))
+        parts.append(text.format(n=format_count(len(names)), names=listed))
     if entry.names_truncated:
         parts.append(_("The directory has too many entries to compare them all."))
     return " ".join(parts)
@@ -200,5 +204,5 @@ def _size_text(copy: BrickCopy) -> str:
         return _("none (arbiter)")
     if copy.type is FileType.DIRECTORY:
         return DASH
-    exact = ngettext("{n} byte", "{n} bytes", copy.size).format(n=count(copy.size))
-    return exact if copy.size < 1024 else f"{size(copy.size)} ({exact})"
+    exact = ngettext("{n} byte", "{n} bytes", copy.size).format(n=format_count(copy.size))
+    return exact if copy.size < 1024 else f"{format_size(copy.size)} ({exact})"

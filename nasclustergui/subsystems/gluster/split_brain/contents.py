@@ -15,18 +15,18 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.parallel import gather
-from nasclustergui.subsystems.gluster.pool import Pool, script_output, shell_command
-from nasclustergui.subsystems.gluster.split_brain.gfid_paths import PATH_FUNCTIONS
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.split_brain.gfid_paths import GFID_PATH_SHELL_FUNCTIONS
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry
 
-AUTO_CHECKSUM_LIMIT = 64 << 20  # files up to this size are checksummed automatically
+AUTO_CHECKSUM_MAX_BYTES = 64 << 20  # files up to this size are checksummed automatically
 PREVIEW_BYTES = 256 << 10  # number of bytes that are compared and shown
 MAX_DIFF_LINES = 400
 
 # Sets $target to the file on the brick. The shell function `handle` sets $handle to a GFID's path under .glusterfs.
 _FIND_FILE = f"""brick=$1 item=$2
-{PATH_FUNCTIONS}
+{GFID_PATH_SHELL_FUNCTIONS}
 case $item in
 gfid:*) handle "${{item#gfid:}}"; target=$handle ;;
 *) target=$brick$item ;;
@@ -43,12 +43,12 @@ class ContentDiff:
 
     Attributes:
         first_difference: Offset of the first differing byte; None if the first `PREVIEW_BYTES` are identical.
-        complete: Whether both copies were read completely.
+        covers_whole_files: Whether both copies were read completely.
         lines: A unified diff if both are text; otherwise empty.
     """
 
     first_difference: int | None
-    complete: bool
+    covers_whole_files: bool
     lines: tuple[str, ...] = ()
 
 
@@ -60,7 +60,7 @@ def read_checksums(pool: Pool, volume: Volume, entry: SplitBrainEntry, job: Job)
 
 def parse_checksum(response: GlusterResponse) -> str:
     """Parse the output of `sha256sum`. Raises CommandFailed or UnexpectedOutput."""
-    match = re.match(r"[0-9a-f]{64}(?= )", script_output(response))
+    match = re.match(r"[0-9a-f]{64}(?= )", checked_script_output(response))
     if match is None:
         raise unexpected_output_error(response, _("the output is not a checksum"))
     return match[0]
@@ -70,14 +70,18 @@ def read_content_diff(
     pool: Pool, volume: Volume, entry: SplitBrainEntry, bricks: tuple[str, str], job: Job
 ) -> ContentDiff:
     """Compare the beginnings of two copies. Raises NasError if one is unreadable, or Cancelled."""
-    responses = _run_on_copies(pool, volume, entry, HEAD_SCRIPT, timeout=30.0, job=job, parse=script_output)
-    contents = [responses.get(brick, "") for brick in bricks]
-    for response in contents:
+    responses = _run_on_copies(pool, volume, entry, HEAD_SCRIPT, timeout=30.0, job=job, parse=checked_script_output)
+    contents: list[str] = []
+    for brick in bricks:
+        response = responses.get(brick)
+        if response is None:
+            raise NasError(_("The copy on {brick} cannot be read.").format(brick=brick))
         if isinstance(response, NasError):
             raise response
+        contents.append(response)
     copies = [entry.copy_on(brick) for brick in bricks]
     complete = all(copy is not None and copy.size <= PREVIEW_BYTES for copy in copies)
-    return diff_contents(str(contents[0]), str(contents[1]), complete, bricks)
+    return diff_contents(contents[0], contents[1], complete, bricks)
 
 
 def diff_contents(left: str, right: str, complete: bool, names: tuple[str, str]) -> ContentDiff:
@@ -112,7 +116,7 @@ def _run_on_copies(
         command = shell_command(script, paths[copy.brick], f"gfid:{copy.gfid}", timeout=timeout)
         return pool.query_node(copy.node, command, parse, job)
 
-    return gather({copy.brick: partial(run_on_copy, copy) for copy in readable_copies(entry)})
+    return gather_results_or_errors({copy.brick: partial(run_on_copy, copy) for copy in readable_copies(entry)})
 
 
 def _is_text(data: bytes) -> bool:

@@ -47,10 +47,10 @@ def decode_copy(brick: Brick, row: Sequence[str], brick_ids: Mapping[str, str]) 
         owner=owner,
         group=group,
         nlink=int(nlink) if kind is FileType.DIRECTORY else int(nlink) - 1,  # without the link below .glusterfs
-        mtime=mtime,
+        mtime_ns=mtime,
         ctime_ns=ctime,
         atime_ns=atime,
-        target=target if kind is FileType.SYMLINK else "",
+        symlink_target=target if kind is FileType.SYMLINK else "",
         blames={
             brick_ids.get(name.removeprefix(AFR_PREFIX), name.removeprefix(AFR_PREFIX)): pending
             for name, value in values.items()
@@ -88,7 +88,7 @@ def classify_split_brain(copies: Sequence[BrickCopy]) -> SplitBrainKind:
     existing = [copy for copy in copies if copy.exists]
     data, metadata, entry = (_all_blamed(existing, aspect) for aspect in ("data", "metadata", "entry"))
     if entry:
-        return SplitBrainKind.NAMES_METADATA if metadata else SplitBrainKind.NAMES
+        return SplitBrainKind.ENTRY_AND_METADATA if metadata else SplitBrainKind.ENTRY
     if data:
         return SplitBrainKind.DATA_AND_METADATA if metadata else SplitBrainKind.DATA
     return SplitBrainKind.METADATA if metadata else SplitBrainKind.UNCLEAR

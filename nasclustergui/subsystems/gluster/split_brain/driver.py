@@ -13,18 +13,19 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.commands import volume_heal_info, volume_status
 from nasclustergui.subsystems.gluster.commands.heal import parse_heal_info
 from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.model import Brick, Volume
-from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool
+from nasclustergui.subsystems.gluster.pool import Pool, PreconditionCheck, TaskWaiter
 from nasclustergui.subsystems.gluster.preconditions import first_violation
 from nasclustergui.subsystems.gluster.split_brain import decode, read
-from nasclustergui.subsystems.gluster.split_brain.contents import AUTO_CHECKSUM_LIMIT, read_checksums
+from nasclustergui.subsystems.gluster.split_brain.contents import AUTO_CHECKSUM_MAX_BYTES, read_checksums
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry, SplitBrainKind
 from nasclustergui.subsystems.gluster.split_brain.plans import fingerprint, planned_entries
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 POLL_INTERVAL = 1.0  # seconds
 RESOLVE_TIMEOUT = 20.0  # seconds for the copies of one entry to agree
@@ -40,12 +41,12 @@ def split_brain_unchanged(pool: Pool, step: Step, job: Job) -> str:
 
     Step args: volume, id, entries (see `plans`).
     """
-    state = pool.read_info(job)
-    reason = first_violation("same_volume volume_started", step.args, state)
-    volume = state.volume(step.args["volume"])
+    state = pool.read_volumes_and_peers(job)
+    reason = first_violation(all_of(Require.VOLUME_UUID_UNCHANGED, Require.VOLUME_STARTED), step.driver_args, state)
+    volume = state.volume(step.driver_args["volume"])
     if reason or volume is None:
         return reason
-    needed = {brick for planned in planned_entries(step.args) for brick in planned["copies"]}
+    needed = {brick for planned in planned_entries(step.driver_args) for brick in planned["copies"]}
     if down := next((brick.name for brick in _offline_bricks(pool, volume, job) if brick.name in needed), ""):
         return _("{brick} is offline, so its copies cannot be replaced now.").format(brick=down)
     differences = (_describe_change(planned, copies) for planned, copies in _read_current_copies(pool, step, job))
@@ -70,12 +71,12 @@ def follow_split_brain_equal(pool: Pool, step: Step, job: Job) -> None:
     """Wait until all copies of the step's entries are identical and GlusterFS lists none. Raises NasError
     otherwise.
     """
-    entries = planned_entries(step.args)
+    entries = planned_entries(step.driver_args)
     fewest = len(entries) + 1
     last_progress_at = time.monotonic()
     while True:
         remaining = [planned for planned, copies in _read_current_copies(pool, step, job) if not are_identical(copies)]
-        job.report(_("Comparing the copies"), 1 - len(remaining) / max(1, len(entries)))
+        job.report_progress(_("Comparing the copies"), 1 - len(remaining) / max(1, len(entries)))
         if not remaining:
             break
         if len(remaining) < fewest:
@@ -93,7 +94,7 @@ def are_identical(copies: Sequence[BrickCopy]) -> bool:
     if not all(copy.exists for copy in copies) or any(copy.blames for copy in copies):
         return False
     sizes = {copy.size for copy in copies if copy.type is FileType.FILE and not copy.arbiter}
-    facts = {(copy.gfid, copy.type, copy.mode, copy.uid, copy.gid, copy.target) for copy in copies}
+    facts = {(copy.gfid, copy.type, copy.mode, copy.uid, copy.gid, copy.symlink_target) for copy in copies}
     return len(facts) == 1 and len(sizes) <= 1
 
 
@@ -117,7 +118,7 @@ def _is_still_split(kind: SplitBrainKind, copies: Sequence[BrickCopy]) -> bool:
         return decode.classify_name_conflict(copies) is kind
     current = decode.classify_split_brain(copies)
     # A directory whose entries have been merged in the meantime still has its metadata split-brain.
-    return current is kind or (kind is SplitBrainKind.NAMES_METADATA and current is SplitBrainKind.METADATA)
+    return current is kind or (kind is SplitBrainKind.ENTRY_AND_METADATA and current is SplitBrainKind.METADATA)
 
 
 def _copies_agree(copies: Sequence[BrickCopy]) -> bool:
@@ -137,16 +138,16 @@ def _not_identical_error(remaining: Sequence[PlannedEntry]) -> NasError:
     )
     paths = ", ".join(planned["shown"] for planned in remaining[:3]) + (", …" if len(remaining) > 3 else "")
     return NasError(
-        text.format(n=count(len(remaining)), paths=paths),
+        text.format(n=format_count(len(remaining)), paths=paths),
         hint=_("The split-brain is resolved, but the content has not been healed yet. Check the volume's heal status."),
     )
 
 
 def _compare_contents(pool: Pool, step: Step, job: Job) -> None:
-    """Verify that files up to `AUTO_CHECKSUM_LIMIT` have the same checksum on all bricks."""
-    volume = pool.volume(step.args["volume"], job)
+    """Verify that files up to `AUTO_CHECKSUM_MAX_BYTES` have the same checksum on all bricks."""
+    volume = pool.read_volume(step.driver_args["volume"], job)
     for planned, copies in _read_current_copies(pool, step, job):
-        if copies[0].type is not FileType.FILE or max(copy.size for copy in copies) > AUTO_CHECKSUM_LIMIT:
+        if copies[0].type is not FileType.FILE or max(copy.size for copy in copies) > AUTO_CHECKSUM_MAX_BYTES:
             continue
         checksums = read_checksums(
             pool,
@@ -161,12 +162,12 @@ def _compare_contents(pool: Pool, step: Step, job: Job) -> None:
 
 
 def _ensure_not_listed(pool: Pool, step: Step, job: Job) -> None:
-    command = volume_heal_info(step.args["volume"], "split-brain")
+    command = volume_heal_info(step.driver_args["volume"], "split-brain")
     bricks = pool.query(
         command, lambda response: () if failed_on_non_utf8(response) else parse_heal_info(response), job
     )
     listed = {f"gfid:{gfid}" for brick in bricks for gfid, _path in brick.files}
-    for planned in planned_entries(step.args):
+    for planned in planned_entries(step.driver_args):
         if planned["item"] in listed:
             text = _("GlusterFS still lists {path} as in split-brain.").format(path=planned["shown"])
             raise NasError(text, hint=_("Refresh the list and check the entry's copies."))
@@ -174,10 +175,10 @@ def _ensure_not_listed(pool: Pool, step: Step, job: Job) -> None:
 
 def _read_current_copies(pool: Pool, step: Step, job: Job) -> Iterator[tuple[PlannedEntry, Sequence[BrickCopy]]]:
     """Yield each of the step's entries with its current copies."""
-    volume = pool.volume(step.args["volume"], job)
-    entries = planned_entries(step.args)
+    volume = pool.read_volume(step.driver_args["volume"], job)
+    entries = planned_entries(step.driver_args)
     brick_ids = read.read_brick_ids(pool, volume, job)
-    for brick_set in volume.sets:
+    for brick_set in volume.brick_sets:
         names = {brick.name for brick in brick_set}
         set_entries = [planned for planned in entries if names & set(planned["copies"])]
         copies = (
@@ -204,7 +205,7 @@ def _offline_bricks(pool: Pool, volume: Volume, job: Job) -> list[Brick]:
 
 # The names of the functions in these tables are stored in plans and must not change.
 
-# The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS: tuple[Check, ...] = (split_brain_unchanged,)
-# The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS: tuple[Follow, ...] = (follow_split_brain_resolved, follow_split_brain_equal)
+# The preconditions that are checked just before a step runs, selected by `Step.precondition`.
+PRECONDITIONS: tuple[PreconditionCheck, ...] = (split_brain_unchanged,)
+# The functions that wait for the work that a step has started, selected by `Step.background_task`.
+TASK_WAITERS: tuple[TaskWaiter, ...] = (follow_split_brain_resolved, follow_split_brain_equal)

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.pool import Pool, script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
 
 GFID_PATTERN = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 SEARCH_SECONDS = 20  # total time per command for searching files whose path isn't recorded
@@ -21,7 +21,7 @@ BATCH_SIZE = 500  # GFIDs per command
 # line by line, and every $(…) appends an x that is stripped again, since the shell would drop trailing newlines. A
 # directory's handle is a symlink with a link count of 1 (a user's symlink has 2). The chain of handles is followed here
 # because the kernel stops after 40 links.
-PATH_FUNCTIONS = """
+GFID_PATH_SHELL_FUNCTIONS = """
 until=$(($(date +%s) + SEARCH))
 handle() {
   rest=${1#??}
@@ -76,7 +76,7 @@ path_of() {
 
 RESOLVE_SCRIPT = f"""brick=$1; shift
 [ -d "$brick/.glusterfs" ] || {{ echo "there is no brick at $brick" >&2; exit 2; }}
-{PATH_FUNCTIONS}
+{GFID_PATH_SHELL_FUNCTIONS}
 for wanted do
   path_of "$wanted"
   printf '%s\\0%s\\0' "$wanted" "$found"
@@ -108,15 +108,15 @@ def resolve_gfids(pool: Pool, volume: Volume, brick: str, gfids: Sequence[str], 
 
 def parse_resolve(response: GlusterResponse, gfids: Sequence[str]) -> Mapping[str, str | None]:
     """Return the path or None by GFID. Raises CommandFailed, or UnexpectedOutput unless all GFIDs appear in order."""
-    pairs = tuple(split_records(response, fields=2))
+    pairs = tuple(split_records(response, fields_per_record=2))
     if [gfid for gfid, __ in pairs] != list(gfids):
         raise unexpected_output_error(response, _("the output does not match the request"))
     return {gfid: path or None for gfid, path in pairs}
 
 
-def split_records(response: GlusterResponse, fields: int) -> Iterator[tuple[str, ...]]:
-    """Split NUL-terminated output into records of `fields` fields each."""
-    values = script_output(response).split("\0")
-    if values.pop() or len(values) % fields:
+def split_records(response: GlusterResponse, fields_per_record: int) -> Iterator[tuple[str, ...]]:
+    """Split NUL-terminated output into records of `fields_per_record` fields each."""
+    values = checked_script_output(response).split("\0")
+    if values.pop() or len(values) % fields_per_record:
         raise unexpected_output_error(response, _("the output is truncated"))
-    return (tuple(values[i : i + fields]) for i in range(0, len(values), fields))
+    return (tuple(values[i : i + fields_per_record]) for i in range(0, len(values), fields_per_record))

@@ -15,8 +15,8 @@ class SplitBrainKind(StrEnum):
     DATA = "data"
     METADATA = "metadata"  # owner, permissions or extended attributes
     DATA_AND_METADATA = "both"  # data and metadata
-    NAMES = "names"  # entry split-brain: the copies of a directory contain different names
-    NAMES_METADATA = "names and metadata"
+    ENTRY = "names"  # entry split-brain: the copies of a directory contain different names
+    ENTRY_AND_METADATA = "names and metadata"
     GFID = "gfid"  # the same name refers to a different file on each brick
     TYPE = "type"  # the same name is a file on one brick and a directory on another
     UNCLEAR = "unclear"  # listed by GlusterFS, but the readable copies show no conflict
@@ -56,7 +56,7 @@ class BrickCopy:
         nlink: Number of hard links, excluding the one below .glusterfs.
         mtime, ctime_ns, atime_ns: Nanoseconds since the epoch, as clients see them (`trusted.glusterfs.mdata`) or else
             as on the brick.
-        target: The target of a symlink.
+        symlink_target: The target of a symlink.
         blames: The operations that each other brick has missed, according to this copy.
         dirty: Operations that were started on this copy but not finished.
         brick_offline: Whether the brick is offline, so that its copy can't be replaced now.
@@ -76,10 +76,10 @@ class BrickCopy:
     owner: str = ""
     group: str = ""
     nlink: int = 0
-    mtime: int = 0
+    mtime_ns: int = 0
     ctime_ns: int = 0
     atime_ns: int = 0
-    target: str = ""
+    symlink_target: str = ""
     blames: Mapping[str, AfrChangelog] = field(default_factory=dict)
     dirty: AfrChangelog = AfrChangelog()
     brick_offline: bool = False
@@ -91,7 +91,7 @@ class BrickCopy:
         return self.type is not None
 
 
-@stored_as(heal_id="item")
+@stored_as(bricks_lacking_name="names", heal_id="item")
 @dataclass(frozen=True)
 class SplitBrainEntry:
     """An entry in split-brain.
@@ -101,9 +101,9 @@ class SplitBrainEntry:
         path: The path in the volume; "" if no brick knows it. May contain any byte (surrogateescape).
         set_number: The number of its set, starting at 1.
         copies: One per brick of its set, in volume order.
-        names: For a directory, the names that some copies lack, each with the bricks that lack it.
+        bricks_lacking_name: For a directory, the names that some copies lack, each with the bricks that lack it.
         names_truncated: Whether the directory has too many names to compare them all.
-        name_conflicts: For a directory, how many of its names refer to different files. Each is a separate entry.
+        name_conflict_count: For a directory, how many of its names refer to different files. Each is a separate entry.
     """
 
     heal_id: str
@@ -111,9 +111,9 @@ class SplitBrainEntry:
     set_number: int
     kind: SplitBrainKind
     copies: tuple[BrickCopy, ...]
-    names: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    bricks_lacking_name: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     names_truncated: bool = False
-    name_conflicts: int = 0
+    name_conflict_count: int = 0
 
     @property
     def display_path(self) -> str:

@@ -18,33 +18,38 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.commands import volume_heal
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, require_started, volume_resources
-from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
+from nasclustergui.subsystems.gluster.plans.steps import (
+    gluster_step,
+    pick_command_node,
+    require_started,
+    volume_resources,
+)
+from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 from nasclustergui.subsystems.gluster.split_brain import backup, commands
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry, SplitBrainKind
 from nasclustergui.subsystems.gluster.split_brain.policy import Resolution
+from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 MAX_ENTRIES_PER_PLAN = 500
 BACKUP_BATCH_SIZE = 100  # copies backed up per step
-UNCHANGED_CHECK = "split_brain_unchanged"
 
 
 @replannable
 def plan_resolve(
-    volume: Volume, decisions: Sequence[Resolution], state: GlusterState, cluster: str, *, keep: bool = True
+    volume: Volume, decisions: Sequence[Resolution], state: GlusterState, cluster: str, *, back_up_losers: bool = True
 ) -> Plan:
-    """Plan resolving the entries that have a winner. With `keep`, the losing copies are backed up first.
+    """Plan resolving the entries that have a winner. With `back_up_losers`, the losing copies are backed up first.
 
     Raises InvalidInput if there is nothing to resolve, or too much for one plan.
     """
     resolvable = tuple(decision for decision in decisions if decision.winner is not None)
     _validate(volume, decisions, resolvable)
     name = volume.name
-    node = command_node(state)
+    node = pick_command_node(state)
     overwritten = tuple(
         (decision, copy)
         for decision in resolvable
@@ -53,9 +58,9 @@ def plan_resolve(
         if not copy.arbiter
     )
     stamp = time.strftime("%Y-%m-%d_%H-%M-%S", time.localtime(plan_time()))
-    backup_dir = f"{backup.BACKUP_DIR}/{name}/{stamp}" if keep else ""
-    steps = list(_backup_steps(volume, overwritten, backup_dir)) if keep else []
-    self_heal_enabled = not is_daemon_disabled(volume)
+    backup_dir = f"{backup.BACKUP_DIR}/{name}/{stamp}" if back_up_losers else ""
+    steps = list(_backup_steps(volume, overwritten, backup_dir)) if back_up_losers else []
+    self_heal_enabled = not is_heal_daemon_disabled(volume)
     # with the self-heal daemon enabled, directories merge automatically once their name conflicts are resolved
     needs_command = [decision for decision in resolvable if not (decision.merges_entries and self_heal_enabled)]
     steps += [_resolve_step(volume, decision, node, follow=not self_heal_enabled) for decision in needs_command]
@@ -64,7 +69,7 @@ def plan_resolve(
     title = ngettext(
         "Resolve {n} split-brain entry in {volume}", "Resolve {n} split-brain entries in {volume}", len(resolvable)
     )
-    title = title.format(n=count(len(resolvable)), volume=name)
+    title = title.format(n=format_count(len(resolvable)), volume=name)
     consequences = tuple(
         _consequences(resolvable, decisions, overwritten, backup_dir, self_heal_enabled=self_heal_enabled)
     )
@@ -77,11 +82,11 @@ def plan_resolve(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel_effect,
         icon="git-compare",
     )
 
@@ -91,7 +96,7 @@ def fingerprint(copy: BrickCopy) -> str:
     metadata = f"{copy.gfid} {copy.mode:o} {copy.uid}:{copy.gid}"
     if copy.type is FileType.DIRECTORY or not copy.exists:
         return metadata
-    return f"{metadata} {copy.size} {copy.mtime}"
+    return f"{metadata} {copy.size} {copy.mtime_ns}"
 
 
 def _validate(volume: Volume, decisions: Sequence[Resolution], resolvable: Sequence[Resolution]) -> None:
@@ -103,8 +108,8 @@ def _validate(volume: Volume, decisions: Sequence[Resolution], resolvable: Seque
         text = _("None of the selected entries can be resolved this way.") if decisions else _("No entry is selected.")
         raise InvalidInput(text, hint=" ".join(list(reasons)[:3]), details="\n".join(reasons))
     if len(resolvable) > MAX_ENTRIES_PER_PLAN:
-        text = _("{n} entries are too many for one plan.").format(n=count(len(resolvable)))
-        raise InvalidInput(text, hint=_("Select at most {n} at a time.").format(n=count(MAX_ENTRIES_PER_PLAN)))
+        text = _("{n} entries are too many for one plan.").format(n=format_count(len(resolvable)))
+        raise InvalidInput(text, hint=_("Select at most {n} at a time.").format(n=format_count(MAX_ENTRIES_PER_PLAN)))
 
 
 def _backup_steps(
@@ -118,11 +123,19 @@ def _backup_steps(
             title = ngettext("Back up {n} losing copy on {node}", "Back up {n} losing copies on {node}", len(batch))
             copies = [copy for _entry, copy in batch]
             node = copies[0].node
-            title = title.format(n=count(len(batch)), node=node)
+            title = title.format(n=format_count(len(batch)), node=node)
             command = backup.backup_command(paths[brick], destination, copies)
             args = _step_args(volume, [entry for entry, _copy in batch])
             text = _("The backup can be deleted")
-            yield gluster_step(title, node, command, UNCHANGED_CHECK, args=args, undo_text=text, expect="kept in")
+            yield gluster_step(
+                title,
+                node,
+                command,
+                Require.SPLIT_BRAIN_UNCHANGED,
+                driver_args=args,
+                undo_text=text,
+                expected_output="kept in",
+            )
 
 
 def _resolve_step(volume: Volume, decision: Resolution, node: str, *, follow: bool) -> Step:
@@ -144,20 +157,37 @@ def _resolve_step(volume: Volume, decision: Resolution, node: str, *, follow: bo
     title = title.format(path=entry.display_path, node=winner.node or winner.brick)
     command = commands.resolve_command(volume.name, winner.brick, entry.heal_id)
     args = _step_args(volume, [entry]) | {"winner": winner.brick}
-    follow_hook = "split_brain_resolved" if follow else ""
+    background_task = WaitFor.SPLIT_BRAIN_RESOLVED if follow else ""
     return gluster_step(
-        title, node, command, UNCHANGED_CHECK, args=args, undo_text=undo_text, risk=risk, follow=follow_hook, expect=""
+        title,
+        node,
+        command,
+        Require.SPLIT_BRAIN_UNCHANGED,
+        driver_args=args,
+        undo_text=undo_text,
+        risk=risk,
+        background_task=background_task,
+        expected_output="",
     )
 
 
 def _heal_step(volume: Volume, resolvable: Sequence[Resolution], node: str) -> Step:
     title = _("Heal {volume} and compare the copies").format(volume=volume.name)
     command = volume_heal(volume.name)
-    check = "same_volume volume_started"
-    follow = "split_brain_equal"
+    precondition = all_of(Require.VOLUME_UUID_UNCHANGED, Require.VOLUME_STARTED)
+    follow = WaitFor.COPIES_IDENTICAL
     args = _step_args(volume, [decision.entry for decision in resolvable])
     text = _("Nothing to undo")
-    return gluster_step(title, node, command, check, args=args, undo_text=text, follow=follow, expect="successful")
+    return gluster_step(
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=text,
+        background_task=follow,
+        expected_output="successful",
+    )
 
 
 def _step_args(volume: Volume, entries: Sequence[SplitBrainEntry]) -> dict[str, str]:
@@ -192,14 +222,14 @@ def _consequences(
         decision
         for decision in resolvable
         if decision.entry.kind
-        in (SplitBrainKind.METADATA, SplitBrainKind.NAMES_METADATA, SplitBrainKind.DATA_AND_METADATA)
+        in (SplitBrainKind.METADATA, SplitBrainKind.ENTRY_AND_METADATA, SplitBrainKind.DATA_AND_METADATA)
     ]:
         title = ngettext(
             "{n} entry gets the owner and permissions of the winning copy",
             "{n} entries get the owner and permissions of the winning copies",
             len(metadata),
         )
-        yield Consequence(Severity.WARN, title.format(n=count(len(metadata))), _metadata_changes(metadata))
+        yield Consequence(Severity.WARN, title.format(n=format_count(len(metadata))), _metadata_changes(metadata))
     if any(decision.merges_entries for decision in resolvable):
         text = _(
             "An entry that is missing from one copy is restored to all, so a file that was deleted there reappears."
@@ -212,7 +242,7 @@ def _consequences(
         reasons = "\n".join(
             f"{decision.entry.display_path}: {decision.unresolved_reason}" for decision in unresolved[:5]
         ) + ("\n…" if len(unresolved) > 5 else "")
-        yield Consequence(Severity.WARN, title.format(n=count(len(unresolved))), reasons)
+        yield Consequence(Severity.WARN, title.format(n=format_count(len(unresolved))), reasons)
     if not self_heal_enabled and any(decision.entry.kind is SplitBrainKind.GFID for decision in resolvable):
         text = _("After a GFID mismatch, the losing copies remain empty until they are healed.")
         yield Consequence(Severity.WARN, _("The volume's self-heal daemon is disabled"), text)
@@ -223,7 +253,7 @@ def _consequences(
 def _overwrite_consequence(overwritten: Sequence[tuple[Resolution, BrickCopy]], backup_dir: str) -> Consequence:
     copies = [copy for _decision, copy in overwritten]
     title = ngettext("{n} losing copy is overwritten, {size}", "{n} losing copies are overwritten, {size}", len(copies))
-    shown = title.format(n=count(len(copies)), size=size(backup.required_bytes(copies)))
+    shown = title.format(n=format_count(len(copies)), size=format_size(backup.required_bytes(copies)))
     directories = sum(copy.type is FileType.DIRECTORY for copy in copies)
     parts = []
     if directories:
@@ -232,9 +262,9 @@ def _overwrite_consequence(overwritten: Sequence[tuple[Resolution, BrickCopy]], 
             "{n} of them are directories, including their contents.",
             directories,
         )
-        parts.append(text.format(n=count(directories)))
-    backup_text = _("They are first backed up to {folder} on their nodes.").format(folder=backup_dir)
-    parts.append(backup_text if backup_dir else _("They are permanently lost: no backup is made."))
+        parts.append(text.format(n=format_count(directories)))
+    backup_text = _("The losing copies are first backed up to {folder} on their nodes.").format(folder=backup_dir)
+    parts.append(backup_text if backup_dir else _("The overwritten copies are permanently lost: no backup is made."))
     return Consequence(Severity.CRITICAL, shown, " ".join(parts))
 
 

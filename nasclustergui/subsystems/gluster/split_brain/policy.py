@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileTy
 
 # kinds in which the content of the losing copies is overwritten
 CONTENT_KINDS = frozenset({SplitBrainKind.DATA, SplitBrainKind.DATA_AND_METADATA, SplitBrainKind.GFID})
-METADATA_KINDS = frozenset({SplitBrainKind.METADATA, SplitBrainKind.NAMES_METADATA})
+METADATA_KINDS = frozenset({SplitBrainKind.METADATA, SplitBrainKind.ENTRY_AND_METADATA})
 
 
 class ResolutionPolicy(StrEnum):
@@ -50,7 +50,7 @@ def decide(entry: SplitBrainEntry, policy: ResolutionPolicy, brick: str = "") ->
     """Select the winner by this policy. `brick` names the source for the source-brick policy."""
     if reason := _blocker(entry):
         return Resolution(entry, unresolved_reason=reason)
-    if entry.kind is SplitBrainKind.NAMES:
+    if entry.kind is SplitBrainKind.ENTRY:
         existing = [copy for copy in entry.copies if copy.exists]
         return Resolution(entry, existing[0], tuple(existing[1:]), merges_entries=True)
     if policy is ResolutionPolicy.SOURCE_BRICK:
@@ -65,7 +65,7 @@ def decide(entry: SplitBrainEntry, policy: ResolutionPolicy, brick: str = "") ->
             return Resolution(entry, unresolved_reason=_("Only files can be compared by size. Select a source brick."))
         return _decide_by_largest(entry, candidates, lambda copy: copy.size, _("The copies have the same size."))
     return _decide_by_largest(
-        entry, candidates, lambda copy: copy.mtime, _("The copies have the same modification time.")
+        entry, candidates, lambda copy: copy.mtime_ns, _("The copies have the same modification time.")
     )
 
 
@@ -87,16 +87,16 @@ def losers_by_node(decisions: Sequence[Resolution]) -> dict[str, list[BrickCopy]
 
 def _require_conflicts_decided(decision: Resolution, decided: int) -> Resolution:
     """Withdraw a directory's decision while it has undecided name conflicts. GlusterFS would say "not permitted"."""
-    undecided = decision.entry.name_conflicts - decided
+    undecided = decision.entry.name_conflict_count - decided
     if (
         decision.winner is None
-        or decision.entry.kind not in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA)
+        or decision.entry.kind not in (SplitBrainKind.ENTRY, SplitBrainKind.ENTRY_AND_METADATA)
         or undecided <= 0
     ):
         return decision
     text = ngettext(
-        "{n} name in this directory refers to different files. Resolve it first.",
-        "{n} names in this directory refer to different files. Resolve them first.",
+        "{n} entry in this directory has a GFID or file type mismatch. Resolve it first.",
+        "{n} entries in this directory have a GFID or file type mismatch. Resolve them first.",
         undecided,
     )
     return Resolution(decision.entry, unresolved_reason=text.format(n=undecided))

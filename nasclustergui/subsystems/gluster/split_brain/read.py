@@ -10,15 +10,19 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from nasclustergui.core.clock import response_time
+from nasclustergui.core.clock import oldest_response_timestamp
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands import volume_heal_info
 from nasclustergui.subsystems.gluster.commands.heal import BrickHealInfo, parse_heal_info
-from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8, parsing
+from nasclustergui.subsystems.gluster.commands.response import (
+    GlusterResponse,
+    failed_on_non_utf8,
+    translate_parse_errors,
+)
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.pool import Pool, query_each
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain import commands, decode
 from nasclustergui.subsystems.gluster.split_brain.model import (
     BrickCopy,
@@ -47,13 +51,13 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
     Raises NasError if GlusterFS can't list the entries, or Cancelled.
     """
     if not can_have_split_brain(volume):
-        return SplitBrainList(volume.name, read_at=response_time())
+        return SplitBrainList(volume.name, read_at=oldest_response_timestamp())
     listed, brick_errors = _read_gluster_list(pool, volume, job)
     down = frozenset(brick_errors)
     brick_ids = read_brick_ids(pool, volume, job)
     entries: list[SplitBrainEntry] = []
     total = 0
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         names = {brick.name for brick in brick_set}
         listed_items = [
             GFID_PREFIX + gfid for brick in listed or () if brick.brick in names for gfid, _path in brick.files
@@ -81,7 +85,7 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
         total=total,
         unreadable_bricks=brick_errors,
         from_indexes_only=listed is None,
-        read_at=response_time(),
+        read_at=oldest_response_timestamp(),
     )
 
 
@@ -106,7 +110,7 @@ def read_copies(
         return {}
 
     def parse(response: GlusterResponse) -> dict[str, BrickCopy]:
-        with parsing(response):
+        with translate_parse_errors(response):
             return {
                 row[0]: decode.decode_copy(brick, row, brick_ids) for row in commands.parse_inspect(response, items)
             }
@@ -178,7 +182,9 @@ def _read_set(
         for i in items
     ]
     directories = [
-        entry for entry in entries if entry.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA) and entry.path
+        entry
+        for entry in entries
+        if entry.kind in (SplitBrainKind.ENTRY, SplitBrainKind.ENTRY_AND_METADATA) and entry.path
     ]
     compared = _compare_names(pool, brick_set, directories, brick_ids, brick_errors=brick_errors, job=job)
     return [result for entry in entries for result in compared.get(entry.heal_id, [entry])]
@@ -196,10 +202,10 @@ def _compare_names(
     if not directories:
         return {}
     items = [entry.heal_id for entry in directories]
-    parse = partial(commands.parse_names, items=items)
+    parse = partial(commands.parse_directory_listings, items=items)
     listings = _query_bricks(
         brick_set,
-        lambda brick: pool.query_node(brick.node, commands.names_command(brick.path, items), parse, job),
+        lambda brick: pool.query_node(brick.node, commands.list_directories_command(brick.path, items), parse, job),
         brick_errors,
     )
     paths_by_item: dict[str, list[str]] = {}
@@ -208,9 +214,9 @@ def _compare_names(
         lists = [names[entry.heal_id] for names in listings.values()]
         only_changed_names = bool(lists) and all(only_changed for only_changed, _names in lists)
         union = sorted(set().union(*(names for _only_changed, names in lists)))
-        if not only_changed_names and any(len(names) > commands.NAMES_LIMIT for __, names in lists):
+        if not only_changed_names and any(len(names) > commands.MAX_NAMES_PER_DIRECTORY for __, names in lists):
             truncated.add(entry.heal_id)
-            union = union[: commands.NAMES_LIMIT]
+            union = union[: commands.MAX_NAMES_PER_DIRECTORY]
         paths_by_item[entry.heal_id] = [f"{entry.path.rstrip('/')}/{name}" for name in union]
     copies = read_set_copies(
         pool,
@@ -241,14 +247,17 @@ def _with_names(
             )
         elif bricks_without_copy and any(copy.exists for copy in copies[path]):
             names[path.rsplit("/", 1)[1]] = bricks_without_copy
-    return [replace(entry, names=names, names_truncated=truncated, name_conflicts=len(conflicts)), *conflicts]
+    return [
+        replace(entry, bricks_lacking_name=names, names_truncated=truncated, name_conflict_count=len(conflicts)),
+        *conflicts,
+    ]
 
 
 def _query_bricks(brick_set: BrickSet, query_brick: Callable[[Brick], T], brick_errors: dict[str, str]) -> dict[str, T]:
     """Query all bricks of a set in parallel and return the results by name. Failures are added to `brick_errors`."""
     unknown_node = _("This brick's node is not in the profile.")
     brick_errors.update({brick.name: unknown_node for brick in brick_set if not brick.node})
-    results, errors = query_each([brick for brick in brick_set if brick.node], query_brick)
+    results, errors = query_in_parallel([brick for brick in brick_set if brick.node], query_brick)
     brick_errors.update({brick.name: reason for brick, reason in errors.items()})
     return {brick.name: response for brick, response in results.items()}
 

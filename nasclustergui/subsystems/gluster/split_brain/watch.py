@@ -23,7 +23,7 @@ class SplitBrainWatch:
 
     def __init__(self, client: GlusterClient) -> None:
         self._client = client
-        self._job = Job("heal info", quiet=True)
+        self._job = Job("heal info", unlisted=True)
         self._lock = threading.Lock()
         self._counts: dict[str, dict[str, int]] = {}
         self._checked_at: dict[str, float] = {}
@@ -78,14 +78,14 @@ class SplitBrainWatch:
 
     def _wait_until_idle(self, job: Job, deadline: float) -> None:
         while not self._idle.wait(0.1) and time.monotonic() < deadline:
-            job.check()
+            job.raise_if_cancelled()
 
     def check_volume(self, volume: str) -> None:
         """Count the volume's entries in split-brain. If that fails, the counts become unknown."""
         try:
             command = commands.volume_heal_info(volume, "summary")
             bricks, _node = self._client.query(command, parse_heal_info, self._job)
-            counts = {brick.brick: brick.split_brain for brick in bricks if brick.split_brain is not None}
+            counts = {brick.brick: brick.split_brain_count for brick in bricks if brick.split_brain_count is not None}
         except (NasError, Cancelled):
             counts = None
         with self._lock:

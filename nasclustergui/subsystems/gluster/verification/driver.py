@@ -19,17 +19,17 @@ from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.liveness.probe import PingResult
 from nasclustergui.subsystems.gluster.liveness.read import survey_bricks
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskKind, TaskState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.options.model import POOL
+from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE
 from nasclustergui.subsystems.gluster.options.read import parse_values
-from nasclustergui.subsystems.gluster.pool import Arguments, Pool, Verifier
+from nasclustergui.subsystems.gluster.pool import Pool, PostconditionVerifier, VerifierArgs
 from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES
 
 ON_VALUES = frozenset({"on", "yes", "true", "enable", "enabled", "1"})
 
 
-def volume_status_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def volume_status_is(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the volume exists and, if "started" is given, that it has that status."""
-    volume = pool.read_info(job).volume(args["volume"])
+    volume = pool.read_volumes_and_peers(job).volume(args["volume"])
     if volume is None:
         return _missing_volume_message(args)
     started = volume.status is VolumeStatus.STARTED
@@ -39,15 +39,15 @@ def volume_status_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return text.format(volume=volume.name)
 
 
-def volume_gone(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def volume_gone(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the volume no longer exists."""
-    exists = pool.read_info(job).volume(args["volume"]) is not None
+    exists = pool.read_volumes_and_peers(job).volume(args["volume"]) is not None
     return _("Volume {volume} still exists.").format(volume=args["volume"]) if exists else ""
 
 
-def bricks_are(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def bricks_are(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the volume contains the added bricks, or no longer contains the removed ones."""
-    state = pool.read_info(job)
+    state = pool.read_volumes_and_peers(job)
     volume = state.volume(args["volume"])
     if volume is None:
         return _missing_volume_message(args)
@@ -62,9 +62,9 @@ def bricks_are(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return ""
 
 
-def bricks_respond(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def bricks_respond(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that glusterd reports the bricks as online with a port, and that they answer a ping on it."""
-    state = pool.read_info(job)
+    state = pool.read_volumes_and_peers(job)
     volume = state.volume(args["volume"])
     if volume is None:
         return _missing_volume_message(args)
@@ -81,9 +81,9 @@ def bricks_respond(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("No response from {bricks}.").format(bricks=summarize_names(unresponsive)) if unresponsive else ""
 
 
-def brick_stopped(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def brick_stopped(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the brick is no longer running."""
-    state = pool.read_info(job)
+    state = pool.read_volumes_and_peers(job)
     volume = state.volume(args["volume"])
     if volume is None:
         return _missing_volume_message(args)
@@ -97,9 +97,9 @@ def brick_stopped(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     )
 
 
-def task_ended(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def task_ended(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that a rebalance is no longer running, or that a brick removal is no longer listed at all."""
-    volume = pool.volume(args["volume"], job)
+    volume = pool.read_volume(args["volume"], job)
     tasks = [task for report in _read_status(pool, volume, "tasks", job) for task in report.tasks]
     if args["task"] == TaskKind.REMOVE_BRICK:
         if any(task.kind is TaskKind.REMOVE_BRICK for task in tasks):
@@ -109,18 +109,18 @@ def task_ended(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return ""
 
 
-def option_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def option_is(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify an option's value.
 
     Without the argument "value", the option must be unset. With the argument "unset", it may also be unset.
     """
     option = args["option"]
     expected = args.get("value")
-    if args["volume"] == POOL:
-        reported = pool.query(commands.gluster("volume", "get", POOL, option), parse_values, job)[option]
+    if args["volume"] == POOL_SCOPE:
+        reported = pool.query(commands.gluster("volume", "get", POOL_SCOPE, option), parse_values, job)[option]
         actual = None if reported.is_default and expected is None else reported.value
     else:
-        actual = pool.volume(args["volume"], job).options.get(option)
+        actual = pool.read_volume(args["volume"], job).options.get(option)
     if actual is None:
         return "" if expected is None or "unset" in args else _("{option} is not set.").format(option=option)
     if expected is not None and same_value(actual, expected):
@@ -128,9 +128,9 @@ def option_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("{option} is {value}.").format(option=option, value=actual)
 
 
-def peer_membership(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+def peer_membership(pool: Pool, args: VerifierArgs, step: Step, job: Job) -> str:
     """Verify that the host is in the pool, or that it is not, as the postcondition expects."""
-    member = any(args["host"] in peer.hostnames for peer in pool.read_info(job).peers)
+    member = any(args["host"] in peer.hostnames for peer in pool.read_volumes_and_peers(job).peers)
     if member == bool(args["member"]):
         return ""
     text = _("{host} is still in the pool.") if member else _("{host} is not in the pool.")
@@ -157,14 +157,14 @@ def _find_brick(name: str, bricks: Iterable[Brick], state: GlusterState) -> Bric
     return next((brick for brick in same_path if brick.host == host or brick.host_uuid in peers), None)
 
 
-def _missing_volume_message(args: Arguments) -> str:
+def _missing_volume_message(args: VerifierArgs) -> str:
     return _("Volume {volume} does not exist.").format(volume=args["volume"])
 
 
 # The names of the functions in these tables are stored in plans and must not change.
 
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
-VERIFIERS: tuple[Verifier, ...] = (
+VERIFIERS: tuple[PostconditionVerifier, ...] = (
     volume_status_is,
     volume_gone,
     bricks_are,

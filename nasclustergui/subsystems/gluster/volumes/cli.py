@@ -9,12 +9,12 @@ from dataclasses import replace
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.disks import Disk, find_mount_point
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
 from nasclustergui.session.volume_users import with_affected_shares
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.cli.brick_arguments import BrickArguments,
 from nasclustergui.subsystems.gluster.cli.pool import (
     raise_if_bricks_in_place,
     read_pool,
-    read_volume,
+    read_pool_and_volume,
     require_volume,
     run_query,
 )
@@ -41,7 +41,8 @@ from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.placement import resolve_host
-from nasclustergui.subsystems.gluster.status_text import print_volume_table, volume_data
+from nasclustergui.subsystems.gluster.status_text import print_volume_table, volume_json
+from nasclustergui.subsystems.gluster.step_conditions import Require
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes import plans
 
@@ -52,13 +53,13 @@ def run(session: Session, options: Namespace) -> Exit:
         if options.action == "info":
             return _show_info(state, options)
         if options.json:
-            print_json(list(map(volume_data, state.volumes)))
+            print_json(list(map(volume_json, state.volumes)))
         else:
             print_volume_table(state.volumes)
         return Exit.OK
     if options.action in ("create", "add-brick"):
         return run_plan_command(session, _plan_with_bricks(session, options), options)
-    state, volume = read_volume(session, options)
+    state, volume = read_pool_and_volume(session, options)
     cluster = session.profile.name
     match options.action:
         case "start":
@@ -167,7 +168,7 @@ def _brick_spec(brick: str, state: GlusterState, disks: Sequence[Disk]) -> Brick
     disk = disks_by_mount.get(find_mount_point(path, list(disks_by_mount)) or "")
     if disk is None:
         return BrickSpec(host, path, node)
-    return BrickSpec(host, path, node, rack=disk.rack, mount=disk.mount, size=disk.size, free=disk.free)
+    return BrickSpec(host, path, node, rack=disk.rack, mount_point=disk.mount, size=disk.size, free=disk.free)
 
 
 def _requested_replicas(volume: Volume, arguments: BrickArguments) -> ReplicaSpec | None:
@@ -197,13 +198,15 @@ def _check_directories(
     paths_by_node = run_query(session, inspect_brick_paths, requested_paths)
     consequences: list[Consequence] = []
     to_set_aside: list[BrickPath] = []
-    must_be_empty = any("dirs_empty" in step.check.split() for step in plan.steps)
+    must_be_empty = any(Require.BRICK_DIRECTORIES_EMPTY in step.precondition.split() for step in plan.steps)
     for node, brick_paths in paths_by_node.items():
         if isinstance(brick_paths, NasError):
-            print_note(_("Could not inspect the directories on {node}: {reason}").format(node=node, reason=brick_paths))
+            print_stderr(
+                _("Could not inspect the directories on {node}: {reason}").format(node=node, reason=brick_paths)
+            )
             continue
         for brick_path in brick_paths:
-            if set_aside_occupied and brick_path.occupied:
+            if set_aside_occupied and brick_path.has_old_content:
                 to_set_aside.append(brick_path)
             else:
                 consequences += _directory_consequences(brick_path, state, force, must_be_empty)
@@ -220,7 +223,7 @@ def _directory_consequences(
     hint = ""
     if is_unusable(brick_path):
         hint = _("Choose a different directory.")
-    elif brick_path.occupied and must_be_empty:
+    elif brick_path.has_old_content and must_be_empty:
         hint = _("Choose a different directory, or rename this one with --set-aside.")
     elif brick_path.needs_force and not force:
         hint = _("Choose a different directory, rename this one with --set-aside, or use it as it is with “force”.")
@@ -228,7 +231,9 @@ def _directory_consequences(
         raise InvalidInput(join_sentences(text), field="bricks", hint=hint)
     return [
         Consequence(
-            severity, join_sentences(text), _("Use --set-aside to rename it first.") if brick_path.occupied else ""
+            severity,
+            join_sentences(text),
+            _("Use --set-aside to rename it first.") if brick_path.has_old_content else "",
         )
     ]
 
@@ -236,15 +241,15 @@ def _directory_consequences(
 def _show_info(state: GlusterState, options: Namespace) -> Exit:
     volume = require_volume(state, options.name)
     if options.json:
-        print_json(volume_data(volume) | {"options": dict(volume.options)})
+        print_json(volume_json(volume) | {"options": dict(volume.options)})
         return Exit.OK
     print_volume_table((volume,))
     status_labels = {True: _("online"), False: _("offline"), None: _("unknown")}
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         print_line(_("Set {number}").format(number=number))
         for brick in brick_set:
             print_line(
                 f"  {brick.name}  {status_labels[brick.online]}  "
-                + _("pending heal: {n}").format(n=count(brick.heal_pending))
+                + _("pending heal: {n}").format(n=format_count(brick.heal_pending))
             )
     return Exit.OK

@@ -8,9 +8,9 @@ from PySide6.QtWidgets import QComboBox, QLineEdit, QSizePolicy, QWidget
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.dialogs.assessment import explain_shape
-from nasclustergui.subsystems.gluster.dialogs.base import PlanBuilder, validation_error
+from nasclustergui.subsystems.gluster.dialogs.base import PlanFactory, validation_error
 from nasclustergui.subsystems.gluster.dialogs.brick_layout import BrickLayoutDialog
-from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape
+from nasclustergui.subsystems.gluster.dialogs.draft import BrickSetShape, LayoutDraft
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.names import check_volume_name
 from nasclustergui.ui.theme import manager as theme
@@ -53,7 +53,7 @@ class VolumeForm(QWidget):
     """The form for a new volume's name, type and brick directory.
 
     Signals:
-        shape_changed: Emitted with the new `SetShape`: the volume type and the number of bricks per set.
+        shape_changed: Emitted with the new `BrickSetShape`: the volume type and the number of bricks per set.
         text_changed: The name or the directory was edited.
     """
 
@@ -152,15 +152,15 @@ class VolumeForm(QWidget):
         self._data_field.setVisible(kind == VolumeType.DISPERSE)
         self._redundancy_field.setVisible(kind == VolumeType.DISPERSE)
 
-    def shape(self) -> SetShape:
+    def shape(self) -> BrickSetShape:
         kind = VolumeType(self.type.currentData())  # Qt returns the enum as a plain string
         replicas = self.replicas.currentData()
         redundancy = self.redundancy.currentData()
         if kind is VolumeType.DISPERSE:
-            return SetShape(kind, self.data_bricks.currentData() + redundancy, redundancy)
+            return BrickSetShape(kind, self.data_bricks.currentData() + redundancy, redundancy)
         if kind is VolumeType.REPLICATE:
-            return SetShape(kind, replicas, thin_arbiter=self.thin_arbiter.text().strip() if replicas == 2 else "")
-        return SetShape(kind, 3 if kind is VolumeType.ARBITER else 1)
+            return BrickSetShape(kind, replicas, thin_arbiter=self.thin_arbiter.text().strip() if replicas == 2 else "")
+        return BrickSetShape(kind, 3 if kind is VolumeType.ARBITER else 1)
 
     def volume_name(self) -> str:
         return self.name.text().strip()
@@ -171,10 +171,17 @@ class VolumeForm(QWidget):
 
 
 class CreateVolumeDialog(BrickLayoutDialog):
-    def __init__(self, plan: PlanBuilder, profile: Profile | None, parent: QWidget) -> None:
+    def __init__(self, plan_factory: PlanFactory, profile: Profile | None, parent: QWidget) -> None:
         self.form = VolumeForm()
         description = _("Nothing is changed until you have reviewed the plan")
-        super().__init__(_("Create volume"), description, LayoutDraft(self.form.shape()), plan, profile, parent)
+        super().__init__(
+            _("Create volume"),
+            description,
+            LayoutDraft(self.form.shape()),
+            plan_factory=plan_factory,
+            profile=profile,
+            parent=parent,
+        )
         self._explanation = Label("", "caption", "text_secondary", wrap=True)
         middle = row(self._disk_card(), stretched(self._sets_column("")), gap=16)
         form = row(
@@ -185,13 +192,13 @@ class CreateVolumeDialog(BrickLayoutDialog):
             gap=0,
         )
         body = col(form, self._explanation, stretched(middle), gap=10, margins=(24, 14, 24, 14))
-        self.compose(body, self.create_footer(self.discard_button))
+        self.set_body_and_footer(body, self.create_footer(self.discard_button))
         self.form.shape_changed.connect(self._on_shape_changed)
         self.form.text_changed.connect(self._on_changed)
         self._on_shape_changed(self.form.shape())
         self.form.name.setFocus()
 
-    def _on_shape_changed(self, shape: SetShape) -> None:
+    def _on_shape_changed(self, shape: BrickSetShape) -> None:
         self.draft.reshape(shape)
         titles = {VolumeType.DISPERSE: _("Disperse sets"), VolumeType.DISTRIBUTE: _("Bricks")}
         self._sets_title.set_text(titles.get(shape.type, _("Replica sets")))
@@ -204,8 +211,8 @@ class CreateVolumeDialog(BrickLayoutDialog):
         set_invalid(self.form.directory, bool(self.form.directory_name()) and bool(self.path_error()))
         super().refresh()
 
-    def missing_input(self) -> str:
-        return self._name_error() or super().missing_input()
+    def missing_input_text(self) -> str:
+        return self._name_error() or super().missing_input_text()
 
     def directory(self) -> str:
         """Return the entered directory. It follows the volume name until it is edited."""

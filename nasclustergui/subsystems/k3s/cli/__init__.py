@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count
+from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.k3s.cli import changes
 from nasclustergui.subsystems.k3s.cli.options import add_namespace_option
@@ -40,8 +40,14 @@ def _add_object_commands(commands: CommandGroup) -> None:
     add_namespace_option(logs)
     logs.add_argument("-c", "--container", metavar="NAME", default="", help=_("show only this container"))
     logs.add_argument(
-        "--tail", type=entry_count, default=500, metavar="N", help=_("show the last N lines of each log (default: 500)")
+        "--tail",
+        type=non_negative_int,
+        default=500,
+        metavar="N",
+        help=_("show the last N lines of each log (default: 500)"),
     )
     mode = logs.add_mutually_exclusive_group()
     mode.add_argument("-f", "--follow", action="store_true", help=_("keep printing new entries"))
-    mode.add_argument("--previous", action="store_true", help=_("show the run before each container's last restart"))
+    mode.add_argument(
+        "--previous", action="store_true", help=_("show the logs from before each container's last restart")
+    )

@@ -10,7 +10,7 @@ from functools import partial
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable_lines
 from nasclustergui.session.session import Session
@@ -20,23 +20,23 @@ from nasclustergui.subsystems.k3s.model import WORKLOAD_KINDS, K3sState, Kind, O
 from nasclustergui.subsystems.k3s.redaction import format_yaml, redact
 from nasclustergui.subsystems.k3s.status_text import entry_json, list_entries, text_table
 from nasclustergui.subsystems.k3s.subsystem import K3S
-from nasclustergui.subsystems.k3s.tables import Listing
+from nasclustergui.subsystems.k3s.tables import TableKind
 
 
 def read_state(session: Session) -> K3sState:
     """Read the state, and report the servers that are not ready."""
     state = run_query(session, _("Read the K3s state"), session.require_manager(K3S).read_once)
-    for server in state.servers:
+    for server in state.api_servers:
         if server.error:
-            print_note(server.error)
+            print_stderr(server.error)
     return state
 
 
 def list_objects(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if options.namespace:
-        state.require(ObjectRef(Kind.NAMESPACE, namespace="", name=options.namespace).key)
-    listing = Listing(options.kind)
+        state.require_object(ObjectRef(Kind.NAMESPACE, namespace="", name=options.namespace).key)
+    listing = TableKind(options.kind)
     entries = list_entries(state, listing, options.namespace)
     return print_result(options, list(map(entry_json, entries)), text_table(listing, entries), _("No entries."))
 
@@ -44,7 +44,7 @@ def list_objects(session: Session, options: Namespace) -> Exit:
 def show_object(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     path = find_object(state, options.object, options.namespace).ref.api_path
-    client = session.require_manager(K3S).client(state.queried_server)
+    client = session.require_manager(K3S).client_for_node(state.queried_server)
     document = redact(run_query(session, _("Read the K3s state"), partial(client.get, path)))
     if options.json:
         print_json(document)
@@ -63,11 +63,11 @@ def show_logs(session: Session, options: Namespace) -> Exit:
     def print_lines(lines: Sequence[PodLogLine]) -> None:
         for line in lines:
             if options.json:
-                print_line(json.dumps(line._asdict()), exact=True)
+                print_line(json.dumps(line._asdict()), keep_nbsp=True)
             elif line.is_notice:
-                print_note(f"{line.pod}: {line.text}")
+                print_stderr(f"{line.pod}: {line.text}")
             else:
-                print_line(f"{line.position} | {printable_lines(line.text)}", exact=True)
+                print_line(f"{line.position} | {printable_lines(line.text)}", keep_nbsp=True)
 
     run_query(session, _("Read the logs"), partial(read_logs, session.require_manager(K3S), query, print_lines))
     return Exit.OK

@@ -12,15 +12,15 @@ from nasclustergui.subsystems.k3s.queries import get_if_exists
 
 def verify_deleted(manager: K3sManager, condition: Postcondition, job: Job) -> str:
     ref = ObjectRef.from_key(condition.args["object"])
-    body = get_if_exists(manager.api(job), ref.api_path, job)
+    body = get_if_exists(manager.find_ready_client(job), ref.api_path, job)
     metadata = body.get("metadata")
     if metadata is None or condition.args["uid"] not in ("", metadata["uid"]):
         return ""
     if finalizers := metadata.get("finalizers"):
-        return _("It is waiting for these finalizers: {names}.").format(names=", ".join(finalizers))
+        return _("The object is waiting for these finalizers: {names}.").format(names=", ".join(finalizers))
     obstacles = body["status"].get("conditions", ()) if ref.kind == Kind.NAMESPACE else ()
     reasons = (item["message"] for item in obstacles if item["status"] == "True")
-    return join_sentences(_("It is still terminating."), *reasons)
+    return join_sentences(_("The object is still terminating."), *reasons)
 
 
 VERIFIERS = {"deleted": verify_deleted}

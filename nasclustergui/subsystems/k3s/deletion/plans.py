@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_on, touched_path
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.model import (
     ConfigObject,
     Ingress,
@@ -32,7 +32,7 @@ _SYSTEM_NAMESPACES = ("default", "kube-system", "kube-public", "kube-node-lease"
 
 @replannable
 def plan_delete(state: K3sState, key: str, cluster: str) -> Plan:
-    item = state.require(key)
+    item = state.require_object(key)
     _check_deletable(state, item)
     step = delete_step(state, item)
     return Plan(
@@ -41,14 +41,14 @@ def plan_delete(state: K3sState, key: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=tuple(sorted(_consequences(state, item), key=lambda consequence: -consequence.severity)),
         confirmation_name=item.name,
-        touches=(touched_path(item.ref),),
-        cancel_effect=_("A deletion that has started continues."),
+        affected_resources=(object_resource_path(item.ref),),
+        cancel_effect_text=_("A deletion that has started continues."),
         icon="trash-2",
     )
 
 
 def delete_step(state: K3sState, item: KubeObject) -> Step:
-    label = item.ref.title
+    label = item.ref.kind_and_name
     identity = {"object": item.ref.key, "uid": item.uid}  # A stateful set reuses the names of its pods.
     is_replaced = isinstance(item, Pod) and item.owner is not None and not item.empty_dirs
     description = _("{object} no longer exists").format(object=label)
@@ -56,11 +56,11 @@ def delete_step(state: K3sState, item: KubeObject) -> Step:
     return Step(
         title=_("Delete {object}").format(object=label),
         node=state.queried_server,
-        command=kubectl_on(item.ref, "delete", "--wait=false"),
+        command=kubectl_object_command(item.ref, "delete", "--wait=false"),
         driver=DRIVER,
         risk=Risk.CAUTION if is_replaced else Risk.DESTRUCTIVE,
         undo_text=_("Cannot be undone"),
-        args=identity,
+        driver_args=identity,
         postconditions=(Postcondition(description, "deleted", identity, timeout=seconds),),
     )
 
@@ -84,7 +84,7 @@ def _check_deletable(state: K3sState, item: KubeObject) -> None:
             users = [claim.ref.full_name for claim in state.claims if claim.volume == item.name]
     if users:  # Kubernetes would accept the deletion, and carry it out at an unexpected time.
         text = _("{object} is in use by {names}.")
-        raise InvalidInput(text.format(object=item.ref.title, names=summarize_names(users)))
+        raise InvalidInput(text.format(object=item.ref.kind_and_name, names=summarize_names(users)))
 
 
 def _lost_node_text(pod: Pod) -> str:
@@ -93,7 +93,7 @@ def _lost_node_text(pod: Pod) -> str:
 
 def _consequences(state: K3sState, item: KubeObject) -> Iterator[Consequence]:
     if item.owner is not None and not (isinstance(item, Pod) and item.is_finished):
-        yield Consequence(Severity.INFO, _("{owner} may replace it").format(owner=item.owner.title))
+        yield Consequence(Severity.INFO, _("{owner} may create a replacement").format(owner=item.owner.kind_and_name))
     match item:
         case Pod():
             yield from _pod_consequences(state, item)
@@ -104,14 +104,18 @@ def _consequences(state: K3sState, item: KubeObject) -> Iterator[Consequence]:
         case VolumeClaim():
             yield from _claim_consequences(state, item)
         case KubeService() | Ingress():
-            yield Consequence(Severity.WARN, _("Clients can no longer connect through it"))
+            yield Consequence(Severity.WARN, _("Clients can no longer connect through this service or ingress"))
         case ConfigObject():
-            yield Consequence(Severity.WARN, _("Its values are lost, and pods that need them can no longer start"))
+            yield Consequence(
+                Severity.WARN, _("The stored values are lost, and pods that need them can no longer start")
+            )
         case KubeNode():
-            text = _("Make sure that the machine is off. Otherwise two copies may write to the same volume.")
-            yield Consequence(Severity.WARN, _("Its pods are started on other nodes"), text)
+            text = _(
+                "Make sure that the machine is off. Otherwise two instances of a pod may write to the same volume."
+            )
+            yield Consequence(Severity.WARN, _("The node's pods are started on other nodes"), text)
             if item.is_etcd_member:
-                yield Consequence(Severity.CRITICAL, _("K3s also removes it from its embedded etcd"))
+                yield Consequence(Severity.CRITICAL, _("K3s also removes the node from the embedded etcd"))
         case KubeObject(kind=Kind.NAMESPACE):
             yield Consequence(Severity.CRITICAL, _("Everything in the namespace is deleted"))
             yield from _stopped_pods(sum(not pod.is_finished for pod in state.pods_in(item.name)))
@@ -130,13 +134,15 @@ def _pod_consequences(state: K3sState, pod: Pod) -> Iterator[Consequence]:
     if pod.owner is None:
         yield Consequence(Severity.CRITICAL, _("Nothing starts this pod again"))
     elif workload is not None and pod.is_serving and state.serving_count(workload) == 1:
-        yield Consequence(Severity.WARN, _("It is the only ready pod of {object}").format(object=workload.ref.title))
+        yield Consequence(
+            Severity.WARN, _("It is the only ready pod of {object}").format(object=workload.ref.kind_and_name)
+        )
     if pod.empty_dirs:
         yield Consequence(Severity.WARN, _("Pods that stop lose their emptyDir data"), ", ".join(pod.empty_dirs))
     yield from host_path_warning(state, [pod])
     if pod.node_lost:
         yield Consequence(Severity.WARN, _("Node lost"), _lost_node_text(pod))
-    for budget in state.budgets:
+    for budget in state.disruption_budgets:
         if budget.covers(pod) and pod.is_serving and not budget.disruptions_allowed:
             yield Consequence(Severity.WARN, _("This violates the disruption budget {name}").format(name=budget.name))
 

@@ -7,7 +7,7 @@ from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, PodFate, pod_fates
+from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, PodDrainForecast, forecast_drain
 from nasclustergui.subsystems.k3s.drain.plans import plan_drain, require_node
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState
@@ -30,9 +30,9 @@ class DrainNodeDialog(FormDialog):
         self._state = context.state
         self._node = node
         columns = [(_("Pod"), 260), (_("What happens"), 200), (_("Reason"), STRETCH)]
-        self.pods = Tree(columns, name=_("Pods"), severity_first=False)
+        self.pods = Tree(columns, accessible_name=_("Pods"), sort_by_severity=False)
         self.delete_emptydir_data = QCheckBox(_("Evict pods with emptyDir volumes, and delete that data"))
-        self.force = QCheckBox(_("Delete pods that have no owner"))
+        self.force = QCheckBox(_("Delete pods that have no controller"))
         self.only_movable = QCheckBox(_("Leave pods on the node if they cannot move"))
         choices = (self.delete_emptydir_data, self.force, self.only_movable)
         self.revalidate_on_change(*choices)
@@ -40,7 +40,7 @@ class DrainNodeDialog(FormDialog):
 
     def refresh(self) -> None:
         super().refresh()
-        self.pods.update_rows([_row(entry) for entry in pod_fates(self._state, self._node, self._options())])
+        self.pods.update_rows([_row(entry) for entry in forecast_drain(self._state, self._node, self._options())])
 
     def make_plan(self) -> Plan:
         return plan_drain(self._state, self._node.ref.key, self._options(), self._cluster_name)
@@ -53,10 +53,10 @@ class DrainNodeDialog(FormDialog):
         )
 
 
-def _row(entry: PodFate) -> Row:
+def _row(entry: PodDrainForecast) -> Row:
     cells = (
         Cell(entry.pod.ref.full_name, CellKind.ELIDED),
-        Cell(entry.fate.label, CellKind.STATE, state=entry.severity.name.lower()),
+        Cell(entry.outcome.label, CellKind.STATE, state=entry.severity.name.lower()),
         Cell(entry.reason, tip=entry.reason),
     )
     return Row(entry.pod.ref.key, cells, data=entry)

@@ -12,15 +12,15 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import NotInEffect, Postcondition
+from nasclustergui.core.postcondition import Postcondition, PostconditionFailed
 from nasclustergui.remote.kubernetes.client import ApiError
 from nasclustergui.subsystems.k3s.commands import KUBECTL
 from nasclustergui.subsystems.k3s.diagnosis import diagnose
-from nasclustergui.subsystems.k3s.driver import UnchangedTimer, client_for_step, poll, unknown_if_interrupted
+from nasclustergui.subsystems.k3s.driver import UnchangedTimer, client_for_step, outcome_unknown_on_disconnect, poll
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState, ObjectRef, Workload
 from nasclustergui.subsystems.k3s.queries import get_object
-from nasclustergui.subsystems.k3s.scheduling import belongs_to_node
+from nasclustergui.subsystems.k3s.scheduling import is_static_or_daemon_pod
 
 WAIT_SECONDS = 600.0
 FAULT_SECONDS = 45.0  # The shorter wait while a pod is not terminating or its replacement has failed
@@ -39,14 +39,14 @@ def evict(manager: K3sManager, node: str, command: Command, job: Job) -> Result:
     eviction_path = command.argv[len(_EVICT)]
     while True:
         try:
-            with unknown_if_interrupted():
+            with outcome_unknown_on_disconnect():
                 client.request("POST", eviction_path, job, body=command.stdin)
         except ApiError as error:
             if error.status == HTTPStatus.NOT_FOUND or (error.status == HTTPStatus.CONFLICT and "UID" in error.stderr):
                 return Result(0, stdout=_("The pod is already gone."))
             if error.status != HTTPStatus.TOO_MANY_REQUESTS or time.monotonic() > deadline:
                 raise
-            job.report(_("Waiting for the pod's disruption budget"))
+            job.report_progress(_("Waiting for the pod's disruption budget"))
             job.sleep(2.0)
         else:
             return Result(0, stdout="")
@@ -54,23 +54,23 @@ def evict(manager: K3sManager, node: str, command: Command, job: Job) -> Result:
 
 def wait_until_drained(manager: K3sManager, step: Step, job: Job) -> None:
     timer = UnchangedTimer()
-    for state in poll(partial(manager.read_watched, job), job):
+    for state in poll(partial(manager.read_state_from_watches, job), job):
         outstanding = _remaining_pods(state, step) or _missing_replacements(state, step)
         if outstanding is None:
             return
-        job.report(outstanding.text)
+        job.report_progress(outstanding.text)
         if timer.seconds_unchanged(outstanding.is_fault) > (FAULT_SECONDS if outstanding.is_fault else WAIT_SECONDS):
-            raise NotInEffect(step.title, step.postconditions[0].description, [outstanding.text])
+            raise PostconditionFailed(step.title, step.postconditions[0].description, [outstanding.text])
 
 
 def _remaining_pods(state: K3sState, step: Step) -> _PendingWork | None:
     pods = [
         pod
-        for pod in state.pods_on(step.args["node"])
-        if not (pod.is_finished or belongs_to_node(pod) or (pod.node_lost and pod.terminating))
+        for pod in state.pods_on(step.driver_args["node"])
+        if not (pod.is_finished or is_static_or_daemon_pod(pod) or (pod.node_lost and pod.terminating))
     ]
-    if not json.loads(step.args["completely"]):
-        pods = [pod for pod in pods if pod.uid in step.args["evicted"].split()]
+    if not json.loads(step.driver_args["completely"]):
+        pods = [pod for pod in pods if pod.uid in step.driver_args["evicted"].split()]
     if not pods:
         return None
     text = _("Still on the node: {pods}.").format(pods=summarize_names(pod.ref.full_name for pod in pods))
@@ -78,23 +78,23 @@ def _remaining_pods(state: K3sState, step: Step) -> _PendingWork | None:
 
 
 def _missing_replacements(state: K3sState, step: Step) -> _PendingWork | None:
-    for key, expected in json.loads(step.args["ready"]):
+    for key, expected in json.loads(step.driver_args["ready"]):
         workload = state.objects.get(ObjectRef.from_key(key))
-        if isinstance(workload, Workload) and state.serving_count(workload) < min(expected, workload.desired):
+        if isinstance(workload, Workload) and state.serving_count(workload) < min(expected, workload.desired_count):
             diagnoses = [diagnose(state, pod) for pod in state.pods_of(workload) if not pod.terminating]
             faults = [diagnosis.explanation for diagnosis in diagnoses if diagnosis.is_fault]
-            text = _("{object} has too few ready pods.").format(object=workload.ref.title)
+            text = _("{object} has too few ready pods.").format(object=workload.ref.kind_and_name)
             return _PendingWork(join_sentences(text, *faults[:1]), is_fault=len(diagnoses) - len(faults) < expected)
     return None
 
 
 def verify_cordoned(manager: K3sManager, condition: Postcondition, job: Job) -> str:
-    node = get_object(manager.api(job), ObjectRef.from_key(condition.args["object"]), job)
+    node = get_object(manager.find_ready_client(job), ObjectRef.from_key(condition.args["object"]), job)
     if node["spec"].get("unschedulable", False) == json.loads(condition.args["cordoned"]):
         return ""
-    return _("Something else has changed the object again.")
+    return _("Another user or a controller has changed the object in the meantime.")
 
 
-RUNS = {_EVICT: evict}
-FOLLOWS = {"drained": wait_until_drained}
+COMMAND_RUNNERS = {_EVICT: evict}
+TASK_WAITERS = {"drained": wait_until_drained}
 VERIFIERS = {"cordoned": verify_cordoned}

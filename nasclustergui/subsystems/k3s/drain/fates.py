@@ -10,7 +10,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, KubeNode, ObjectRef, Pod, PodPhase
-from nasclustergui.subsystems.k3s.scheduling import Scheduler, belongs_to_node, eviction_risk, node_name_obstacle
+from nasclustergui.subsystems.k3s.scheduling import (
+    SchedulerSimulation,
+    describe_eviction_risk,
+    is_static_or_daemon_pod,
+    pinned_to_node_reason,
+)
 
 
 class DrainOptions(NamedTuple):
@@ -26,57 +31,65 @@ class DrainOptions(NamedTuple):
     only_movable: bool = False
 
 
-class Fate(StrEnum):
+class DrainOutcome(StrEnum):
     """What happens to a pod, from worst to best."""
 
-    BLOCKS = "blocks"
+    BLOCKS_DRAIN = "blocks"
     DELETED = "deleted"
     PENDING = "pending"
-    LEFT = "left"
+    STAYS_ON_NODE = "left"
     MOVES = "moves"
     IGNORED = "ignored"
 
     @property
     def label(self) -> str:
         return {
-            Fate.BLOCKS: _("Blocks the drain"),
-            Fate.DELETED: _("Deleted for good"),
-            Fate.PENDING: _("Stops and waits"),
-            Fate.LEFT: _("Left on the node"),
-            Fate.MOVES: _("Moves to another node"),
-            Fate.IGNORED: _("Not affected"),
+            DrainOutcome.BLOCKS_DRAIN: _("Blocks the drain"),
+            DrainOutcome.DELETED: _("Deleted for good"),
+            DrainOutcome.PENDING: _("Stops and waits"),
+            DrainOutcome.STAYS_ON_NODE: _("Left on the node"),
+            DrainOutcome.MOVES: _("Moves to another node"),
+            DrainOutcome.IGNORED: _("Not affected"),
         }[self]
 
 
-class PodFate(NamedTuple):
+class PodDrainForecast(NamedTuple):
     """What a drain does to one pod. `has_outage` means that its work is interrupted although it moves."""
 
     pod: Pod
-    fate: Fate
+    outcome: DrainOutcome
     reason: str = ""
     has_outage: bool = False
     leaves_host_paths: bool = False
 
     @property
     def is_evicted(self) -> bool:
-        return self.fate in (Fate.DELETED, Fate.PENDING, Fate.MOVES)
+        return self.outcome in (DrainOutcome.DELETED, DrainOutcome.PENDING, DrainOutcome.MOVES)
 
     @property
     def loses_data(self) -> bool:
-        return self.fate is Fate.DELETED or self.leaves_host_paths or (self.is_evicted and bool(self.pod.empty_dirs))
+        return (
+            self.outcome is DrainOutcome.DELETED
+            or self.leaves_host_paths
+            or (self.is_evicted and bool(self.pod.empty_dirs))
+        )
 
     @property
     def severity(self) -> Severity:
-        if self.fate is Fate.BLOCKS or self.loses_data:
+        if self.outcome is DrainOutcome.BLOCKS_DRAIN or self.loses_data:
             return Severity.CRITICAL
-        return Severity.WARN if self.fate in (Fate.PENDING, Fate.LEFT) or self.has_outage else Severity.INFO
+        return (
+            Severity.WARN
+            if self.outcome in (DrainOutcome.PENDING, DrainOutcome.STAYS_ON_NODE) or self.has_outage
+            else Severity.INFO
+        )
 
 
-def pod_fates(state: K3sState, node: KubeNode, options: DrainOptions) -> list[PodFate]:
+def forecast_drain(state: K3sState, node: KubeNode, options: DrainOptions) -> list[PodDrainForecast]:
     """Return the fates of the node's unfinished pods, the worst first."""
     forecast = _DrainForecast(state, node, options)
     fates = [forecast.fate_of(pod) for pod in state.pods_on(node.name) if not pod.is_finished]
-    return sorted(fates, key=lambda entry: list(Fate).index(entry.fate))
+    return sorted(fates, key=lambda entry: list(DrainOutcome).index(entry.outcome))
 
 
 def is_starting_elsewhere(pod: Pod, node_name: str) -> bool:
@@ -87,43 +100,51 @@ class _DrainForecast:
     def __init__(self, state: K3sState, node: KubeNode, options: DrainOptions) -> None:
         self._state = state
         self._options = options
-        self._scheduler = Scheduler(state, offline=[node.name])
+        self._scheduler = SchedulerSimulation(state, offline_nodes=[node.name])
         self._starting = [pod for pod in state.pods if is_starting_elsewhere(pod, node.name)]
         self._spent_disruptions: Counter[ObjectRef] = Counter()  # by budget, for pods that do not come back
 
-    def fate_of(self, pod: Pod) -> PodFate:
-        if belongs_to_node(pod):
-            return PodFate(pod, Fate.IGNORED, _("Static pods and those of daemon sets belong to their node."))
+    def fate_of(self, pod: Pod) -> PodDrainForecast:
+        if is_static_or_daemon_pod(pod):
+            return PodDrainForecast(
+                pod, DrainOutcome.IGNORED, _("Static pods and those of daemon sets belong to their node.")
+            )
         if pod.terminating:
-            return PodFate(pod, Fate.IGNORED, _("It is already terminating."))
-        obstacle = node_name_obstacle(self._state, pod) or self._budget_obstacle(pod) or self._unconfirmed_loss(pod)
+            return PodDrainForecast(pod, DrainOutcome.IGNORED, _("The pod is already terminating."))
+        obstacle = pinned_to_node_reason(self._state, pod) or self._budget_obstacle(pod) or self._unconfirmed_loss(pod)
         if obstacle:
-            return PodFate(pod, Fate.LEFT if self._options.only_movable else Fate.BLOCKS, obstacle)
-        risk = eviction_risk(self._state, pod)
+            return PodDrainForecast(
+                pod, DrainOutcome.STAYS_ON_NODE if self._options.only_movable else DrainOutcome.BLOCKS_DRAIN, obstacle
+            )
+        risk = describe_eviction_risk(self._state, pod)
         if risk and self._options.only_movable and pod.owner is not None:
-            return PodFate(pod, Fate.LEFT, self._scheduler.obstacle(pod) or risk)
+            return PodDrainForecast(pod, DrainOutcome.STAYS_ON_NODE, self._scheduler.unschedulable_reason(pod) or risk)
         data_loss = _("Its emptyDir data is deleted.") if pod.empty_dirs else ""
         if pod.owner is None:
-            stopped = PodFate(pod, Fate.DELETED, _no_owner_text())
+            stopped = PodDrainForecast(pod, DrainOutcome.DELETED, _no_owner_text())
         elif reason := self._why_not_replaced(pod):
             if self._options.only_movable:
-                return PodFate(pod, Fate.LEFT, reason)
-            stopped = PodFate(pod, Fate.PENDING, join_sentences(reason, data_loss))
+                return PodDrainForecast(pod, DrainOutcome.STAYS_ON_NODE, reason)
+            stopped = PodDrainForecast(pod, DrainOutcome.PENDING, join_sentences(reason, data_loss))
         else:
             outage = self._outage(pod)
-            caveat = _("Not all of its scheduling rules were checked.") if pod.placement.has_other_rules else ""
-            return PodFate(
+            caveat = (
+                _("Not all of the pod's scheduling rules were checked.") if pod.placement.has_unevaluated_rules else ""
+            )
+            return PodDrainForecast(
                 pod,
-                Fate.MOVES,
+                DrainOutcome.MOVES,
                 reason=join_sentences(data_loss, risk, outage, caveat),
                 has_outage=bool(outage),
                 leaves_host_paths=bool(self._state.host_paths_of(pod)),
             )
-        self._spent_disruptions.update(budget.ref for budget in self._state.budgets if pod.ready and budget.covers(pod))
+        self._spent_disruptions.update(
+            budget.ref for budget in self._state.disruption_budgets if pod.ready and budget.covers(pod)
+        )
         return stopped
 
     def _budget_obstacle(self, pod: Pod) -> str:
-        budgets = [budget for budget in self._state.budgets if budget.covers(pod)]
+        budgets = [budget for budget in self._state.disruption_budgets if budget.covers(pod)]
         if not budgets or pod.phase is PodPhase.PENDING:
             return ""
         if len(budgets) > 1:
@@ -145,21 +166,21 @@ class _DrainForecast:
         if pod.owner is None and not self._options.force:
             return _no_owner_text()
         if pod.empty_dirs and not self._options.delete_emptydir_data:
-            return _("It would lose its emptyDir data: {names}.").format(names=", ".join(pod.empty_dirs))
+            return _("The pod would lose its emptyDir data: {names}.").format(names=", ".join(pod.empty_dirs))
         return ""
 
     def _why_not_replaced(self, pod: Pod) -> str:
         if pod.node_lost and pod.owner is not None and pod.owner.kind == Kind.STATEFUL_SET:
-            return _("A stateful set replaces it only when the node is back or is deleted.")
-        return self._scheduler.reserve(pod)
+            return _("A stateful set replaces the pod only when the node is back or is deleted.")
+        return self._scheduler.reserve_or_explain(pod)
 
     def _outage(self, pod: Pod) -> str:
         workload = self._state.workload_of(pod)
         if workload is None or not pod.is_serving:
             return ""
         if workload.is_batch:
-            return _("Its job is interrupted, which counts as a failed attempt.")
-        if any(budget.desired_healthy and budget.covers(pod) for budget in self._state.budgets):
+            return _("The pod's job is interrupted, which counts as a failed attempt.")
+        if any(budget.desired_healthy and budget.covers(pod) for budget in self._state.disruption_budgets):
             return ""
         if any(other.is_serving and other.node_name != pod.node_name for other in self._state.pods_of(workload)):
             return ""
@@ -167,4 +188,4 @@ class _DrainForecast:
 
 
 def _no_owner_text() -> str:
-    return _("It has no owner, so nothing would start it again.")
+    return _("The pod has no controller, so nothing would recreate it.")

@@ -9,10 +9,16 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import Postcondition, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl, kubectl_on, touched_path
-from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, Fate, PodFate, is_starting_elsewhere, pod_fates
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, kubectl_object_command, object_resource_path
+from nasclustergui.subsystems.k3s.drain.fates import (
+    DrainOptions,
+    DrainOutcome,
+    PodDrainForecast,
+    forecast_drain,
+    is_starting_elsewhere,
+)
 from nasclustergui.subsystems.k3s.model import K3sState, KubeNode, group_by
 
 
@@ -25,10 +31,15 @@ def plan_cordon(state: K3sState, key: str, cluster: str) -> Plan:
     node = require_node(state, key)
     if node.cordoned:
         raise AlreadyInEffect(_("{node} is already cordoned.").format(node=node.display_name))
-    effect = Consequence(Severity.INFO, _("No new pods are scheduled on it"), _("Its pods keep running."))
+    effect = Consequence(Severity.INFO, _("No new pods are scheduled on the node"), _("Existing pods keep running."))
     step = cordon_step(state, node, cordoned=True)
     return Plan(
-        step.title, cluster, steps=(step,), consequences=(effect,), touches=(touched_path(node.ref),), icon="ban"
+        step.title,
+        cluster,
+        steps=(step,),
+        consequences=(effect,),
+        affected_resources=(object_resource_path(node.ref),),
+        icon="ban",
     )
 
 
@@ -37,10 +48,17 @@ def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
     node = require_node(state, key)
     if not node.cordoned:
         raise AlreadyInEffect(_("{node} is not cordoned.").format(node=node.display_name))
-    effect = Consequence(Severity.INFO, _("It accepts new pods again"), _("Pods that have moved do not move back."))
+    effect = Consequence(
+        Severity.INFO, _("The node accepts new pods again"), _("Pods that have moved do not move back.")
+    )
     step = cordon_step(state, node, cordoned=False)
     return Plan(
-        step.title, cluster, steps=(step,), consequences=(effect,), touches=(touched_path(node.ref),), icon="play"
+        step.title,
+        cluster,
+        steps=(step,),
+        consequences=(effect,),
+        affected_resources=(object_resource_path(node.ref),),
+        icon="play",
     )
 
 
@@ -48,16 +66,21 @@ def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
 def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -> Plan:
     """Cordon the node, evict its pods and wait for their replacements. Raises DrainBlocked if a pod blocks that."""
     node = require_node(state, key)
-    fates = pod_fates(state, node, options)
-    if blocking := [f"{entry.pod.ref.full_name}: {entry.reason}" for entry in fates if entry.fate is Fate.BLOCKS]:
+    fates = forecast_drain(state, node, options)
+    if blocking := [
+        f"{entry.pod.ref.full_name}: {entry.reason}" for entry in fates if entry.outcome is DrainOutcome.BLOCKS_DRAIN
+    ]:
         raise DrainBlocked(blocking[0], details="\n".join(blocking[1:]))
     steps = [] if node.cordoned else [cordon_step(state, node, cordoned=True)]
     evicted = [entry for entry in fates if entry.is_evicted]
     # Pods that move go first, because their replacements restore the disruption budget.
-    steps += (_eviction_step(state, entry) for entry in sorted(evicted, key=lambda entry: entry.fate is not Fate.MOVES))
+    steps += (
+        _eviction_step(state, entry)
+        for entry in sorted(evicted, key=lambda entry: entry.outcome is not DrainOutcome.MOVES)
+    )
     if not steps:
         text = _("{node} is cordoned and has no pods to evict.").format(node=node.display_name)
-        if left := [entry.pod.ref.full_name for entry in fates if entry.fate is Fate.LEFT]:
+        if left := [entry.pod.ref.full_name for entry in fates if entry.outcome is DrainOutcome.STAYS_ON_NODE]:
             text = join_sentences(text, _("Still on the node: {pods}.").format(pods=summarize_names(left)))
         raise AlreadyInEffect(text)
     steps.append(_wait_step(state, node, fates, options))
@@ -66,16 +89,16 @@ def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(sorted(_consequences(node, fates), key=lambda consequence: -consequence.severity)),
-        undo=_("Uncordon the node. Pods that have moved do not move back."),
+        undo_text=_("Uncordon the node. Pods that have moved do not move back."),
         confirmation_name=node.display_name,
-        touches=(DRIVER,),
-        cancel_effect=_("The node stays cordoned, and no further pods are evicted."),
+        affected_resources=(DRIVER,),
+        cancel_effect_text=_("The node stays cordoned, and no further pods are evicted."),
         icon="log-out",
     )
 
 
 def require_node(state: K3sState, key: str) -> KubeNode:
-    node = state.require(key)
+    node = state.require_object(key)
     if not isinstance(node, KubeNode):
         raise InvalidInput(_("This command does not apply to the kind “{kind}”.").format(kind=node.kind))
     return node
@@ -85,9 +108,9 @@ def cordon_step(state: K3sState, node: KubeNode, *, cordoned: bool) -> Step:
     return Step(
         title=(_("Cordon {node}") if cordoned else _("Uncordon {node}")).format(node=node.display_name),
         node=state.queried_server,
-        command=kubectl_on(node.ref, "cordon" if cordoned else "uncordon"),
+        command=kubectl_object_command(node.ref, "cordon" if cordoned else "uncordon"),
         driver=DRIVER,
-        undo=kubectl_on(node.ref, "uncordon" if cordoned else "cordon"),
+        undo_command=kubectl_object_command(node.ref, "uncordon" if cordoned else "cordon"),
         undo_text=_("Can be undone"),
         postconditions=(_cordon_condition(node, cordoned=cordoned),),
         undo_postconditions=(_cordon_condition(node, cordoned=not cordoned),),
@@ -100,7 +123,7 @@ def _cordon_condition(node: KubeNode, *, cordoned: bool) -> Postcondition:
     return Postcondition(description.format(node=node.display_name), "cordoned", args)
 
 
-def _eviction_step(state: K3sState, entry: PodFate) -> Step:
+def _eviction_step(state: K3sState, entry: PodDrainForecast) -> Step:
     pod = entry.pod
     eviction = {
         "apiVersion": "policy/v1",
@@ -112,15 +135,15 @@ def _eviction_step(state: K3sState, entry: PodFate) -> Step:
     return Step(
         title=_("Evict {pod}").format(pod=pod.ref.full_name),
         node=state.queried_server,
-        command=kubectl("create", "--raw", f"{pod.ref.api_path}/eviction", "--filename=-", stdin=content),
+        command=kubectl_command("create", "--raw", f"{pod.ref.api_path}/eviction", "--filename=-", stdin=content),
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE if entry.loses_data else Risk.CAUTION,
-        undo_text=entry.fate.label,
-        args=SHOW_STDIN,
+        undo_text=entry.outcome.label,
+        driver_args=SHOW_STDIN,
     )
 
 
-def _expected_ready_pods(state: K3sState, node: KubeNode, fates: Sequence[PodFate]) -> dict[str, int]:
+def _expected_ready_pods(state: K3sState, node: KubeNode, fates: Sequence[PodDrainForecast]) -> dict[str, int]:
     """Return, by workload key, how many pods must be ready when the drain is complete."""
     ready: dict[str, int] = {}
     for entry in fates:
@@ -131,12 +154,12 @@ def _expected_ready_pods(state: K3sState, node: KubeNode, fates: Sequence[PodFat
                 ready[workload.ref.key] = sum(pod.is_serving or is_starting_elsewhere(pod, node.name) for pod in pods)
             if entry.pod.is_serving:
                 ready[workload.ref.key] -= 1
-            if entry.fate is Fate.MOVES and (entry.pod.is_serving or entry.pod.node_lost):
+            if entry.outcome is DrainOutcome.MOVES and (entry.pod.is_serving or entry.pod.node_lost):
                 ready[workload.ref.key] += 1
     return ready
 
 
-def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodFate], options: DrainOptions) -> Step:
+def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodDrainForecast], options: DrainOptions) -> Step:
     ready = _expected_ready_pods(state, node, fates)
     args = {
         "node": node.name,
@@ -144,24 +167,24 @@ def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodFate], option
         "ready": json.dumps(list(ready.items())),
         "completely": json.dumps(not options.only_movable),
     }
-    conditions = [observed_by_follow(_("The pods that move are ready on other nodes"))]
+    conditions = [verified_by_task_waiter(_("The pods that move are ready on other nodes"))]
     if node.is_ready:
-        conditions.append(observed_by_follow(_("The evicted pods have stopped")))
+        conditions.append(verified_by_task_waiter(_("The evicted pods have stopped")))
     return Step(
         title=_("Wait for the pods to leave {node}").format(node=node.display_name),
         node=state.queried_server,
-        command=kubectl("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={node.name}"),
+        command=kubectl_command("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={node.name}"),
         driver=DRIVER,
-        follow="drained",
-        args=args,
+        background_task="drained",
+        driver_args=args,
         postconditions=tuple(conditions),
     )
 
 
-def _consequences(node: KubeNode, fates: Sequence[PodFate]) -> Iterator[Consequence]:
+def _consequences(node: KubeNode, fates: Sequence[PodDrainForecast]) -> Iterator[Consequence]:
     if not node.is_ready:
         title = _("{node} is not ready").format(node=node.display_name)
         yield Consequence(Severity.WARN, title, _("Evicted pods may keep running there until it is back."))
-    for (fate, reason), entries in group_by(fates, lambda entry: (entry.fate, entry.reason)).items():
+    for (fate, reason), entries in group_by(fates, lambda entry: (entry.outcome, entry.reason)).items():
         names = summarize_names((entry.pod.ref.full_name for entry in entries), limit=12)
         yield Consequence(entries[0].severity, f"{fate.label}: {names}", reason)

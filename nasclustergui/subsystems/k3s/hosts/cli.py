@@ -9,9 +9,9 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.k3s.hosts.model import HostSurvey
 from nasclustergui.subsystems.k3s.hosts.plans import plan_renew_certificates, plan_snapshot
@@ -22,13 +22,13 @@ from nasclustergui.subsystems.k3s.subsystem import K3S
 def certificates(session: Session, options: Namespace) -> Exit:
     survey = _survey(session)
     for error in survey.errors.values():
-        print_note(error)
+        print_stderr(error)
     nodes = [
-        {"node": host.node, "expires_at": host.expires_at, "authority_expires_at": host.authority_expires_at}
+        {"node": host.profile_node, "expires_at": host.cert_expires_at, "authority_expires_at": host.ca_expires_at}
         for host in survey.hosts
     ]
     rows = [
-        (host.node, _date(host.expires_at), _date(host.authority_expires_at) if host.is_server else "")
+        (host.profile_node, _date(host.cert_expires_at), _date(host.ca_expires_at) if host.is_server else "")
         for host in survey.hosts
     ]
     header = (_("Node"), _("Valid until"), _("CA valid until"))
@@ -52,4 +52,4 @@ def _survey(session: Session) -> HostSurvey:
 
 
 def _date(expires_at: float | None) -> str:
-    return day(expires_at) if expires_at else _("Unknown")
+    return format_date(expires_at) if expires_at else _("Unknown")

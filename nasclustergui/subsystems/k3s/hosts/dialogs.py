@@ -11,7 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 from nasclustergui.subsystems.k3s.hosts.health import expiry_severity
 from nasclustergui.subsystems.k3s.hosts.model import DEFAULT_SNAPSHOT_FOLDER, HostSurvey
 from nasclustergui.subsystems.k3s.hosts.plans import plan_renew_certificates, plan_snapshot
@@ -30,8 +30,8 @@ class _SurveyForm(PlanForm):
     _survey: HostSurvey | NasError | None = None
 
     def start_survey(self, context: _Context) -> None:
-        if context.profile.recording_notice:
-            self._on_read(InvalidInput(context.profile.recording_notice))
+        if context.profile.playback_mode_message:
+            self._on_read(InvalidInput(context.profile.playback_mode_message))
             return
         context.reader.read(
             self, lambda manager, job: survey_hosts(manager.cluster.nodes, job), self._on_read, self._on_read
@@ -49,10 +49,12 @@ class _SurveyForm(PlanForm):
 
 class K3sCertificatesDialog(_SurveyForm):
     def __init__(self, context: _Context) -> None:
-        description = _("They are valid for a year. A rolling restart of K3s renews those that are due.")
+        description = _(
+            "The certificates are valid for a year. A rolling restart of K3s renews those that expire soon."
+        )
         super().__init__(_("K3s certificates"), description, context.profile, QSize(720, 600), parent=context.parent)
         columns = [(_("Node"), STRETCH), (_("Role"), 100), (_("Valid until"), 180), (_("CA valid until"), 180)]
-        self.hosts = Tree(columns, name=_("K3s certificates"), severity_first=False)
+        self.hosts = Tree(columns, accessible_name=_("K3s certificates"), sort_by_severity=False)
         self.build_layout(stretched(self.hosts), self.consequences_panel)
         self.start_survey(context)
 
@@ -86,8 +88,10 @@ def _rows(survey: HostSurvey) -> list[Row]:
     rows = []
     for host in survey.hosts:
         role = Cell(_("Server") if host.is_server else _("Agent"))
-        authority = _expiry_cell(host.authority_expires_at) if host.is_server else Cell("")
-        rows.append(Row(host.node, (Cell(host.node), role, _expiry_cell(host.expires_at), authority)))
+        authority = _expiry_cell(host.ca_expires_at) if host.is_server else Cell("")
+        rows.append(
+            Row(host.profile_node, (Cell(host.profile_node), role, _expiry_cell(host.cert_expires_at), authority))
+        )
     for node, error in survey.errors.items():
         rows.append(Row(node, (Cell(node, tip=error), Cell(""), _expiry_cell(None), Cell(""))))
     return rows
@@ -95,4 +99,4 @@ def _rows(survey: HostSurvey) -> list[Row]:
 
 def _expiry_cell(expires_at: float | None) -> Cell:
     severity = expiry_severity(expires_at, wall_time())
-    return Cell(day(expires_at) if expires_at else _("Unknown"), CellKind.STATE, state=severity.name.lower())
+    return Cell(format_date(expires_at) if expires_at else _("Unknown"), CellKind.STATE, state=severity.name.lower())

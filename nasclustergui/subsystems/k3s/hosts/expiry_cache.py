@@ -39,5 +39,7 @@ class ExpiryCache:
                     self._known.pop(name, None)
                 self._due_at[name] = now + (RETRY_SECONDS if error else REFRESH_SECONDS)
             for host in survey.hosts:
-                self._known[host.node] = CertificateExpiry(host.node, host.expires_at, host.authority_expires_at)
+                self._known[host.profile_node] = CertificateExpiry(
+                    host.profile_node, host.cert_expires_at, host.ca_expires_at
+                )
         return tuple(filter(None, (self._known.get(node.profile_node) for node in nodes)))

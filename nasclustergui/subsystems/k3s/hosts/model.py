@@ -12,9 +12,9 @@ DEFAULT_DATA_DIR = "/var/lib/rancher/k3s"
 DEFAULT_CONFIG_FILE = "/etc/rancher/k3s/config.yaml"
 DEFAULT_API_PORT = 6443
 DEFAULT_SNAPSHOT_FOLDER = "/var/backups/k3s"
-OWN_CONFIG_HEADER = "# Written by NAS Cluster GUI\n"
+GENERATED_CONFIG_HEADER = "# Written by NAS Cluster GUI\n"
 # A start renews the certificates that expire within this time. Releases since May 2025 do so within 120 days.
-RENEWAL_SECONDS = 90 * 86400.0
+CERT_RENEWAL_WINDOW_SECONDS = 90 * 86400.0
 
 
 class Datastore(StrEnum):
@@ -30,29 +30,29 @@ class K3sHost:
 
     Attributes:
         unit: Empty if K3s is not installed.
-        node_name: Its name in Kubernetes, or "" if it runs no kubelet or the name cannot be derived.
+        kube_node_name: Its name in Kubernetes, or "" if it runs no kubelet or the name cannot be derived.
         has_foreign_config: Whether it has a unit or settings that this application has not written.
-        disabled: The packaged components that are turned off, such as "traefik".
-        expires_at: When the first of its certificates expires, apart from the authorities.
+        disabled_components: The packaged components that are turned off, such as "traefik".
+        cert_expires_at: When the first of its certificates expires, apart from the authorities.
     """
 
-    node: str
+    profile_node: str
     unit: str = ""
     is_server: bool = False
     is_running: bool = False
-    node_name: str = ""
+    kube_node_name: str = ""
     has_foreign_config: bool = False
     data_dir: str = DEFAULT_DATA_DIR
     config_file: str = DEFAULT_CONFIG_FILE
     bind_address: str = ""
     api_port: int = DEFAULT_API_PORT
     datastore: Datastore = Datastore.SQLITE
-    disabled: frozenset[str] = frozenset()
-    expires_at: float | None = None
-    authority_expires_at: float | None = None
+    disabled_components: frozenset[str] = frozenset()
+    cert_expires_at: float | None = None
+    ca_expires_at: float | None = None
 
-    def expires_before(self, moment: float) -> bool:
-        return self.expires_at is not None and self.expires_at < moment
+    def cert_expires_before(self, moment: float) -> bool:
+        return self.cert_expires_at is not None and self.cert_expires_at < moment
 
 
 @dataclass(frozen=True)

@@ -13,101 +13,119 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.recipe import plan_time, replannable
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl, with_k3s_on_path
-from nasclustergui.subsystems.k3s.hosts.model import DEFAULT_API_PORT, RENEWAL_SECONDS, Datastore, HostSurvey, K3sHost
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, with_k3s_on_path
+from nasclustergui.subsystems.k3s.hosts.model import (
+    CERT_RENEWAL_WINDOW_SECONDS,
+    DEFAULT_API_PORT,
+    Datastore,
+    HostSurvey,
+    K3sHost,
+)
 
-START_SECONDS = 300.0
+START_TIMEOUT_SECONDS = 300.0
 OTHER_SERVERS_READY = "servers"
 _LOOPBACK = "127.0.0.1"
 _ARCHIVE_IS_COMPLETE = """tar -xzOf "$1" token | cmp -s - "$2/server/token" &&
 gzip -t "$1" && [ "$(tar -xzOf "$1" db | wc -c)" -gt 0 ]"""
 
 
-def untested_notice() -> Consequence:
-    text = _("This plan follows the documentation of K3s, and was tested only with a stand-in.")
-    return Consequence(Severity.WARN, _("Not run against K3s itself"), text)
+def untested_plan_warning() -> Consequence:
+    text = _("This plan follows the K3s documentation, but was tested only against a mock of K3s.")
+    return Consequence(Severity.WARN, _("Not tested with a real K3s installation"), text)
 
 
 def api_is_ready(server: str) -> Postcondition:
     description = _("The API server on {node} is ready").format(node=server)
-    command = with_k3s_on_path(kubectl("get", "--raw=/readyz"))
-    return command_succeeds(description, command, node=server, timeout=START_SECONDS)
+    command = with_k3s_on_path(kubectl_command("get", "--raw=/readyz"))
+    return command_succeeds(description, command, node=server, timeout=START_TIMEOUT_SECONDS)
 
 
 @replannable
 def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
     """Restart K3s where certificates are due, one node at a time and servers first."""
     now = plan_time()
-    due = [host for host in survey.hosts if host.expires_before(now + RENEWAL_SECONDS)]
-    unknown = [*survey.errors, *(host.node for host in survey.hosts if host.expires_at is None)]
-    unknown_text = _("Not read: {nodes}").format(nodes=summarize_names(unknown))
+    due = [host for host in survey.hosts if host.cert_expires_before(now + CERT_RENEWAL_WINDOW_SECONDS)]
+    unknown = [*survey.errors, *(host.profile_node for host in survey.hosts if host.cert_expires_at is None)]
+    unknown_text = _("Could not be queried: {nodes}").format(nodes=summarize_names(unknown))
     if not due and unknown:
         raise InvalidInput(f"{unknown_text}.", hint=join_sentences(*survey.errors.values()))
     if not due:
         raise AlreadyInEffect(_("No certificate is due. K3s renews them only in their last 90 days."))
     # Servers with expired certificates cannot form a quorum until enough of them have been restarted.
-    expired_servers = [host for host in survey.servers if host.expires_before(now)]
+    expired_servers = [host for host in survey.servers if host.cert_expires_before(now)]
     steps = [_restart_step(host) for host in expired_servers]
     if steps:
         conditions = [condition for host in expired_servers for condition in _recovery_conditions(host)]
-        steps[-1] = steps[-1].verified_by(*conditions)
+        steps[-1] = steps[-1].with_postconditions(*conditions)
     for host in due:
         if host not in expired_servers:
-            step = replace(_restart_step(host), check=OTHER_SERVERS_READY if host.is_server else "")
-            steps.append(step.verified_by(*_recovery_conditions(host)))
-    consequences = [untested_notice()]
+            step = replace(_restart_step(host), precondition=OTHER_SERVERS_READY if host.is_server else "")
+            steps.append(step.with_postconditions(*_recovery_conditions(host)))
+    consequences = [untested_plan_warning()]
     if unknown:
-        consequences.append(Consequence(Severity.WARN, unknown_text, _("Their certificates are not renewed.")))
+        consequences.append(
+            Consequence(Severity.WARN, unknown_text, _("The certificates of these nodes are not renewed."))
+        )
     if any(host.is_server for host in due):
         if len(survey.servers) < 3:
             consequences.append(Consequence(Severity.WARN, _("The Kubernetes API may be unavailable for a moment")))
-        text = _("Copies of it elsewhere keep the old certificate. Replace them.")
+        text = _("Copies of this kubeconfig keep the old certificate. Replace them.")
         consequences.append(Consequence(Severity.INFO, _("/etc/rancher/k3s/k3s.yaml changes"), text))
     return Plan(
-        title=_("Renew the K3s certificates of {nodes}").format(nodes=summarize_names(host.node for host in due)),
+        title=_("Renew the K3s certificates of {nodes}").format(
+            nodes=summarize_names(host.profile_node for host in due)
+        ),
         cluster=cluster,
         steps=tuple(steps),
         consequences=(*consequences, Consequence(Severity.INFO, _("Pods keep running"))),
-        touches=(DRIVER, *(f"node/{host.node}/system" for host in due)),
-        cancel_effect=_("No further nodes are restarted."),
+        affected_resources=(DRIVER, *(f"node/{host.profile_node}/system" for host in due)),
+        cancel_effect_text=_("No further nodes are restarted."),
         icon="shield-check",
     )
 
 
 def _restart_step(host: K3sHost) -> Step:
-    description = _("{node} has new certificates").format(node=host.node)
+    description = _("{node} has new certificates").format(node=host.profile_node)
     return Step(
-        title=_("Restart K3s on {node}").format(node=host.node),
-        node=host.node,
+        title=_("Restart K3s on {node}").format(node=host.profile_node),
+        node=host.profile_node,
         command=Command(("systemctl", "restart", "--no-block", host.unit)),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        postconditions=(Postcondition(description, "renewed", {"node": host.node}, timeout=START_SECONDS),),
+        postconditions=(
+            Postcondition(description, "renewed", {"node": host.profile_node}, timeout=START_TIMEOUT_SECONDS),
+        ),
     )
 
 
 def _recovery_conditions(host: K3sHost) -> list[Postcondition]:
-    conditions = [api_is_ready(host.node)] if host.is_server else []
-    if host.node_name:
-        description = _("The kubelet on {node} responds").format(node=host.node)
-        conditions.append(Postcondition(description, "kubelet", {"name": host.node_name}, timeout=START_SECONDS))
+    conditions = [api_is_ready(host.profile_node)] if host.is_server else []
+    if host.kube_node_name:
+        description = _("The kubelet on {node} responds").format(node=host.profile_node)
+        conditions.append(
+            Postcondition(description, "kubelet", {"name": host.kube_node_name}, timeout=START_TIMEOUT_SECONDS)
+        )
     return conditions
 
 
 @replannable
 def plan_snapshot(survey: HostSurvey, node: str, folder: str, cluster: str) -> Plan:
     """Save the datastore and the token in a folder of a server, by default of the first that has them."""
-    running = (host for host in survey.servers if host.is_running and node in ("", host.node))
+    running = (host for host in survey.servers if host.is_running and node in ("", host.profile_node))
     host = min(running, key=lambda host: host.datastore is Datastore.OTHER_SERVERS, default=None)
     if host is None:
         text = _("No K3s server is running on {node}.").format(node=node) if node else _("No K3s server is ready.")
         raise InvalidInput(text, field="node", hint=join_sentences(*survey.errors.values()))
     if host.datastore is Datastore.OTHER_SERVERS:
-        raise InvalidInput(_("{node} runs without etcd. Choose another server.").format(node=host.node), field="node")
+        raise InvalidInput(
+            _("{node} runs without etcd. Choose another server.").format(node=host.profile_node), field="node"
+        )
     if host.datastore is Datastore.EXTERNAL:
-        hint = _("Back it up with its own tools, together with {file}.").format(file=f"{host.data_dir}/server/token")
+        hint = _("Back up the datastore with its own tools, together with {file}.").format(
+            file=f"{host.data_dir}/server/token"
+        )
         raise InvalidInput(_("This cluster has an external datastore."), hint=hint)
     if not folder.startswith("/") or not folder.isprintable():
         raise InvalidInput(_("Enter an absolute path."), field="folder")
@@ -118,21 +136,30 @@ def plan_snapshot(survey: HostSurvey, node: str, folder: str, cluster: str) -> P
         arguments.append(url)
     step = Step(
         title=_("Save a snapshot of the K3s datastore"),
-        node=host.node,
-        command=shell(compact_script("k3s", "snapshot.sh"), *arguments, timeout=900),
+        node=host.profile_node,
+        command=shell(load_compact_script("k3s", "snapshot.sh"), *arguments, timeout=900),
         driver="nodes",
         undo_text=_("Undo: delete the file"),
         postconditions=(
             command_succeeds(description, shell(_ARCHIVE_IS_COMPLETE, archive, host.data_dir, timeout=300)),
         ),
     )
-    advice = _("It holds the token and all secrets. Only root can read it. Copy it to a safe place off the node.")
+    advice = _(
+        "The archive holds the token and all secrets. Only root can read it. Copy it to a safe place off the node."
+    )
     consequences = (
-        untested_notice(),
+        untested_plan_warning(),
         Consequence(Severity.WARN, _("The archive gives full access to the cluster"), advice),
         Consequence(Severity.INFO, _("The data in volumes is not included")),
     )
-    return Plan(step.title, cluster, (step,), consequences, touches=(f"node/{host.node}/system",), icon="camera")
+    return Plan(
+        step.title,
+        cluster,
+        (step,),
+        consequences,
+        affected_resources=(f"node/{host.profile_node}/system",),
+        icon="camera",
+    )
 
 
 def _custom_server_url(host: K3sHost) -> str:

@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.text import decode_text
-from nasclustergui.core.yaml_lines import YamlLines
-from nasclustergui.local.certificates import read_certificate
+from nasclustergui.core.yaml_lines import YamlDocument
+from nasclustergui.local.certificates import parse_certificate
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.machines.unit_files import ServiceStartConfig, parse_environment_file, parse_unit, unit_environment
 from nasclustergui.remote.node import Node, Nodes
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.k3s.hosts.model import (
     DEFAULT_API_PORT,
     DEFAULT_CONFIG_FILE,
     DEFAULT_DATA_DIR,
-    OWN_CONFIG_HEADER,
+    GENERATED_CONFIG_HEADER,
     SERVER_UNIT,
     Datastore,
     HostSurvey,
@@ -43,7 +43,9 @@ class _Unit(NamedTuple):
 
 def survey_hosts(nodes: Nodes, job: Job, names: Iterable[str] | None = None) -> HostSurvey:
     """Read the named machines, or all."""
-    results = gather({name: partial(read_host, nodes[name]) for name in (nodes if names is None else names)}, job)
+    results = gather_outcomes(
+        {name: partial(read_host, nodes[name]) for name in (nodes if names is None else names)}, job
+    )
     hosts = (result for result in results.values() if isinstance(result, K3sHost) and result.unit)
     errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
     return HostSurvey(tuple(sorted(hosts, key=lambda host: not host.is_server)), errors)
@@ -61,7 +63,7 @@ def read_host(node: Node, job: Job) -> K3sHost:
 
 def _read_files(node: Node, data_dir: str, config_file: str, job: Job) -> K3sHost:
     command = shell(resource_text("k3s", "host.sh"), data_dir, config_file, timeout=READ_SECONDS)
-    result = node.run(replace(command, recorded=False, only_reads=True), job)
+    result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     try:
         return parse_host(node.name, parse_tagged_lines(result))
     except (LookupError, ValueError):
@@ -72,10 +74,10 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
     """Parse the output of host.sh."""
     hostname = tags["hostname"][0]
     configs = [decode_text(b64decode(encoded)) for encoded in tags.get("config", ())]
-    is_own = bool(configs) and configs[0].startswith(OWN_CONFIG_HEADER)
+    is_own = bool(configs) and configs[0].startswith(GENERATED_CONFIG_HEADER)
     units = list(_parse_units(tags, hostname))
     if not units:
-        return K3sHost(node, node_name=hostname.lower(), has_foreign_config=bool(configs) and not is_own)
+        return K3sHost(node, kube_node_name=hostname.lower(), has_foreign_config=bool(configs) and not is_own)
     # Prefer a running unit, then one that is starting or has failed.
     unit = min(units, key=lambda unit: (unit.active_state != "active", unit.active_state == "inactive"))
     settings = _merge_settings(unit.start.environment, configs, unit.start.argv)
@@ -84,20 +86,22 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
         _is_enabled(effective_settings, "disable-agent") or _is_enabled(effective_settings, "with-node-id")
     )
     return K3sHost(
-        node=node,
+        profile_node=node,
         unit=unit.name,
         is_server="server" in unit.start.argv,
         is_running=unit.active_state == "active",
-        node_name=effective_settings.get("node-name", hostname).lower() if has_plain_name else "",
+        kube_node_name=effective_settings.get("node-name", hostname).lower() if has_plain_name else "",
         has_foreign_config=not is_own,
         data_dir=effective_settings.get("data-dir") or DEFAULT_DATA_DIR,
         config_file=effective_settings.get("config-file") or effective_settings.get("config") or DEFAULT_CONFIG_FILE,
         bind_address=effective_settings.get("bind-address", ""),
         api_port=int(effective_settings.get("https-listen-port", DEFAULT_API_PORT)),
         datastore=_datastore(effective_settings, has_etcd_data="etcd" in tags),
-        disabled=frozenset(name.strip() for value in settings.get("disable", ()) for name in value.split(",")),
-        expires_at=_first_expiry(tags, of_authorities=False),
-        authority_expires_at=_first_expiry(tags, of_authorities=True),
+        disabled_components=frozenset(
+            name.strip() for value in settings.get("disable", ()) for name in value.split(",")
+        ),
+        cert_expires_at=_first_expiry(tags, of_authorities=False),
+        ca_expires_at=_first_expiry(tags, of_authorities=True),
     )
 
 
@@ -135,7 +139,7 @@ def _merge_settings(
         if name.startswith("K3S_")
     }
     for config in configs:
-        data = YamlLines(config).data
+        data = YamlDocument(config).data
         for key, value in data.items() if isinstance(data, dict) else ():
             name = key.removesuffix("+")
             earlier = settings.get(name, []) if key.endswith("+") else []
@@ -150,5 +154,5 @@ def _merge_settings(
 
 def _first_expiry(tags: _Tags, *, of_authorities: bool) -> float | None:
     files = (line.split() for line in tags.get("certificate", ()))
-    certificates = (read_certificate(b64decode(pem)) for name, pem in files if name.endswith("-ca") == of_authorities)
+    certificates = (parse_certificate(b64decode(pem)) for name, pem in files if name.endswith("-ca") == of_authorities)
     return min((certificate.not_after for certificate in certificates), default=None)

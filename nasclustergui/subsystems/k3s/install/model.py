@@ -7,24 +7,24 @@ from dataclasses import dataclass
 from nasclustergui.core.command import Secret
 from nasclustergui.subsystems.k3s.hosts.model import K3sHost
 
-PROGRAM = "/usr/local/bin/k3s"
-JOIN_FILE = "/etc/rancher/k3s/agent-token"
+K3S_BINARY_PATH = "/usr/local/bin/k3s"
+AGENT_TOKEN_FILE = "/etc/rancher/k3s/agent-token"
 POD_NETWORK = "10.42.0.0/16"
 SERVICE_NETWORK = "10.43.0.0/16"
 
 
 @dataclass(frozen=True)
 class InstallTarget:
-    """A machine, with the TCP `ports` on which something listens and the `networks` to which it has routes."""
+    """A machine, with the TCP ports in use on it and the networks to which it has routes."""
 
     host: K3sHost
     address: str
-    ports: frozenset[int] = frozenset()
-    networks: tuple[str, ...] = ()
+    listening_ports: frozenset[int] = frozenset()
+    routed_networks: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
-        return self.host.node
+        return self.host.profile_node
 
 
 @dataclass(frozen=True)
@@ -32,14 +32,14 @@ class InstallFacts:
     """The server, which may exist already, and the machines that are to join it.
 
     Attributes:
-        balancers: The names of the cluster's HAProxy nodes.
+        haproxy_nodes: The names of the cluster's HAProxy nodes.
     """
 
     server: InstallTarget
     agents: tuple[InstallTarget, ...]
     agent_token: Secret
-    balancers: tuple[str, ...] = ()
+    haproxy_nodes: tuple[str, ...] = ()
 
     @property
-    def pending(self) -> tuple[InstallTarget, ...]:
+    def targets_to_install(self) -> tuple[InstallTarget, ...]:
         return tuple(target for target in (self.server, *self.agents) if not target.host.is_running)

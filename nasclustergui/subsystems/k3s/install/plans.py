@@ -16,19 +16,19 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import write_file_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.upload import upload_step
-from nasclustergui.subsystems.k3s.commands import kubectl, with_k3s_on_path
+from nasclustergui.subsystems.k3s.commands import kubectl_command, with_k3s_on_path
 from nasclustergui.subsystems.k3s.hosts.model import (
     AGENT_UNIT,
     DEFAULT_API_PORT,
     DEFAULT_CONFIG_FILE,
-    OWN_CONFIG_HEADER,
+    GENERATED_CONFIG_HEADER,
     SERVER_UNIT,
 )
-from nasclustergui.subsystems.k3s.hosts.plans import START_SECONDS, untested_notice
+from nasclustergui.subsystems.k3s.hosts.plans import START_TIMEOUT_SECONDS, untested_plan_warning
 from nasclustergui.subsystems.k3s.install.model import (
-    JOIN_FILE,
+    AGENT_TOKEN_FILE,
+    K3S_BINARY_PATH,
     POD_NETWORK,
-    PROGRAM,
     SERVICE_NETWORK,
     InstallFacts,
     InstallTarget,
@@ -45,27 +45,33 @@ _START = 'systemctl daemon-reload && systemctl enable "$1" && systemctl restart 
 def install_steps(facts: InstallFacts, binary: LocalFile) -> tuple[Step, ...]:
     """Return the steps for the machines on which K3s does not run yet. Raises InvalidInput for a collision."""
     _check_names(facts)
-    for target in facts.pending:
+    for target in facts.targets_to_install:
         _check_machine(facts, target)
-    files = (step for target in facts.pending for step in _file_steps(facts, target, binary))
-    return (*in_parallel(_("Prepare the nodes"), files), *(_start_step(facts, target) for target in facts.pending))
+    files = (step for target in facts.targets_to_install for step in _file_steps(facts, target, binary))
+    return (
+        *in_parallel(_("Prepare the nodes"), files),
+        *(_start_step(facts, target) for target in facts.targets_to_install),
+    )
 
 
 def install_consequences(facts: InstallFacts) -> Iterator[Consequence]:
-    yield untested_notice()
-    text = _("Node ports bypass the firewall. A firewall must let {pods} and {services} through, also when forwarding.")
+    yield untested_plan_warning()
+    text = _(
+        "NodePort services bypass the firewall. "
+        "A firewall must allow the networks {pods} and {services}, including forwarded traffic."
+    )
     text = text.format(pods=POD_NETWORK, services=SERVICE_NETWORK)
     yield Consequence(Severity.WARN, _("K3s adds its own packet filter rules"), text)
     server = facts.server
     if server.host.is_running:
         return
-    text = _("While it is down, pods keep running, but nothing can be changed or rescheduled.")
+    text = _("While the server is down, pods keep running, but nothing can be changed or rescheduled.")
     yield Consequence(Severity.WARN, _("{node} is the only server").format(node=server.name), text)
-    if server.ports & _ETCD_PORTS:
+    if server.listening_ports & _ETCD_PORTS:
         text = _("Its embedded etcd would need ports 2379 and 2380, which are in use on {node}.")
         yield Consequence(Severity.INFO, _("K3s stores its data in SQLite"), text.format(node=server.name))
     if names := _nodes_using_web_ports(facts):
-        text = _("They would take ports 80 and 443 from HAProxy or another program on {nodes}.")
+        text = _("Traefik and ServiceLB would take ports 80 and 443 from HAProxy or another program on {nodes}.")
         yield Consequence(
             Severity.INFO, _("Traefik and ServiceLB are disabled"), text.format(nodes=summarize_names(names))
         )
@@ -74,11 +80,16 @@ def install_consequences(facts: InstallFacts) -> Iterator[Consequence]:
 
 
 def _nodes_using_web_ports(facts: InstallFacts) -> list[str]:
-    return sorted({*facts.balancers, *(target.name for target in facts.pending if target.ports & _WEB_PORTS)})
+    return sorted(
+        {
+            *facts.haproxy_nodes,
+            *(target.name for target in facts.targets_to_install if target.listening_ports & _WEB_PORTS),
+        }
+    )
 
 
 def _check_names(facts: InstallFacts) -> None:
-    names = [target.host.node_name for target in (facts.server, *facts.agents) if target.host.node_name]
+    names = [target.host.kube_node_name for target in (facts.server, *facts.agents) if target.host.kube_node_name]
     for name in names:
         if names.count(name) > 1:
             raise InvalidInput(_("Several nodes have the host name {name}. K3s needs unique names.").format(name=name))
@@ -92,20 +103,22 @@ def _check_machine(facts: InstallFacts, target: InstallTarget) -> None:
     if ip_address(target.address).version != 4 or ip_address(facts.server.address).version != 4:
         raise InvalidInput(_("K3s can be installed only on nodes that are reached over IPv4."))
     needed = _AGENT_PORTS | {DEFAULT_API_PORT} if is_server else _AGENT_PORTS
-    if not target.host.unit and (taken := needed & target.ports):
+    if not target.host.unit and (taken := needed & target.listening_ports):
         raise InvalidInput(
             _("K3s needs port {port}, which is in use on {node}.").format(port=min(taken), node=target.name)
         )
     if not facts.server.host.is_running:
         _check_networks(target)
-    elif target.name in _nodes_using_web_ports(facts) and facts.server.host.disabled.isdisjoint(_WEB_COMPONENTS):
+    elif target.name in _nodes_using_web_ports(facts) and facts.server.host.disabled_components.isdisjoint(
+        _WEB_COMPONENTS
+    ):
         text = _("Traefik would take ports 80 and 443 from HAProxy or another program on {node}.")
         hint = _("Add “disable: [servicelb]” to the configuration of the K3s servers, and restart them.")
         raise InvalidInput(text.format(node=target.name), hint=hint)
 
 
 def _check_networks(target: InstallTarget) -> None:
-    for network in target.networks:
+    for network in target.routed_networks:
         for own in (POD_NETWORK, SERVICE_NETWORK):
             if ip_network(network).overlaps(ip_network(own)):
                 text = _("{node} has a route to {network}, which overlaps the K3s network {own}.")
@@ -117,10 +130,10 @@ def _settings(facts: InstallFacts, target: InstallTarget) -> dict[str, object]:
     server = facts.server
     settings: dict[str, object] = {"node-ip": target.address}
     if target is not server:
-        return settings | {"server": f"https://{server.address}:{server.host.api_port}", "token-file": JOIN_FILE}
+        return settings | {"server": f"https://{server.address}:{server.host.api_port}", "token-file": AGENT_TOKEN_FILE}
     if _nodes_using_web_ports(facts):
         settings["disable"] = list(_WEB_COMPONENTS)
-    return settings | {"agent-token-file": JOIN_FILE}
+    return settings | {"agent-token-file": AGENT_TOKEN_FILE}
 
 
 def _unit(facts: InstallFacts, target: InstallTarget) -> str:
@@ -128,40 +141,45 @@ def _unit(facts: InstallFacts, target: InstallTarget) -> str:
 
 
 def _file_steps(facts: InstallFacts, target: InstallTarget, binary: LocalFile) -> Iterator[Step]:
-    runs = command_succeeds(_("The binary runs on this machine"), Command((PROGRAM, "--version")), timeout=0)
-    yield upload_step(target.name, binary, PROGRAM, mode="755").verified_by(runs)
+    runs = command_succeeds(_("The binary runs on this machine"), Command((K3S_BINARY_PATH, "--version")), timeout=0)
+    yield upload_step(target.name, binary, K3S_BINARY_PATH, mode="755").with_postconditions(runs)
     unit_text = resource_text("k3s", "k3s.service").format(role="server" if target is facts.server else "agent")
     files = {
-        DEFAULT_CONFIG_FILE: OWN_CONFIG_HEADER + format_yaml(_settings(facts, target)),
+        DEFAULT_CONFIG_FILE: GENERATED_CONFIG_HEADER + format_yaml(_settings(facts, target)),
         f"/etc/systemd/system/{_unit(facts, target)}.service": unit_text,
     }
     for path, text in files.items():
         yield write_file_step(
-            target.name, _("Write {file}").format(file=path), path, text, replaces=bool(target.host.unit)
+            target.name, _("Write {file}").format(file=path), path, text, replaces_existing=bool(target.host.unit)
         )
     yield _token_step(target.name, facts.agent_token)
 
 
 def _token_step(node: str, token: Secret) -> Step:
-    command = Command(("install", "-m", "0600", "/dev/stdin", JOIN_FILE), secret=token, recorded=False)
-    is_written = command_succeeds(
-        _("{file} has the new contents").format(file=JOIN_FILE), replace(command, argv=("cmp", "-s", "-", JOIN_FILE))
+    command = Command(
+        ("install", "-m", "0600", "/dev/stdin", AGENT_TOKEN_FILE), stdin_secret=token, include_in_recording=False
     )
-    return Step(_("Write {file}").format(file=JOIN_FILE), node, command, driver="nodes", postconditions=(is_written,))
+    is_written = command_succeeds(
+        _("{file} has the new contents").format(file=AGENT_TOKEN_FILE),
+        replace(command, argv=("cmp", "-s", "-", AGENT_TOKEN_FILE)),
+    )
+    return Step(
+        _("Write {file}").format(file=AGENT_TOKEN_FILE), node, command, driver="nodes", postconditions=(is_written,)
+    )
 
 
 def _start_step(facts: InstallFacts, target: InstallTarget) -> Step:
     unit = _unit(facts, target)
     is_ready = command_succeeds(
         _("{node} is a ready node of the K3s cluster").format(node=target.name),
-        with_k3s_on_path(kubectl("wait", "--for=condition=Ready", f"node/{target.host.node_name}")),
+        with_k3s_on_path(kubectl_command("wait", "--for=condition=Ready", f"node/{target.host.kube_node_name}")),
         node=facts.server.name,
-        timeout=START_SECONDS,
+        timeout=START_TIMEOUT_SECONDS,
     )
     return Step(
         title=_("Start and enable {unit}").format(unit=unit),
         node=target.name,
-        command=shell(_START, unit, timeout=2 * START_SECONDS),
+        command=shell(_START, unit, timeout=2 * START_TIMEOUT_SECONDS),
         driver="nodes",
         risk=Risk.CAUTION,
         postconditions=(unit_is_active(unit), unit_is_enabled(unit), is_ready),

@@ -14,7 +14,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystems.k3s.hosts.model import K3sHost
 from nasclustergui.subsystems.k3s.hosts.read import read_host
-from nasclustergui.subsystems.k3s.install.model import JOIN_FILE, InstallTarget
+from nasclustergui.subsystems.k3s.install.model import AGENT_TOKEN_FILE, InstallTarget
 
 _PORTS_AND_ROUTES = """sockets=$(ss -Hltn) && routes=$(ip -4 route) || exit
 echo "$sockets" | awk '{ print "@socket", $4 }'
@@ -26,13 +26,13 @@ _PRINT_FIRST_FILE = 'for file; do [ ! -s "$file" ] || exec cat -- "$file"; done'
 def read_target(node: Node, address: str, job: Job) -> InstallTarget:
     tags = require_tagged_lines(node.name, node.run(shell(_PORTS_AND_ROUTES).as_read_only(), job))
     ports = frozenset(int(socket.rpartition(":")[2]) for socket in tags.get("socket", ()) if socket)
-    return InstallTarget(read_host(node, job), address, ports, networks=tuple(tags.get("route", ())))
+    return InstallTarget(read_host(node, job), address, ports, routed_networks=tuple(tags.get("route", ())))
 
 
 def read_agent_token(node: Node, server: K3sHost, cluster: str, job: Job) -> Secret:
     """Return the token of a running server or of an interrupted installation, or else a new one."""
     files = [f"{server.data_dir}/server/{name}" for name in ("agent-token", "token")] if server.is_running else []
-    command = replace(shell(_PRINT_FIRST_FILE, *files, JOIN_FILE), recorded=False)
+    command = replace(shell(_PRINT_FIRST_FILE, *files, AGENT_TOKEN_FILE), include_in_recording=False)
     if token := run_checked(node, command, job).stdout.strip():
         return Secret(token)
     if server.is_running:

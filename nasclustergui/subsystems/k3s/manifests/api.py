@@ -29,13 +29,15 @@ class UnknownKind(InvalidInput):
 class DryRun(NamedTuple):
     """An object as it is, or {} if it does not exist, and as it would be."""
 
-    live: JsonObject
-    result: JsonObject
+    live_object: JsonObject
+    resulting_object: JsonObject
     warnings: tuple[str, ...]
 
     @property
     def is_unchanged(self) -> bool:
-        return bool(self.live) and without_server_fields(self.live) == without_server_fields(self.result)
+        return bool(self.live_object) and without_server_fields(self.live_object) == without_server_fields(
+            self.resulting_object
+        )
 
 
 class ApplyApi:
@@ -60,7 +62,7 @@ class ApplyApi:
             query=query,
             body=encode_object(body),
             content_type="application/apply-patch+yaml",
-            seconds=_APPLY_SECONDS,
+            timeout_seconds=_APPLY_SECONDS,
         )
 
     def dry_run(self, body: JsonObject, *, force: bool) -> DryRun:

@@ -70,14 +70,16 @@ class ApplyManifestsDialog(FormDialog):
         self.namespace = QLineEdit()
         self.namespace.setPlaceholderText(DEFAULT_NAMESPACE)
         self.force_conflicts = QCheckBox(_("Force conflicts: overwrite fields that others have set"))
-        self.findings = Tree([(_("Dry run"), STRETCH), (_("Result"), 140)], name=_("Dry run"), severity_first=False)
+        self.findings = Tree(
+            [(_("Dry run"), STRETCH), (_("Result"), 140)], accessible_name=_("Dry run"), sort_by_severity=False
+        )
         self.findings.clicked.connect(self._go_to_line)
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
-        self.revalidate_on_change(self.files.lines, self.force_conflicts)
+        self.revalidate_on_change(self.files.lines_edit, self.force_conflicts)
         self.setAcceptDrops(True)
-        for editor in (self.files.lines, self.text):
+        for editor in (self.files.lines_edit, self.text):
             editor.setAcceptDrops(False)
-        namespace = self.add_field("namespace", _("Namespace"), self.namespace, _("For objects that name none"))
+        namespace = self.add_field("namespace", _("Namespace"), self.namespace, _("For objects without a namespace"))
         namespace.label.setMinimumHeight(self.files.browse_button.sizeHint().height())
         self.build_layout(
             side_by_side(self.files, namespace),
@@ -93,7 +95,7 @@ class ApplyManifestsDialog(FormDialog):
 
     def dropEvent(self, event: QDropEvent) -> None:
         dropped = (url.toLocalFile() for url in event.mimeData().urls())
-        self.files.lines.set_lines(dict.fromkeys((*self.files.lines.lines(), *dropped)))
+        self.files.lines_edit.set_lines(dict.fromkeys((*self.files.lines_edit.lines(), *dropped)))
 
     def make_plan(self) -> Plan:
         entered = self._form_input()
@@ -111,7 +113,7 @@ class ApplyManifestsDialog(FormDialog):
 
     def _form_input(self) -> _FormInput:
         return _FormInput(
-            paths=self.files.lines.lines(),
+            paths=self.files.lines_edit.lines(),
             # toPlainText would turn no-break spaces in values into ordinary ones.
             text=self.text.document().toRawText().replace("\u2029", "\n").replace("\u2028", "\n"),
             namespace=self.namespace.text().strip(),
@@ -151,7 +153,7 @@ def _dry_run(entered: _FormInput, cluster: str, manager: K3sManager, job: Job) -
     pasted = [ManifestFile(_("Text"), entered.text.encode())] if entered.text.strip() else []
     manifests = parse_manifests(chain(read_manifest_files(entered.paths), pasted))
     request = ApplyRequest(manifests, entered.namespace, entered.force_conflicts)
-    preview = preview_apply(manager.api(job), request, job)
+    preview = preview_apply(manager.find_ready_client(job), request, job)
     try:
         return _Outcome(plan_apply(preview, cluster), preview)
     except InvalidInput as error:
@@ -161,7 +163,7 @@ def _dry_run(entered: _FormInput, cluster: str, manager: K3sManager, job: Job) -
 def _rows(outcome: _Outcome) -> Iterator[Row]:
     problems = outcome.plan.problems if isinstance(outcome.plan, InvalidManifests) else ()
     for index, problem in enumerate(problems):
-        cell = Cell(str(problem), CellKind.NAME, "circle-x", role="critical")
+        cell = Cell(str(problem), CellKind.NAME, "circle-x", color_role="critical")
         yield Row(f"problem/{index}", (cell, Cell(_("Refused"))), data=problem)
     for index, change in enumerate(outcome.preview.objects if outcome.preview else ()):
         lines = [line for line in change.diff if line.startswith(("+", "-"))]
@@ -170,5 +172,5 @@ def _rows(outcome: _Outcome) -> Iterator[Row]:
         children = tuple(
             Row(f"{index}/{number}", (Cell(line, CellKind.MONO), Cell(""))) for number, line in enumerate(lines)
         )
-        cells = (Cell(change.ref.title, CellKind.NAME, _ICONS[change.kind]), Cell(change.kind.label))
-        yield Row(str(index), cells, children, open=change.kind is ChangeKind.UPDATE)
+        cells = (Cell(change.ref.kind_and_name, CellKind.NAME, _ICONS[change.kind]), Cell(change.kind.label))
+        yield Row(str(index), cells, children, initially_expanded=change.kind is ChangeKind.UPDATE)

@@ -6,33 +6,33 @@ from base64 import b64decode
 from contextlib import suppress
 from typing import Any
 
-from nasclustergui.core.masking import HIDDEN, mask_text
+from nasclustergui.core.masking import SECRET_MASK, mask_secret_patterns
 from nasclustergui.core.plan import FileChange
 from nasclustergui.subsystems.k3s.model import Kind
-from nasclustergui.subsystems.k3s.redaction import JsonObject, format_yaml, hide_values
+from nasclustergui.subsystems.k3s.redaction import JsonObject, format_yaml, mask_secret_values
 
 _CHANGED = " (changed)"
 _MIN_QUOTED_LENGTH = 4  # Shorter values would match parts of ordinary words.
 
 
-def compare_objects(name: str, old: JsonObject, new: JsonObject) -> FileChange:
+def yaml_diff(name: str, old: JsonObject, new: JsonObject) -> FileChange:
     """Return both objects as YAML. `old` is empty for a new one. A hidden value that differs is marked."""
-    hidden_old = hide_values(old)
-    marked = _mark_hidden_changes(old, new, hidden_old=hidden_old, hidden_new=hide_values(new))
+    hidden_old = mask_secret_values(old)
+    marked = _mark_hidden_changes(old, new, hidden_old=hidden_old, hidden_new=mask_secret_values(new))
     return FileChange(name, old=format_yaml(hidden_old).encode() if old else b"", new=format_yaml(marked).encode())
 
 
-def hide_quoted_values(message: str, body: JsonObject) -> str:
+def redact_secret_values(message: str, body: JsonObject) -> str:
     """Hide the values of a secret in a message of the API server or of an admission webhook."""
     if (body["apiVersion"], body["kind"]) != ("v1", Kind.SECRET):
-        return mask_text(message)
+        return mask_secret_patterns(message)
     values = set(body.get("data", {}).values())
     for encoded in tuple(values):
         with suppress(ValueError):
             values.add(b64decode(encoded).decode().strip())
     for value in sorted(values, key=len, reverse=True):
         if len(value) >= _MIN_QUOTED_LENGTH:
-            message = message.replace(value, HIDDEN)
+            message = message.replace(value, SECRET_MASK)
     return message
 
 

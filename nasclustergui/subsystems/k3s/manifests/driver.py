@@ -12,10 +12,10 @@ from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import NotInEffect
+from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.remote.kubernetes.client import ApiError
 from nasclustergui.subsystems.k3s.commands import KUBECTL
-from nasclustergui.subsystems.k3s.driver import client_for_step, poll, unknown_if_interrupted
+from nasclustergui.subsystems.k3s.driver import client_for_step, outcome_unknown_on_disconnect, poll
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.manifests.api import ApplyApi, UnknownKind
 from nasclustergui.subsystems.k3s.manifests.plans import FORCE_CONFLICTS
@@ -31,7 +31,7 @@ def apply_object(manager: K3sManager, node: str, command: Command, job: Job) -> 
     failure: NasError
     for _attempt in range(PREREQUISITE_ATTEMPTS):
         try:
-            with unknown_if_interrupted():
+            with outcome_unknown_on_disconnect():
                 ApplyApi(client, job).apply(body, force=FORCE_CONFLICTS in command.argv)
         except UnknownKind as error:
             failure = error
@@ -50,14 +50,14 @@ def confirm_applied(manager: K3sManager, step: Step, job: Job) -> None:
 
     def read_difference() -> str:
         try:
-            dry_run = ApplyApi(manager.api(job), job).dry_run(body, force=True)
+            dry_run = ApplyApi(manager.find_ready_client(job), job).dry_run(body, force=True)
         except ApiError as error:
             raise CommandFailed(error.node, error.command, error.status, rejection_text(error, body)) from None
-        return "" if dry_run.is_unchanged else _("Something else has changed the object again.")
+        return "" if dry_run.is_unchanged else _("Another user or a controller has changed the object in the meantime.")
 
     if difference := next(poll(read_difference, job)):
-        raise NotInEffect(step.title, step.postconditions[0].description, [difference])
+        raise PostconditionFailed(step.title, step.postconditions[0].description, [difference])
 
 
-RUNS = {(*KUBECTL, "apply"): apply_object}
-FOLLOWS = {"applied": confirm_applied}
+COMMAND_RUNNERS = {(*KUBECTL, "apply"): apply_object}
+TASK_WAITERS = {"applied": confirm_applied}

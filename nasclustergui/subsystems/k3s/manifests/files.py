@@ -10,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.local.files import read_file
 from nasclustergui.subsystems.k3s.manifests.model import ManifestFile
-from nasclustergui.subsystems.k3s.manifests.parse import MAX_BYTES
+from nasclustergui.subsystems.k3s.manifests.parse import MAX_TOTAL_MANIFEST_BYTES
 
 _SUFFIXES = (".yaml", ".yml", ".json")
 
@@ -19,7 +19,7 @@ def read_manifest_files(paths: Iterable[str]) -> Iterator[ManifestFile]:
     """Read files, and the manifests directly in folders. Raises InvalidInput."""
     for path in map(os.path.expanduser, paths):
         for name in _files_in(Path(path)) if os.path.isdir(path) else [path]:
-            yield ManifestFile(name, read_file(name, MAX_BYTES, field="files"))
+            yield ManifestFile(name, read_file(name, MAX_TOTAL_MANIFEST_BYTES, field="files"))
 
 
 def _files_in(folder: Path) -> list[str]:

@@ -10,7 +10,7 @@ import yaml
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.yaml_lines import LineMessage, Path, YamlLines, yaml_error
+from nasclustergui.core.yaml_lines import LineMessage, YamlDocument, YamlPath, yaml_error
 
 _TAG_PREFIX = "tag:yaml.org,2002:"
 _MERGE = f"{_TAG_PREFIX}merge"
@@ -34,14 +34,14 @@ class _UnresolvingLoader(yaml.CSafeLoader):
         return f"{_TAG_PREFIX}str"
 
 
-class KubectlYaml(YamlLines):
+class KubectlYaml(YamlDocument):
     """A YAML stream. `data` is the list of its documents."""
 
     def compose(self, text: str) -> Any:
         documents = list(yaml.compose_all(text, _UnresolvingLoader))
         return yaml.SequenceNode(_UNTAGGED, documents, documents[0].start_mark) if documents else None
 
-    def scalar(self, node: Any, path: Path) -> Any:
+    def scalar(self, node: Any, path: YamlPath) -> Any:
         tag = node.tag.removeprefix(_TAG_PREFIX)
         if tag in ("str", "merge"):
             return node.value
@@ -55,7 +55,7 @@ class KubectlYaml(YamlLines):
             raise _error_at(node, _("Put this key in quotes."))
         return value if isinstance(value, str) else json.dumps(value)
 
-    def _mapping(self, node: Any, path: Path) -> dict[str, Any]:
+    def _mapping(self, node: Any, path: YamlPath) -> dict[str, Any]:
         """Refuse "<<" below other keys, which kubectl, against the YAML standard, would let it override."""
         for key, _value in node.value[1:]:
             if key.tag == _MERGE:

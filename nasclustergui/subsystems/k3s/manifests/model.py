@@ -13,16 +13,20 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import FileChange
-from nasclustergui.core.yaml_lines import Path
+from nasclustergui.core.yaml_lines import YamlPath
 from nasclustergui.subsystems.k3s.model import ObjectRef
 from nasclustergui.subsystems.k3s.redaction import JsonObject
 
 FIELD_MANAGER = "nasclustergui"
 DEFAULT_NAMESPACE = "default"
 CUSTOM_RESOURCE_DEFINITION = "CustomResourceDefinition"
-LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 _SERVER_METADATA = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "selfLink")
-_SERVER_ANNOTATIONS = (LAST_APPLIED, "deployment.kubernetes.io/revision", "deprecated.daemonset.template.generation")
+_SERVER_ANNOTATIONS = (
+    LAST_APPLIED_ANNOTATION,
+    "deployment.kubernetes.io/revision",
+    "deprecated.daemonset.template.generation",
+)
 _SPECIAL_IN_YAML = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
 
 
@@ -52,26 +56,26 @@ class InvalidManifests(InvalidInput):
 
 @dataclass(frozen=True)
 class Manifest:
-    """One object of a file. `lines` has the line numbers of the whole file, in which the object is at `root`."""
+    """One object of a file. `line_numbers` has the line numbers of the whole file, in which the object is at `root`."""
 
     file: str
     body: JsonObject = field(repr=False)
-    root: Path
-    lines: Mapping[Path, int] = field(repr=False)
+    root: YamlPath
+    line_numbers: Mapping[YamlPath, int] = field(repr=False)
 
     @property
     def ref(self) -> ObjectRef:
         return ref_of(self.body)
 
-    def problem(self, text: str, path: Path = ()) -> ManifestProblem:
+    def problem_at(self, text: str, path: YamlPath = ()) -> ManifestProblem:
         """Return a problem at the line of a field, or of its nearest ancestor."""
         path = (*self.root, *path)
-        while path not in self.lines:
+        while path not in self.line_numbers:
             path = path[:-1]
-        return ManifestProblem(self.file, self.lines[path], text)
+        return ManifestProblem(self.file, self.line_numbers[path], text)
 
-    def error(self, text: str, path: Path = ()) -> InvalidManifests:
-        return InvalidManifests([self.problem(text, path)])
+    def error_at(self, text: str, path: YamlPath = ()) -> InvalidManifests:
+        return InvalidManifests([self.problem_at(text, path)])
 
 
 @dataclass(frozen=True)
@@ -99,20 +103,21 @@ class ObjectChange:
     """The result of one object's dry run.
 
     Attributes:
-        yaml: The object before and after, with secret values hidden. None if it is unchanged.
+        yaml_change: The object before and after, with secret values hidden. None if it is unchanged.
         conflicts: The fields that are taken from other field managers.
-        needs_new_object: Whether the dry run was incomplete, because it depends on an object that is yet to be created.
-        shared_with_kubectl: Whether a client-side `kubectl apply` manages it too.
+        depends_on_uncreated_object: Whether the dry run was incomplete, because it depends on an object
+            that is yet to be created.
+        also_managed_by_kubectl: Whether a client-side `kubectl apply` manages it too.
         deletes_claims: Whether it scales down a stateful set whose volume claims are deleted with their pods.
     """
 
     manifest: Manifest
     kind: ChangeKind
-    yaml: FileChange | None = None
+    yaml_change: FileChange | None = None
     conflicts: tuple[ManifestProblem, ...] = ()
     warnings: tuple[str, ...] = ()
-    needs_new_object: bool = False
-    shared_with_kubectl: bool = False
+    depends_on_uncreated_object: bool = False
+    also_managed_by_kubectl: bool = False
     deletes_claims: bool = False
 
     @property
@@ -121,7 +126,7 @@ class ObjectChange:
 
     @cached_property
     def diff(self) -> tuple[str, ...]:
-        return self.yaml.diff() if self.yaml else ()
+        return self.yaml_change.diff() if self.yaml_change else ()
 
 
 @dataclass(frozen=True)

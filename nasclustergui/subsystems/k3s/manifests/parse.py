@@ -12,9 +12,9 @@ from typing import Any
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded, check_json_limits
 from nasclustergui.core.text import decode_text
-from nasclustergui.core.units import size
-from nasclustergui.core.yaml_limits import MAX_VALUES
-from nasclustergui.core.yaml_lines import InvalidYaml, Path
+from nasclustergui.core.units import format_size
+from nasclustergui.core.yaml_limits import DEFAULT_MAX_YAML_VALUES
+from nasclustergui.core.yaml_lines import InvalidYaml, YamlPath
 from nasclustergui.subsystems.k3s.manifests.kubectl_yaml import KubectlYaml
 from nasclustergui.subsystems.k3s.manifests.model import (
     InvalidManifests,
@@ -27,13 +27,13 @@ from nasclustergui.subsystems.k3s.manifests.model import (
 from nasclustergui.subsystems.k3s.model import Kind
 from nasclustergui.subsystems.k3s.redaction import JsonObject
 
-MAX_BYTES = 8 * 2**20  # of all files together
+MAX_TOTAL_MANIFEST_BYTES = 8 * 2**20  # of all files together
 MAX_OBJECTS = 500
 _API_VERSION = re.compile(r"([a-z0-9][a-z0-9.-]*/)?[a-z0-9][a-z0-9-]*")
 _NAME = re.compile(r"(?!\.\.?\Z)[^/%\x00-\x1f]{1,253}")
 _NON_WHITESPACE = re.compile(r"\S")
 
-_Documents = tuple[list[Any], Mapping[Path, int]]
+_Documents = tuple[list[Any], Mapping[YamlPath, int]]
 
 
 def parse_manifests(files: Iterable[ManifestFile]) -> tuple[Manifest, ...]:
@@ -44,14 +44,16 @@ def parse_manifests(files: Iterable[ManifestFile]) -> tuple[Manifest, ...]:
     for file in files:
         name = file.name
         total_bytes += len(file.content)
-        if total_bytes > MAX_BYTES:
-            raise _file_error(name, _("The manifests are larger than {size}.").format(size=size(MAX_BYTES)))
+        if total_bytes > MAX_TOTAL_MANIFEST_BYTES:
+            raise _file_error(
+                name, _("The manifests are larger than {size}.").format(size=format_size(MAX_TOTAL_MANIFEST_BYTES))
+            )
         documents, lines = _parse_documents(file)
         for index, document in enumerate(documents):
-            for manifest in _flatten(Manifest(name, _without_nulls(document), root=(index,), lines=lines)):
+            for manifest in _flatten(Manifest(name, _without_nulls(document), root=(index,), line_numbers=lines)):
                 if len(manifests) == MAX_OBJECTS:
                     text = _("At most {n} objects can be applied at once.").format(n=MAX_OBJECTS)
-                    raise manifest.error(text)
+                    raise manifest.error_at(text)
                 manifests.append(_normalize(manifest))
     if not manifests:
         raise _file_error(name, _("There are no objects to apply."))
@@ -63,7 +65,9 @@ def _file_error(name: str, text: str, line: int = 1) -> InvalidManifests:
 
 
 def _parse_documents(file: ManifestFile) -> _Documents:
-    text = decode_text(file.content, fallback="").removesuffix("\n") + "\n"  # kubectl completes the last line too
+    text = (
+        decode_text(file.content, fallback_encoding="").removesuffix("\n") + "\n"
+    )  # kubectl completes the last line too
     if invalid := re.search("[\udc80-\udcff]", text):
         line = text.count("\n", 0, invalid.start()) + 1
         raise _file_error(file.name, _("The file is not encoded in UTF-8."), line)
@@ -78,15 +82,15 @@ def _parse_documents(file: ManifestFile) -> _Documents:
         if "{{" in "".join(text.split("\n")[line - 1 : line]):
             reason = _("This looks like a template. Render it first, for example with “helm template”.")
         raise _file_error(file.name, reason, line) from None
-    return stream.data or [], stream.lines
+    return stream.data or [], stream.line_numbers
 
 
 def _parse_json(text: str) -> _Documents | None:
     """Parse JSON objects in a row. Return None if the text is not JSON; it may still be YAML."""
-    check_json_limits(text.encode(), MAX_VALUES)
+    check_json_limits(text.encode(), DEFAULT_MAX_YAML_VALUES)
     decoder = json.JSONDecoder()
     documents: list[Any] = []
-    lines: dict[Path, int] = {}
+    lines: dict[YamlPath, int] = {}
     line = 1
     start = end = 0
     while following := _NON_WHITESPACE.search(text, end):
@@ -116,7 +120,7 @@ def _flatten(manifest: Manifest) -> Iterator[Manifest]:
     if body is None:
         return
     if not isinstance(body, dict) or not all(isinstance(body.get(name), str) for name in ("apiVersion", "kind")):
-        raise manifest.error(_("This is not a Kubernetes object: it needs apiVersion and kind."))
+        raise manifest.error_at(_("This is not a Kubernetes object: it needs apiVersion and kind."))
     if not body["kind"].endswith("List") or not isinstance(body.get("items"), list):
         yield manifest
         return
@@ -131,10 +135,10 @@ def _normalize(manifest: Manifest) -> Manifest:
     """Check what the application itself relies on, and remove what an export of another cluster contains."""
     body = manifest.body
     if body["apiVersion"].startswith("kustomize.config.k8s.io/"):
-        raise manifest.error(_("Render a kustomization first, with “kubectl kustomize”."))
+        raise manifest.error_at(_("Render a kustomization first, with “kubectl kustomize”."))
     metadata = body.get("metadata")
     if not isinstance(metadata, dict) or "name" not in metadata:
-        raise manifest.error(_("The object needs metadata.name."), ("metadata",))
+        raise manifest.error_at(_("The object needs metadata.name."), ("metadata",))
     _require_match(manifest, _API_VERSION, body["apiVersion"], ("apiVersion",))
     _require_match(manifest, _NAME, metadata["name"], ("metadata", "name"))
     if metadata.get("namespace", "") != "":
@@ -143,25 +147,25 @@ def _normalize(manifest: Manifest) -> Manifest:
     try:
         encode_object(body)
     except ValueError:
-        raise manifest.error(_("The object contains an invalid number or character.")) from None
+        raise manifest.error_at(_("The object contains an invalid number or character.")) from None
     if (body["apiVersion"], body["kind"]) == ("v1", Kind.SECRET):
         body = _with_encoded_data(manifest)
     return replace(manifest, body=without_server_fields(body))
 
 
-def _require_match(manifest: Manifest, pattern: re.Pattern[str], value: object, path: Path) -> None:
+def _require_match(manifest: Manifest, pattern: re.Pattern[str], value: object, path: YamlPath) -> None:
     _require_strings(manifest, {path[-1]: value}, path[:-1])
     if not pattern.fullmatch(str(value)):
-        raise manifest.error(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
+        raise manifest.error_at(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
 
 
-def _require_strings(manifest: Manifest, entries: object, path: Path) -> None:
+def _require_strings(manifest: Manifest, entries: object, path: YamlPath) -> None:
     if not isinstance(entries, dict):
-        raise manifest.error(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
+        raise manifest.error_at(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
     for name, value in entries.items():
         if not isinstance(value, str):
             text = _("The value of “{name}” must be text. Put it in quotes.").format(name=name)
-            raise manifest.error(text, (*path, name))
+            raise manifest.error_at(text, (*path, name))
 
 
 def _with_encoded_data(secret: Manifest) -> JsonObject:

@@ -9,9 +9,9 @@ from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import observed_by_follow
+from nasclustergui.core.postcondition import verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl, kubectl_on, touched_path
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.manifests.model import (
     FIELD_MANAGER,
     ApplyPreview,
@@ -20,9 +20,9 @@ from nasclustergui.subsystems.k3s.manifests.model import (
     ObjectChange,
     encode_object,
 )
-from nasclustergui.subsystems.k3s.redaction import hide_values
+from nasclustergui.subsystems.k3s.redaction import mask_secret_values
 from nasclustergui.subsystems.k3s.workloads.model import ROLLOUT_KINDS
-from nasclustergui.subsystems.k3s.workloads.plans import claim_deletion_warning, with_rollout
+from nasclustergui.subsystems.k3s.workloads.plans import claim_deletion_warning, with_rollout_wait
 
 FORCE_CONFLICTS = "--force-conflicts"
 MAX_SHOWN_BYTES = 2**16
@@ -41,16 +41,20 @@ def plan_apply(preview: ApplyPreview, cluster: str) -> Plan:
     steps = [_apply_step(change, preview.server) for change in changes]
     for change in changes:
         if change.manifest.body["apiVersion"] == "apps/v1" and change.ref.kind in ROLLOUT_KINDS:
-            title = _("Wait for {object}").format(object=change.ref.title)
-            steps.append(with_rollout(Step(title, preview.server, kubectl_on(change.ref, "get"), DRIVER), change.ref))
+            title = _("Wait for {object}").format(object=change.ref.kind_and_name)
+            steps.append(
+                with_rollout_wait(
+                    Step(title, preview.server, kubectl_object_command(change.ref, "get"), DRIVER), change.ref
+                )
+            )
     return Plan(
         title=ngettext("Apply {n} object", "Apply {n} objects", len(changes)).format(n=len(changes)),
         cluster=cluster,
         steps=tuple(steps),
         consequences=(*_warnings(preview), *_summary(changes)),
-        undo=_("Apply the earlier manifests, and delete the new objects."),
-        cancel_effect=_("Objects that were already applied stay. Apply the manifests again to continue."),
-        touches=tuple(touched_path(change.ref) for change in changes),
+        undo_text=_("Apply the earlier manifests, and delete the new objects."),
+        cancel_effect_text=_("Objects that were already applied stay. Apply the manifests again to continue."),
+        affected_resources=tuple(object_resource_path(change.ref) for change in changes),
         icon="file-diff",
     )
 
@@ -68,21 +72,21 @@ def _apply_step(change: ObjectChange, server: str) -> Step:
         options.append(FORCE_CONFLICTS)
     # If the diff has changed by the time that the plan runs, it must be confirmed again.
     args = {"diff": hashlib.sha256("\n".join(change.diff).encode()).hexdigest()[:12]}
-    if len(content) <= MAX_SHOWN_BYTES and hide_values(body) == body:
+    if len(content) <= MAX_SHOWN_BYTES and mask_secret_values(body) == body:
         args.update(SHOW_STDIN)
     is_new = change.kind is ChangeKind.CREATE
     risk = Risk.SAFE if is_new else Risk.CAUTION
-    label = change.ref.title
+    label = change.ref.kind_and_name
     return Step(
         title=(_("Create {object}") if is_new else _("Update {object}")).format(object=label),
         node=server,
-        command=kubectl("apply", *options, stdin=content),
+        command=kubectl_command("apply", *options, stdin=content),
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE if change.deletes_claims else risk,
-        follow="applied",
-        args=args,
-        postconditions=(observed_by_follow(_("Applying the object again would change nothing")),),
-        file_change=None if is_new else change.yaml,
+        background_task="applied",
+        driver_args=args,
+        postconditions=(verified_by_task_waiter(_("Applying the object again would change nothing")),),
+        file_change=None if is_new else change.yaml_change,
     )
 
 
@@ -90,7 +94,7 @@ def _warnings(preview: ApplyPreview) -> Iterator[Consequence]:
     if any(change.deletes_claims for change in preview.changes):
         yield claim_deletion_warning()
     for change in preview.changes:
-        label = change.ref.title
+        label = change.ref.kind_and_name
         if change.conflicts:
             title = _("Changes that others made to {object} are overwritten").format(object=label)
             yield Consequence(Severity.WARN, title, " ".join(conflict.text for conflict in change.conflicts))
@@ -101,19 +105,21 @@ def _warnings(preview: ApplyPreview) -> Iterator[Consequence]:
 
 
 def _kubectl_warning(preview: ApplyPreview) -> Iterator[Consequence]:
-    if names := [change.ref.title for change in preview.objects if change.shared_with_kubectl]:
+    if names := [change.ref.kind_and_name for change in preview.objects if change.also_managed_by_kubectl]:
         title = _("Also managed with “kubectl apply”: {objects}").format(objects=summarize_names(names))
         yield Consequence(Severity.WARN, title, _("Fields that kubectl set stay, even if the manifest omits them."))
 
 
 def _summary(changes: Sequence[ObjectChange]) -> Iterator[Consequence]:
-    if created := [change.ref.title for change in changes if change.kind is ChangeKind.CREATE]:
+    if created := [change.ref.kind_and_name for change in changes if change.kind is ChangeKind.CREATE]:
         title = ngettext("{n} object is created", "{n} objects are created", len(created)).format(n=len(created))
         yield Consequence(Severity.INFO, title, summarize_names(created))
     for change in changes:
         if change.kind is ChangeKind.UPDATE:
-            title = _("{object} is changed").format(object=change.ref.title)
-            yield Consequence(Severity.INFO, title, "\n".join(change.diff), quotes_diff=True)
-    if unchecked := [change.ref.title for change in changes if change.needs_new_object]:
+            title = _("{object} is changed").format(object=change.ref.kind_and_name)
+            yield Consequence(Severity.INFO, title, "\n".join(change.diff), is_diff_excerpt=True)
+    if unchecked := [change.ref.kind_and_name for change in changes if change.depends_on_uncreated_object]:
         title = _("Not fully checked: {objects}").format(objects=summarize_names(unchecked))
-        yield Consequence(Severity.INFO, title, _("They need a namespace or another object that this plan creates."))
+        yield Consequence(
+            Severity.INFO, title, _("These objects need a namespace or another object that this plan creates.")
+        )

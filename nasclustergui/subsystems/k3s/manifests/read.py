@@ -10,11 +10,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.subsystems.k3s.manifests.api import ApplyApi, DryRun, UnknownKind
-from nasclustergui.subsystems.k3s.manifests.diff import compare_objects, hide_quoted_values
+from nasclustergui.subsystems.k3s.manifests.diff import redact_secret_values, yaml_diff
 from nasclustergui.subsystems.k3s.manifests.model import (
     CUSTOM_RESOURCE_DEFINITION,
     DEFAULT_NAMESPACE,
-    LAST_APPLIED,
+    LAST_APPLIED_ANNOTATION,
     ApplyPreview,
     ApplyRequest,
     ChangeKind,
@@ -66,9 +66,9 @@ class _Previewer:
         except UnknownKind as error:
             scope = self._scope_of_new_kind(manifest.body)
             if not scope:
-                raise manifest.error(str(error), ("apiVersion",)) from None
+                raise manifest.error_at(str(error), ("apiVersion",)) from None
             manifest = self._assign_namespace(manifest, is_namespaced=scope == "Namespaced")
-            self.objects.append(replace(_creation(manifest), needs_new_object=True))
+            self.objects.append(replace(_creation(manifest), depends_on_uncreated_object=True))
             return
         try:
             self.objects.append(self._compare(manifest))
@@ -76,7 +76,7 @@ class _Previewer:
             if not self._is_about_new_object(error):
                 raise InvalidManifests(problems_of(error, manifest)) from None
             self._validate_in_default_namespace(manifest)
-            self.objects.append(replace(_creation(manifest), needs_new_object=True))
+            self.objects.append(replace(_creation(manifest), depends_on_uncreated_object=True))
 
     def _assign_namespace(self, manifest: Manifest, *, is_namespaced: bool) -> Manifest:
         """Give the object its namespace, and refuse it if it has appeared before."""
@@ -84,12 +84,12 @@ class _Previewer:
         if is_namespaced and self._namespace not in ("", namespace):
             text = _("The object is in namespace {actual}, not in {selected}.")
             text = text.format(actual=namespace, selected=self._namespace)
-            raise manifest.error(text, ("metadata", "namespace"))
+            raise manifest.error_at(text, ("metadata", "namespace"))
         manifest = replace(manifest, body=_in_namespace(manifest.body, namespace if is_namespaced else ""))
         identity = (manifest.body["apiVersion"].rpartition("/")[0], manifest.ref)
         if identity in self._seen:
-            text = _("{object} is defined twice.").format(object=manifest.ref.title)
-            raise manifest.error(text)
+            text = _("{object} is defined twice.").format(object=manifest.ref.kind_and_name)
+            raise manifest.error_at(text)
         self._seen.add(identity)
         return manifest
 
@@ -102,23 +102,27 @@ class _Previewer:
             if not conflicts:
                 raise
             dry_run = self._api.dry_run(manifest.body, force=True)
-        warnings = tuple(hide_quoted_values(warning, manifest.body) for warning in dry_run.warnings)
-        if not dry_run.live:
+        warnings = tuple(redact_secret_values(warning, manifest.body) for warning in dry_run.warnings)
+        if not dry_run.live_object:
             return replace(_creation(manifest), warnings=warnings)
-        label = manifest.ref.title
-        metadata = dry_run.live["metadata"]
+        label = manifest.ref.kind_and_name
+        metadata = dry_run.live_object["metadata"]
         if "deletionTimestamp" in metadata:
-            raise manifest.error(_("{object} is being deleted.").format(object=label))
+            raise manifest.error_at(_("{object} is being deleted.").format(object=label))
         change = ObjectChange(
-            manifest, ChangeKind.UNCHANGED, shared_with_kubectl=LAST_APPLIED in metadata.get("annotations", {})
+            manifest,
+            ChangeKind.UNCHANGED,
+            also_managed_by_kubectl=LAST_APPLIED_ANNOTATION in metadata.get("annotations", {}),
         )
         if dry_run.is_unchanged:
             return change
-        yaml = compare_objects(label, without_server_fields(dry_run.live), without_server_fields(dry_run.result))
+        yaml = yaml_diff(
+            label, without_server_fields(dry_run.live_object), without_server_fields(dry_run.resulting_object)
+        )
         return replace(
             change,
             kind=ChangeKind.UPDATE,
-            yaml=yaml,
+            yaml_change=yaml,
             conflicts=conflicts,
             warnings=warnings,
             deletes_claims=_deletes_claims(dry_run),
@@ -153,15 +157,15 @@ class _Previewer:
 
 
 def _deletes_claims(dry_run: DryRun) -> bool:
-    if (dry_run.result["apiVersion"], dry_run.result["kind"]) != ("apps/v1", Kind.STATEFUL_SET):
+    if (dry_run.resulting_object["apiVersion"], dry_run.resulting_object["kind"]) != ("apps/v1", Kind.STATEFUL_SET):
         return False
-    spec = dry_run.result["spec"]
+    spec = dry_run.resulting_object["spec"]
     policy = spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled")
-    return bool(policy == "Delete" and spec["replicas"] < dry_run.live["spec"]["replicas"])
+    return bool(policy == "Delete" and spec["replicas"] < dry_run.live_object["spec"]["replicas"])
 
 
 def _creation(manifest: Manifest) -> ObjectChange:
-    yaml = compare_objects(manifest.ref.title, old={}, new=manifest.body)
+    yaml = yaml_diff(manifest.ref.kind_and_name, old={}, new=manifest.body)
     return ObjectChange(manifest, ChangeKind.CREATE, yaml)
 
 

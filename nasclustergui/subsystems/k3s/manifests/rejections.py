@@ -7,9 +7,9 @@ import re
 from typing import Any
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.yaml_lines import Path
+from nasclustergui.core.yaml_lines import YamlPath
 from nasclustergui.remote.kubernetes.client import ApiError
-from nasclustergui.subsystems.k3s.manifests.diff import hide_quoted_values
+from nasclustergui.subsystems.k3s.manifests.diff import redact_secret_values
 from nasclustergui.subsystems.k3s.manifests.model import Manifest, ManifestProblem
 from nasclustergui.subsystems.k3s.redaction import JsonObject
 
@@ -32,7 +32,7 @@ def conflicts_of(error: ApiError, manifest: Manifest) -> tuple[ManifestProblem, 
             manager = cause["message"].partition('"')[2].partition('"')[0]
             text = _("{field} was set to another value by “{manager}”.")
             text = text.format(field=cause["field"].lstrip("."), manager=manager)
-            conflicts.append(manifest.problem(text, _field_path(cause["field"], manifest.body)))
+            conflicts.append(manifest.problem_at(text, _field_path(cause["field"], manifest.body)))
     return tuple(conflicts)
 
 
@@ -45,10 +45,10 @@ def problems_of(error: ApiError, manifest: Manifest) -> list[ManifestProblem]:
         if cause.get("field")
     ]
     problems = [
-        manifest.problem(_describe(field.lstrip("."), reason), _field_path(field, manifest.body))
+        manifest.problem_at(_describe(field.lstrip("."), reason), _field_path(field, manifest.body))
         for field, reason in reasons
     ]
-    return problems or [manifest.problem(message)]
+    return problems or [manifest.problem_at(message)]
 
 
 def _describe(field: str, reason: str) -> str:
@@ -60,7 +60,7 @@ def _describe(field: str, reason: str) -> str:
 
 
 def _without_values(message: str, body: JsonObject) -> str:
-    return hide_quoted_values(_QUOTED_STRUCTURE.sub("", message), body)
+    return redact_secret_values(_QUOTED_STRUCTURE.sub("", message), body)
 
 
 def _status(error: ApiError) -> JsonObject:
@@ -74,7 +74,7 @@ def _causes(error: ApiError) -> list[JsonObject]:
     return list(_status(error).get("details", {}).get("causes", ()))
 
 
-def _field_path(field: str, value: Any) -> Path:
+def _field_path(field: str, value: Any) -> YamlPath:
     """Resolve as much as exists of a field such as `spec.ports[0].port` or `.spec.containers[name="web"].image`."""
     field = field.removeprefix(".")
     keys: list[Any] = []

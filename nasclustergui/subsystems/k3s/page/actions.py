@@ -20,24 +20,24 @@ from nasclustergui.ui.tables.action_table import RowAction
 def workload_actions() -> list[RowAction]:
     changes = [
         RowAction(
-            "scale", _("Scale…"), "scale", ScaleWorkloadDialog, applies_to=_has_kind(SCALABLE_KINDS), button=True
+            "scale", _("Scale…"), "scale", ScaleWorkloadDialog, applies_to=_has_kind(SCALABLE_KINDS), has_button=True
         ),
         RowAction("restart", _("Restart…"), "rotate-cw", plan_restart, applies_to=_has_kind(ROLLOUT_KINDS)),
         RowAction("image", _("Change image…"), "tag", ChangeImageDialog, applies_to=_has_kind(IMAGE_KINDS)),
         RowAction("rollback", _("Roll back…"), "undo-2", RollbackDialog, applies_to=_has_kind(ROLLOUT_KINDS)),
     ]
-    return [*(action._replace(group="change") for action in changes), *object_actions()]
+    return [*(action._replace(menu_group="change") for action in changes), *object_actions()]
 
 
 def node_actions() -> list[RowAction]:
     changes = [
-        RowAction("drain", _("Drain…"), "log-out", DrainNodeDialog, button=True),
+        RowAction("drain", _("Drain…"), "log-out", DrainNodeDialog, has_button=True),
         RowAction("cordon", _("Cordon…"), "ban", plan_cordon, applies_to=lambda node: not node.cordoned),
         RowAction(
-            "uncordon", _("Uncordon…"), "play", plan_uncordon, applies_to=lambda node: node.cordoned, button=True
+            "uncordon", _("Uncordon…"), "play", plan_uncordon, applies_to=lambda node: node.cordoned, has_button=True
         ),
     ]
-    return [*(action._replace(group="change") for action in changes), *object_actions()]
+    return [*(action._replace(menu_group="change") for action in changes), *object_actions()]
 
 
 def object_actions() -> list[RowAction]:
@@ -48,8 +48,8 @@ def object_actions() -> list[RowAction]:
             "trash-2",
             plan_delete,
             applies_to=_has_kind(tuple(Kind)),
-            kind="danger",
-            group="delete",
+            button_kind="danger",
+            menu_group="delete",
         )
     ]
 
@@ -57,9 +57,9 @@ def object_actions() -> list[RowAction]:
 def cluster_actions() -> list[RowAction]:
     """Return the actions of the header. Their dialogs read what they need themselves."""
     return [
-        RowAction("apply", _("Apply manifests…"), "upload", ApplyManifestsDialog, table_wide=True),
-        RowAction("certificates", _("Certificates…"), "shield-check", K3sCertificatesDialog, table_wide=True),
-        RowAction("snapshot", _("Datastore snapshot…"), "camera", DatastoreSnapshotDialog, table_wide=True),
+        RowAction("apply", _("Apply manifests…"), "upload", ApplyManifestsDialog, needs_no_selection=True),
+        RowAction("certificates", _("Certificates…"), "shield-check", K3sCertificatesDialog, needs_no_selection=True),
+        RowAction("snapshot", _("Datastore snapshot…"), "camera", DatastoreSnapshotDialog, needs_no_selection=True),
     ]
 
 

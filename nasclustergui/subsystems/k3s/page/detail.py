@@ -15,9 +15,9 @@ from nasclustergui.subsystems.k3s.logs import PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState, ObjectRef
 from nasclustergui.subsystems.k3s.page.summary import ObjectSummary
-from nasclustergui.subsystems.k3s.recording import DetailSource, replay_detail
+from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, read_recorded_detail
 from nasclustergui.subsystems.k3s.redaction import format_yaml, redact
-from nasclustergui.subsystems.k3s.tables import Listing, tab_titles, table_entry
+from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles, table_entry
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.detail_page import DetailPage
 from nasclustergui.ui.pages.menus import MenuGroups
@@ -33,7 +33,7 @@ YAML_INTERVAL_MS = 5000
 class PodLogsTab(Section):
     """Follows the logs of a workload or pod while it is visible."""
 
-    filter_hint = N_("Filter lines")
+    filter_placeholder = N_("Filter lines")
 
     def __init__(self, reader: BackgroundReader[K3sManager], ref: ObjectRef) -> None:
         super().__init__(reader)
@@ -45,7 +45,7 @@ class PodLogsTab(Section):
         self.setLayout(col(self.panel))
 
     def set_filter(self, text: str) -> None:
-        self.panel.filter.setText(text)
+        self.panel.filter_field.setText(text)
 
     def on_shown(self) -> None:
         previous = self.previous.isChecked()
@@ -66,12 +66,12 @@ class YamlTab(Section):
         self.view.setMaximumBlockCount(0)
         self.stack = ContentStack(self.view, _("Loading K3s data…"))
         self.setLayout(col(self.stack))
-        self._query = self.add_query(self._read, self._show, self.stack, interval_ms=YAML_INTERVAL_MS)
+        self._query = self.add_polled_query(self._read, self._show, self.stack, interval_ms=YAML_INTERVAL_MS)
 
     def _read(self, manager: K3sManager, job: Job) -> str:
         if (playback := manager.cluster.playback) is not None:
-            return format_yaml(replay_detail(playback, DetailSource.YAML, self._ref, dict))
-        return format_yaml(redact(manager.api(job).get(self._ref.api_path, job)))
+            return format_yaml(read_recorded_detail(playback, RecordedDetailKind.YAML, self._ref, dict))
+        return format_yaml(redact(manager.find_ready_client(job).get(self._ref.api_path, job)))
 
     def _show(self) -> None:
         if self._query.value is not None and self._query.error is None:
@@ -86,12 +86,12 @@ class ObjectDetail(DetailPage):
     """The page of one object. It stays open when the object is deleted, so that the last log lines can be read."""
 
     def __init__(
-        self, ref: ObjectRef, listing: Listing, reader: BackgroundReader[K3sManager], menu: Callable[[], MenuGroups]
+        self, ref: ObjectRef, listing: TableKind, reader: BackgroundReader[K3sManager], menu: Callable[[], MenuGroups]
     ) -> None:
         self.ref = ref
         self.summary = ObjectSummary()
         self.yaml = YamlTab(reader, ref)
-        self.logs = PodLogsTab(reader, ref) if listing is Listing.WORKLOADS else None
+        self.logs = PodLogsTab(reader, ref) if listing is TableKind.WORKLOADS else None
         self._listing = listing
         self._last_state: K3sState | None = None  # The last one that had the object.
         tabs = [Tab("logs", _("Logs"), self.logs)] if self.logs is not None else []
@@ -111,7 +111,7 @@ class ObjectDetail(DetailPage):
         self.set_title(
             self.ref.full_name,
             state=DisplayState.STALE if stale_reason else entry.diagnosis.display_state,
-            status=entry.diagnosis.status if exists else _("Deleted"),
+            status=entry.diagnosis.status_label if exists else _("Deleted"),
             subtitle=self.ref.kind,
         )
         self.summary.show_entry(known, entry, self._listing, stale_reason=stale_reason)

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.k3s.page.actions import cluster_actions
 from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
 from nasclustergui.subsystems.k3s.page.table import K3sTable
 from nasclustergui.subsystems.k3s.shell import running_containers, shell_command
-from nasclustergui.subsystems.k3s.tables import Listing, tab_titles
+from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import ActionsButton, MenuEntry, MenuGroups, build_menu
@@ -31,13 +31,13 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import ProblemBanner, Row, button
 
 # All other kinds are in the tab of the workloads.
-_TAB_OF_KIND: dict[str, Listing] = {
-    Kind.NODE: Listing.NODES,
-    Kind.SERVICE: Listing.SERVICES,
-    Kind.INGRESS: Listing.SERVICES,
-    Kind.VOLUME_CLAIM: Listing.CLAIMS,
-    Kind.CONFIG_MAP: Listing.CONFIGS,
-    Kind.SECRET: Listing.CONFIGS,
+_TAB_OF_KIND: dict[str, TableKind] = {
+    Kind.NODE: TableKind.NODES,
+    Kind.SERVICE: TableKind.SERVICES,
+    Kind.INGRESS: TableKind.SERVICES,
+    Kind.VOLUME_CLAIM: TableKind.CLAIMS,
+    Kind.CONFIG_MAP: TableKind.CONFIGS,
+    Kind.SECRET: TableKind.CONFIGS,
 }
 _PROBLEMS_WITH_ROWS = ("k3s/object/", "k3s/node/", "k3s/read")
 
@@ -64,9 +64,9 @@ class K3sPage(ServicePage):
         self.connect_sections(*self.tables.values())
         for table in self.tables.values():
             table.action_requested.connect(self._on_row_action)
-            table.namespace_filter.currentIndexChanged.connect(self._on_namespace_changed)
+            table.namespace_combo.currentIndexChanged.connect(self._on_namespace_changed)
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         tabs = [Tab(tab, title, self.tables[tab]) for tab, title in tab_titles().items()]
         self.set_page_layout(PageLayout(_("K3s views"), tabs, banners=[self.banner]))
         self.page_layout.detail_closed.connect(self._discard_detail)
@@ -101,7 +101,7 @@ class K3sPage(ServicePage):
         self.run_action("k3s.apply")
 
     def reload_data(self) -> None:
-        self._reader.changed.emit()
+        self._reader.invalidated.emit()
 
     def shut_down(self) -> None:
         self.page_layout.close_detail()
@@ -118,7 +118,7 @@ class K3sPage(ServicePage):
         elif "/" not in subject or self._state is None:
             return False
         elif self._select(ObjectRef.from_key(subject)) and action_id != "show":
-            return self.table.press(action_id)
+            return self.table.trigger_action(action_id)
         return True
 
     # ---- Display
@@ -134,17 +134,17 @@ class K3sPage(ServicePage):
             if self.detail is not None:
                 self.detail.show_state(state, self._error)
         self.table.show_state(state, self._error)
-        reason = self._error.with_hint if self._error else _("Loading K3s data…")
+        reason = self._error.message_with_hint if self._error else _("Loading K3s data…")
         self.apply_button.set_enabled(state is not None and self._error is None, reason)
 
     def _on_namespace_changed(self) -> None:
-        self._namespace = self.table.namespace_filter.currentData()
+        self._namespace = self.table.namespace_combo.currentData()
         self._update_view()
 
     def _show_tab(self, tab_id: str) -> None:
         self.page_layout.close_detail()
         self.tabs.show_tab(tab_id)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
         self._update_view()
 
     def _select(self, ref: ObjectRef) -> bool:
@@ -156,11 +156,11 @@ class K3sPage(ServicePage):
         if item is not None:
             if ref.namespace not in ("", self._namespace):
                 self._namespace = ""
-            self._show_tab(_TAB_OF_KIND.get(ref.kind, Listing.WORKLOADS))
+            self._show_tab(_TAB_OF_KIND.get(ref.kind, TableKind.WORKLOADS))
             if self.table.tree.select_key(ref.key):
                 return True
-        text = _("{name} no longer exists, or is of a kind that is not listed here.").format(name=ref.title)
-        self.notice.emit(DisplayState.INFO, text)
+        text = _("{name} no longer exists, or is of a kind that is not listed here.").format(name=ref.kind_and_name)
+        self.toast_requested.emit(DisplayState.INFO, text)
         return False
 
     def _open_detail(self, ref: ObjectRef) -> ObjectDetail:
@@ -182,10 +182,10 @@ class K3sPage(ServicePage):
         """Return the actions of the object's row, except those that lead to the detail page."""
         table = self.table
         if table.tree.current_key() != ref.key:
-            self.tabs.filter.clear()
+            self.tabs.filter_field.clear()
         if not table.tree.select_key(ref.key):
             return []
-        redundant = [item for item, action in table.row_actions.items() if action.id in ("open", "logs")]
+        redundant = [item for item, action in table.actions_by_button.items() if action.id in ("open", "logs")]
         return [[item for item in group if item not in redundant] for group in table.menu_groups()]
 
     def _cluster_menu(self) -> MenuGroups:
@@ -201,9 +201,9 @@ class K3sPage(ServicePage):
         return [entries]
 
     def _start_cluster_action(self, action: RowAction) -> None:
-        assert action.make is not None
+        assert action.plan_or_dialog_factory is not None
         self._update_view()
-        self.table.start_action(action.make, *action.extra_args)
+        self.table.start_action(action.plan_or_dialog_factory, *action.extra_args)
 
     def _on_row_action(self, action_id: str, row: Row) -> None:
         if isinstance(row.data, KubeEvent):
@@ -228,4 +228,4 @@ class K3sPage(ServicePage):
     def _open_shell(self, pod: Pod, container: str) -> None:
         assert self._state is not None
         arguments = (self._state.queried_server, pod.name, *shell_command(pod, container))
-        self.command.emit(f"terminal.run:{shlex.join(arguments)}")
+        self.command_requested.emit(f"terminal.run:{shlex.join(arguments)}")

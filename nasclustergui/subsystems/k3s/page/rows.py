@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.units import day
+from nasclustergui.core.units import format_date
 from nasclustergui.subsystems.k3s.model import K3sState, KubeObject, ObjectRef, Pod, Workload
-from nasclustergui.subsystems.k3s.tables import Listing, TableEntry, columns_of, listed_objects, table_entry
+from nasclustergui.subsystems.k3s.tables import TableEntry, TableKind, columns_of, listed_objects, table_entry
 from nasclustergui.ui.tables.cell import Cell, Row
 from nasclustergui.ui.tables.columns import Column
-from nasclustergui.ui.theme.states import SEVERITY, DisplayState
+from nasclustergui.ui.theme.states import STATE_SORT_RANK, DisplayState
 
 MAX_PODS_OPENED = 10  # A faulty workload with more pods starts collapsed, so that it does not hide the others.
 _CellAndSortValue = tuple[Cell, float | str | None]
@@ -29,7 +29,7 @@ class RowBuilder:
         namespace: The only namespace to list, or "" for all.
     """
 
-    def __init__(self, listing: Listing) -> None:
+    def __init__(self, listing: TableKind) -> None:
         self.namespace = ""
         self.columns = columns_of(listing)
         self._listing = listing
@@ -39,12 +39,12 @@ class RowBuilder:
 
     def __call__(self, state: K3sState, stale: bool) -> list[Row]:
         items = listed_objects(state, self._listing, self.namespace)
-        if self._listing is Listing.WORKLOADS:
+        if self._listing is TableKind.WORKLOADS:
             items = [*items, *(pod for pod in state.standalone_pods if self.namespace in ("", pod.namespace))]
         return self.build(state, items, stale)
 
     def build(self, state: K3sState, items: Sequence[KubeObject], stale: bool) -> list[Row]:
-        shared_inputs = (stale, day(state.read_at), [node.display_name for node in state.nodes])
+        shared_inputs = (stale, format_date(state.read_at), [node.display_name for node in state.nodes])
         if shared_inputs != self._shared_inputs:
             self._shared_inputs = shared_inputs
             self._cache = {}
@@ -76,15 +76,17 @@ class RowBuilder:
             key=item.ref.key,
             cells=cells,
             children=children,
-            sort=sort_values,
+            sort_values=sort_values,
             data=item,
-            open=diagnosis.is_fault and 0 < len(children) <= MAX_PODS_OPENED,
-            rank=SEVERITY[diagnosis.display_state if diagnosis.severity > Severity.BUSY else DisplayState.OK],
+            initially_expanded=diagnosis.is_fault and 0 < len(children) <= MAX_PODS_OPENED,
+            severity_rank=STATE_SORT_RANK[
+                diagnosis.display_state if diagnosis.severity > Severity.BUSY else DisplayState.OK
+            ],
         )
 
     def _cell(self, column: Column[TableEntry], entry: TableEntry, stale: bool) -> _CellAndSortValue:
         """Format each value once per table, since the pods of a workload differ in little but their names."""
-        key = (column.title, entry.item.kind, column.value(entry), column.tip and column.tip(entry))
+        key = (column.title, entry.kube_object.kind, column.value(entry), column.tip and column.tip(entry))
         if key not in self._cells:
             cell = column.cell(entry, stale)
             if stale and cell.state in (DisplayState.OK, DisplayState.BUSY):  # A fault stays visible.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.units import day_time, decimal, size
+from nasclustergui.core.units import format_day_and_time, format_decimal, format_size
 from nasclustergui.subsystems.k3s.model import (
     Container,
     K3sState,
@@ -17,9 +17,9 @@ from nasclustergui.subsystems.k3s.model import (
     Workload,
 )
 from nasclustergui.subsystems.k3s.page.rows import RowBuilder
-from nasclustergui.subsystems.k3s.tables import Listing, TableEntry, columns_of
+from nasclustergui.subsystems.k3s.tables import TableEntry, TableKind, columns_of
 from nasclustergui.ui.pages.section import build_table
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.tables.columns import ColumnKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
@@ -29,30 +29,30 @@ from nasclustergui.ui.widgets.parts import Banner, Panel, col
 _MIN_EVENTS_HEIGHT = 160
 
 
-class ObjectSummary(Summary):
+class ObjectSummary(SummaryCardGrid):
     def __init__(self) -> None:
         self.banner = Banner(DisplayState.WARNING, title="")
         self.overview_card = SummaryCard(_("Overview"))
         self.details_card = SummaryCard(_("Details"))
-        self._event_rows = RowBuilder(Listing.EVENTS)
+        self._event_rows = RowBuilder(TableKind.EVENTS)
         self.events = build_table(_("Events of this object"), self._event_rows.columns, flat=True)
         self.events.set_placeholder(_("No events"))
         events_card = Panel(col(self.events, margins=(1, 8, 1, 8)))
         events_card.setMinimumHeight(theme.px(_MIN_EVENTS_HEIGHT))
         super().__init__([self.overview_card, self.details_card], above=[self.banner], below=[events_card])
 
-    def show_entry(self, state: K3sState, entry: TableEntry, listing: Listing, *, stale_reason: str) -> None:
+    def show_entry(self, state: K3sState, entry: TableEntry, listing: TableKind, *, stale_reason: str) -> None:
         stale = bool(stale_reason)
         diagnosis = entry.diagnosis
         self.banner.setVisible(stale or bool(diagnosis.explanation))
         if stale:
             self.banner.set_message(DisplayState.STALE, stale_reason, diagnosis.explanation)
         else:
-            self.banner.set_message(diagnosis.display_state, diagnosis.status, diagnosis.explanation)
+            self.banner.set_message(diagnosis.display_state, diagnosis.status_label, diagnosis.explanation)
         columns = (column for column in columns_of(listing) if column.kind not in (ColumnKind.NAME, ColumnKind.STATE))
         self.overview_card.show_facts([Fact(column.title, column.text(entry)) for column in columns], stale)
         self.details_card.show_facts(list(_detail_facts(state, entry)), stale)
-        self.events.update_rows(self._event_rows.build(state, _events_of(state, entry.item), stale))
+        self.events.update_rows(self._event_rows.build(state, _events_of(state, entry.kube_object), stale))
 
 
 def _events_of(state: K3sState, item: KubeObject) -> Sequence[KubeObject]:
@@ -63,10 +63,10 @@ def _events_of(state: K3sState, item: KubeObject) -> Sequence[KubeObject]:
 
 
 def _detail_facts(state: K3sState, entry: TableEntry) -> Iterator[Fact]:
-    item = entry.item
-    yield Fact(_("Created"), day_time(item.created_at))
+    item = entry.kube_object
+    yield Fact(_("Created"), format_day_and_time(item.created_at))
     if item.owner is not None:
-        yield Fact(_("Owner"), item.owner.title)
+        yield Fact(_("Owner"), item.owner.kind_and_name)
     match item:
         case Pod():
             yield Fact(_("Address"), item.address)
@@ -80,8 +80,8 @@ def _detail_facts(state: K3sState, entry: TableEntry) -> Iterator[Fact]:
             yield from _dependency_facts(state, entry.pods)
         case KubeNode():
             yield Fact(_("Address"), ", ".join(item.addresses))
-            yield Fact(_("CPU"), decimal(item.cpu))
-            yield Fact(_("Memory"), size(item.memory))
+            yield Fact(_("CPU"), format_decimal(item.allocatable_cpu))
+            yield Fact(_("Memory"), format_size(item.allocatable_memory))
             yield _names_fact(_("Taints"), [f"{taint.name}:{taint.effect}" for taint in item.taints])
             yield _names_fact(_("Pods"), [pod.ref.full_name for pod in entry.pods])
         case KubeService() if item.selector is not None:
@@ -94,7 +94,7 @@ def _detail_facts(state: K3sState, entry: TableEntry) -> Iterator[Fact]:
 
 
 def _dependency_facts(state: K3sState, pods: Sequence[Pod]) -> Iterator[Fact]:
-    budgets = [budget.name for budget in state.budgets if any(map(budget.covers, pods))]
+    budgets = [budget.name for budget in state.disruption_budgets if any(map(budget.covers, pods))]
     yield _names_fact(_("Volume claims"), [claim for pod in pods for claim in pod.claims])
     yield _names_fact(_("Disruption budget"), budgets)
 

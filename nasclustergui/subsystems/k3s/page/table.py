@@ -11,7 +11,7 @@ from nasclustergui.subsystems.k3s.model import K3sState, Pod
 from nasclustergui.subsystems.k3s.page import actions
 from nasclustergui.subsystems.k3s.page.rows import RowBuilder
 from nasclustergui.subsystems.k3s.shell import running_containers
-from nasclustergui.subsystems.k3s.tables import Listing, tab_titles
+from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
@@ -24,7 +24,7 @@ class K3sTable(ActionTable):
     default_action = "open"
     checks_menu_actions_lazily = True
 
-    def __init__(self, listing: Listing, reader: BackgroundReader[Any], profile: Profile) -> None:
+    def __init__(self, listing: TableKind, reader: BackgroundReader[Any], profile: Profile) -> None:
         self.listing = listing
         self.row_builder = RowBuilder(listing)
         name = tab_titles()[listing]
@@ -32,20 +32,20 @@ class K3sTable(ActionTable):
             reader=reader,
             profile=profile,
             loading_text=_("Loading K3s data…"),
-            tree=build_table(name, self.row_builder.columns, flat=listing is not Listing.WORKLOADS),
-            rows=self.row_builder,
+            tree=build_table(name, self.row_builder.columns, flat=listing is not TableKind.WORKLOADS),
+            rows_factory=self.row_builder,
             actions=_row_actions(listing),
         )
         self._namespaces: list[str] = []
-        self.namespace_filter = combo([(_("All namespaces"), "")], _("Namespace"))
-        if listing is not Listing.NODES:
-            self.filter_controls = [self.namespace_filter]
+        self.namespace_combo = combo([(_("All namespaces"), "")], _("Namespace"))
+        if listing is not TableKind.NODES:
+            self.filter_controls = [self.namespace_combo]
 
     def set_namespace(self, state: K3sState, namespace: str) -> None:
         """Offer the state's namespaces and select one. It applies from the next `show_state`."""
         self.row_builder.namespace = namespace
         names = sorted({item.name for item in state.namespaces} | {"", namespace})
-        choices = self.namespace_filter
+        choices = self.namespace_combo
         choices.blockSignals(True)
         if names != self._namespaces:
             self._namespaces = names
@@ -57,27 +57,31 @@ class K3sTable(ActionTable):
 
     def activate_row(self) -> None:
         """Open the details, also of a workload that has pods to expand."""
-        self.press(self.default_action)
+        self.trigger_action(self.default_action)
 
-    def disabled_reason(self, make: Any, *args: object) -> str:
+    def disabled_reason(self, plan_or_dialog_factory: Any, *args: object) -> str:
         """Keep the details available while the API is down: they show the last known state."""
-        return "" if make is None and self.state is not None else super().disabled_reason(make, *args)
+        return (
+            ""
+            if plan_or_dialog_factory is None and self.state is not None
+            else super().disabled_reason(plan_or_dialog_factory, *args)
+        )
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
-        if self.listing is Listing.EVENTS:
+        if self.listing is TableKind.EVENTS:
             return "history", _("No events"), _("Kubernetes keeps events for an hour by default."), ()
         return "boxes", _("Nothing of this type"), _("Select another namespace, or apply a manifest."), ()
 
 
-def _row_actions(listing: Listing) -> list[RowAction]:
-    details = RowAction("open", _("Details"), "info", group="view", button=True)
-    if listing is Listing.WORKLOADS:
-        logs = RowAction("logs", _("Logs"), "scroll-text", group="view", button=True)
-        shell = RowAction("shell", _("Open shell"), "terminal", applies_to=_can_open_shell, group="view")
+def _row_actions(listing: TableKind) -> list[RowAction]:
+    details = RowAction("open", _("Details"), "info", menu_group="view", has_button=True)
+    if listing is TableKind.WORKLOADS:
+        logs = RowAction("logs", _("Logs"), "scroll-text", menu_group="view", has_button=True)
+        shell = RowAction("shell", _("Open shell"), "terminal", applies_to=_can_open_shell, menu_group="view")
         return [details, logs, shell, *actions.workload_actions()]
-    if listing is Listing.NODES:
+    if listing is TableKind.NODES:
         return [details, *actions.node_actions()]
-    return [details] if listing is Listing.EVENTS else [details, *actions.object_actions()]
+    return [details] if listing is TableKind.EVENTS else [details, *actions.object_actions()]
 
 
 def _can_open_shell(item: object) -> bool:

@@ -10,7 +10,7 @@ from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import day_time
+from nasclustergui.core.units import format_day_and_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.k3s.cli.queries import read_state
 from nasclustergui.subsystems.k3s.lookup import find_object
@@ -50,7 +50,10 @@ def history(session: Session, options: Namespace) -> Exit:
         {"revision": revision.number, "created_at": revision.created_at, "images": revision.images}
         for revision in revisions
     ]
-    rows = [(str(revision.number), day_time(revision.created_at), ", ".join(revision.images)) for revision in revisions]
+    rows = [
+        (str(revision.number), format_day_and_time(revision.created_at), ", ".join(revision.images))
+        for revision in revisions
+    ]
     return print_result(options, data, [(_("Revision"), _("Created"), _("Image")), *rows])
 
 

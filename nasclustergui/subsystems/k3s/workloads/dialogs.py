@@ -8,7 +8,7 @@ from PySide6.QtWidgets import QComboBox, QLineEdit, QSpinBox
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import day_time
+from nasclustergui.core.units import format_day_and_time
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import WORKLOAD_KINDS, K3sState
 from nasclustergui.subsystems.k3s.workloads.history import load_history
@@ -24,7 +24,7 @@ _Context = DialogContext[K3sState, K3sManager]
 class _WorkloadForm(PlanForm):
     def __init__(self, context: _Context, key: str, title: str) -> None:
         workload = require_workload(context.state, key, WORKLOAD_KINDS)
-        super().__init__(title, workload.ref.title, context.profile, size=QSize(600, 0), parent=context.parent)
+        super().__init__(title, workload.ref.kind_and_name, context.profile, size=QSize(600, 0), parent=context.parent)
         self._state = context.state
         self._workload = workload
 
@@ -34,7 +34,7 @@ class ScaleWorkloadDialog(_WorkloadForm):
         super().__init__(context, key, _("Scale workload"))
         self.replicas = QSpinBox()
         self.replicas.setRange(0, MAX_REPLICAS)
-        self.replicas.setValue(self._workload.desired)
+        self.replicas.setValue(self._workload.desired_count)
         self.build_form(self.add_field("replicas", _("Replicas"), self.replicas))
 
     def make_plan(self) -> Plan:
@@ -76,7 +76,7 @@ class RollbackDialog(_WorkloadForm):
         self._history = history
         if isinstance(history, RolloutHistory):
             for revision in history.revisions[1:]:
-                text = f"{revision.number} · {day_time(revision.created_at)} · {', '.join(revision.images)}"
+                text = f"{revision.number} · {format_day_and_time(revision.created_at)} · {', '.join(revision.images)}"
                 self.revision.addItem(text, revision.number)
         self.refresh()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import NotInEffect, Postcondition
+from nasclustergui.core.postcondition import Postcondition, PostconditionFailed
 from nasclustergui.subsystems.k3s.driver import UnchangedTimer, poll
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import Kind, ObjectRef, Workload
@@ -21,23 +21,27 @@ STALLED_SECONDS = 600.0  # The default progress deadline of a deployment.
 
 def wait_for_rollout(manager: K3sManager, step: Step, job: Job) -> None:
     """Wait until the pods are ready and stay so. Raises NotInEffect with the reason if they do not."""
-    ref = ObjectRef.from_key(step.args["object"])
+    ref = ObjectRef.from_key(step.driver_args["object"])
 
     def read_progress() -> RolloutProgress:
-        raw = get_object(manager.api(job), ref, job)
-        return rollout_progress(manager.read_watched(job), _parse_workload(ref, raw), raw)
+        raw = get_object(manager.find_ready_client(job), ref, job)
+        return rollout_progress(manager.read_state_from_watches(job), _parse_workload(ref, raw), raw)
 
     progress_timer = UnchangedTimer()
     stall_timer = UnchangedTimer()
     for progress in poll(read_progress, job):
         text = _("{ready} of {desired} pods are updated and ready")
         text = text.format(ready=progress.ready, desired=progress.desired)
-        job.report(progress.obstacle or text, progress.ready / progress.desired if progress.desired else None)
+        job.report_progress(
+            progress.blocked_reason or text, progress.ready / progress.desired if progress.desired else None
+        )
         if progress_timer.seconds_unchanged(progress) >= STABLE_SECONDS and progress.is_complete:
             return
-        limit = OBSTACLE_SECONDS if progress.obstacle else STALLED_SECONDS
-        if stall_timer.seconds_unchanged((progress.ready, bool(progress.obstacle))) >= limit:
-            error = NotInEffect(step.title, step.postconditions[-1].description, [f"{text}.", progress.obstacle])
+        limit = OBSTACLE_SECONDS if progress.blocked_reason else STALLED_SECONDS
+        if stall_timer.seconds_unchanged((progress.ready, bool(progress.blocked_reason))) >= limit:
+            error = PostconditionFailed(
+                step.title, step.postconditions[-1].description, [f"{text}.", progress.blocked_reason]
+            )
             error.hint = _("Kubernetes keeps trying. Fix the cause, or roll the change back.")
             raise error
 
@@ -50,27 +54,29 @@ def _parse_workload(ref: ObjectRef, raw: ApiObject) -> Workload:
 
 def _read_workload(manager: K3sManager, condition: Postcondition, job: Job) -> Workload:
     ref = ObjectRef.from_key(condition.args["object"])
-    return _parse_workload(ref, get_object(manager.api(job), ref, job))
+    return _parse_workload(ref, get_object(manager.find_ready_client(job), ref, job))
 
 
 def verify_replicas(manager: K3sManager, condition: Postcondition, job: Job) -> str:
-    replicas = _read_workload(manager, condition, job).desired
+    replicas = _read_workload(manager, condition, job).desired_count
     if replicas == int(condition.args["replicas"]):
         return ""
-    return _("It is scaled to {n}. An autoscaler may control it.").format(n=replicas)
+    return _("The workload is scaled to {n}. An autoscaler may be controlling it.").format(n=replicas)
 
 
 def verify_image(manager: K3sManager, condition: Postcondition, job: Job) -> str:
     images = {container.name: container.image for container in _read_workload(manager, condition, job).containers}
     image = images.get(condition.args["container"], "")
-    return "" if image == condition.args["image"] else _("Its image is “{image}”.").format(image=image)
+    return "" if image == condition.args["image"] else _("The container's image is “{image}”.").format(image=image)
 
 
 def verify_revision(manager: K3sManager, condition: Postcondition, job: Job) -> str:
-    revisions = read_history(manager.api(job), ObjectRef.from_key(condition.args["object"]), job).revisions
+    revisions = read_history(
+        manager.find_ready_client(job), ObjectRef.from_key(condition.args["object"]), job
+    ).revisions
     is_current = revisions and revisions[0].name == condition.args["name"]
-    return "" if is_current else _("Something else has changed the object again.")
+    return "" if is_current else _("Another user or a controller has changed the object in the meantime.")
 
 
-FOLLOWS = {"rollout": wait_for_rollout}
+TASK_WAITERS = {"rollout": wait_for_rollout}
 VERIFIERS = {"replicas": verify_replicas, "image": verify_image, "revision": verify_revision}

@@ -9,7 +9,7 @@ from nasclustergui.subsystems.k3s.model import Kind, ObjectRef
 ROLLOUT_KINDS = (Kind.DEPLOYMENT, Kind.STATEFUL_SET, Kind.DAEMON_SET)
 SCALABLE_KINDS = (Kind.DEPLOYMENT, Kind.STATEFUL_SET, Kind.REPLICA_SET)
 IMAGE_KINDS = (*ROLLOUT_KINDS, Kind.CRON_JOB)
-ON_DELETE = "OnDelete"  # The update strategy that never replaces a pod by itself.
+ON_DELETE_STRATEGY = "OnDelete"  # The update strategy that never replaces a pod by itself.
 MAX_REPLICAS = 10_000
 
 

@@ -10,15 +10,19 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.postcondition import Postcondition, observed_by_follow
+from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_on, touched_path
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.model import Container, K3sState, Kind, ObjectRef, Pod, Workload
-from nasclustergui.subsystems.k3s.scheduling import Scheduler, belongs_to_node, host_path_risk
+from nasclustergui.subsystems.k3s.scheduling import (
+    SchedulerSimulation,
+    describe_host_path_risk,
+    is_static_or_daemon_pod,
+)
 from nasclustergui.subsystems.k3s.workloads.model import (
     IMAGE_KINDS,
     MAX_REPLICAS,
-    ON_DELETE,
+    ON_DELETE_STRATEGY,
     ROLLOUT_KINDS,
     SCALABLE_KINDS,
     Revision,
@@ -36,17 +40,17 @@ def plan_scale(state: K3sState, key: str, replicas: int, cluster: str) -> Plan:
         raise InvalidInput(
             _("The number of replicas must be between 0 and {n}.").format(n=MAX_REPLICAS), field="replicas"
         )
-    if replicas == workload.desired:
-        text = _("{object} is already scaled to {n}.").format(object=ref.title, n=replicas)
+    if replicas == workload.desired_count:
+        text = _("{object} is already scaled to {n}.").format(object=ref.kind_and_name, n=replicas)
         raise AlreadyInEffect(text)
     consequences = list(_scaling_consequences(state, workload, replicas))
     risk = Risk.SAFE
-    if replicas < workload.desired:
+    if replicas < workload.desired_count:
         risk = Risk.DESTRUCTIVE if workload.deletes_claims_when_scaled else Risk.CAUTION
     step = Step(
-        title=_("Scale {object} to {n}").format(object=ref.title, n=replicas),
+        title=_("Scale {object} to {n}").format(object=ref.kind_and_name, n=replicas),
         node=state.queried_server,
-        command=kubectl_on(ref, "scale", f"--replicas={replicas}"),
+        command=kubectl_object_command(ref, "scale", f"--replicas={replicas}"),
         driver=DRIVER,
         risk=risk,
         postconditions=(_is_scaled_to(ref, replicas),),
@@ -54,12 +58,12 @@ def plan_scale(state: K3sState, key: str, replicas: int, cluster: str) -> Plan:
     if not workload.deletes_claims_when_scaled:  # Otherwise one of the two directions loses data.
         step = replace(
             step,
-            undo=kubectl_on(ref, "scale", f"--replicas={workload.desired}"),
+            undo_command=kubectl_object_command(ref, "scale", f"--replicas={workload.desired_count}"),
             undo_text=_("Can be undone"),
-            undo_postconditions=(_is_scaled_to(ref, workload.desired),),
+            undo_postconditions=(_is_scaled_to(ref, workload.desired_count),),
         )
-    undo = _("Scale it back to {n}.").format(n=workload.desired)
-    return _plan(workload, with_rollout(step, ref), consequences, cluster=cluster, undo=undo, icon="scale")
+    undo = _("Scale it back to {n}.").format(n=workload.desired_count)
+    return _plan(workload, with_rollout_wait(step, ref), consequences, cluster=cluster, undo=undo, icon="scale")
 
 
 @replannable
@@ -68,9 +72,9 @@ def plan_restart(state: K3sState, key: str, cluster: str) -> Plan:
     if reason := _reason_pods_are_not_replaced(workload):
         raise InvalidInput(reason)
     step = Step(
-        title=_("Restart {object}").format(object=workload.ref.title),
+        title=_("Restart {object}").format(object=workload.ref.kind_and_name),
         node=state.queried_server,
-        command=kubectl_on(workload.ref, "rollout restart"),
+        command=kubectl_object_command(workload.ref, "rollout restart"),
         driver=DRIVER,
         risk=Risk.CAUTION,
     )
@@ -90,12 +94,12 @@ def plan_set_image(state: K3sState, key: str, container_name: str, image: str, c
             _("Container {name} already has the image {image}.").format(name=container.name, image=image)
         )
     step = Step(
-        title=_("Update {object} to {image}").format(object=ref.title, image=image),
+        title=_("Update {object} to {image}").format(object=ref.kind_and_name, image=image),
         node=state.queried_server,
-        command=kubectl_on(ref, "set image", f"{container.name}={image}"),
+        command=kubectl_object_command(ref, "set image", f"{container.name}={image}"),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        undo=kubectl_on(ref, "set image", f"{container.name}={container.image}"),
+        undo_command=kubectl_object_command(ref, "set image", f"{container.name}={container.image}"),
         undo_text=_("Can be undone"),
         postconditions=(_has_image(ref, container.name, image),),
         undo_postconditions=(_has_image(ref, container.name, container.image),),
@@ -114,33 +118,33 @@ def plan_rollback(state: K3sState, history: RolloutHistory, number: int, cluster
     revision = _find_revision(history, number)
     description = _("The template of revision {n} is the current one").format(n=revision.number)
     step = Step(
-        title=_("Roll back {object} to revision {n}").format(object=ref.title, n=revision.number),
+        title=_("Roll back {object} to revision {n}").format(object=ref.kind_and_name, n=revision.number),
         node=state.queried_server,
-        command=kubectl_on(ref, "rollout undo", f"--to-revision={revision.number}"),
+        command=kubectl_object_command(ref, "rollout undo", f"--to-revision={revision.number}"),
         driver=DRIVER,
         risk=Risk.CAUTION,
         postconditions=(Postcondition(description, "revision", {"object": ref.key, "name": revision.name}),),
     )
     undo = _("Roll back to revision {n}.").format(n=history.revisions[0].number)
     plan = _replacement_plan(state, workload, step, cluster=cluster, undo=undo, icon="undo-2")
-    title = _("It returns to {images}").format(images=", ".join(revision.images))
+    title = _("Images after the rollback: {images}").format(images=", ".join(revision.images))
     scope = Consequence(Severity.INFO, title, _("Replicas, config maps, secrets and volumes are not rolled back."))
     return replace(plan, consequences=(*plan.consequences, scope))
 
 
-def with_rollout(step: Step, ref: ObjectRef) -> Step:
+def with_rollout_wait(step: Step, ref: ObjectRef) -> Step:
     """Make the step wait for the workload's pods."""
     description = _("The pods of {object} are ready, and updated as its strategy requires")
-    step = replace(step, follow="rollout", args={"object": ref.key})
-    return step.verified_by(observed_by_follow(description.format(object=ref.title)))
+    step = replace(step, background_task="rollout", driver_args={"object": ref.key})
+    return step.with_postconditions(verified_by_task_waiter(description.format(object=ref.kind_and_name)))
 
 
 def require_workload(state: K3sState, key: str, kinds: Collection[Kind]) -> Workload:
-    workload = state.require(key)
+    workload = state.require_object(key)
     if not isinstance(workload, Workload) or workload.kind not in kinds:
         raise InvalidInput(_("This command does not apply to the kind “{kind}”.").format(kind=workload.kind))
     if workload.terminating:
-        raise InvalidInput(_("{object} is being deleted.").format(object=workload.ref.title))
+        raise InvalidInput(_("{object} is being deleted.").format(object=workload.ref.kind_and_name))
     return workload
 
 
@@ -156,7 +160,7 @@ def _find_container(workload: Workload, name: str) -> Container:
 
 
 def _find_revision(history: RolloutHistory, number: int) -> Revision:
-    names = {"object": history.workload.title, "n": number}
+    names = {"object": history.workload.kind_and_name, "n": number}
     if not number:
         if len(history.revisions) < 2:
             raise InvalidInput(_("{object} has no earlier revision.").format(**names))
@@ -170,7 +174,7 @@ def _find_revision(history: RolloutHistory, number: int) -> Revision:
 
 
 def _is_scaled_to(ref: ObjectRef, replicas: int) -> Postcondition:
-    description = _("{object} is scaled to {n}").format(object=ref.title, n=replicas)
+    description = _("{object} is scaled to {n}").format(object=ref.kind_and_name, n=replicas)
     return Postcondition(description, "replicas", {"object": ref.key, "replicas": str(replicas)})
 
 
@@ -185,7 +189,7 @@ def _reason_pods_are_not_replaced(workload: Workload) -> str:
         return _("The change applies from the next job on.")
     if workload.paused:
         return _("The deployment is paused. Resume it with “kubectl rollout resume”.")
-    if workload.update_strategy == ON_DELETE:
+    if workload.update_strategy == ON_DELETE_STRATEGY:
         return _("With the update strategy OnDelete, a pod is replaced only when you delete it.")
     return ""
 
@@ -194,19 +198,21 @@ def _replacement_plan(state: K3sState, workload: Workload, step: Step, *, cluste
     if reason := _reason_pods_are_not_replaced(workload):
         consequences = [Consequence(Severity.INFO, _("Running pods are not replaced"), reason)]
     else:
-        step = with_rollout(step, workload.ref)
+        step = with_rollout_wait(step, workload.ref)
         consequences = [*_empty_dir_warning(state, workload), _availability(workload)]
         consequences += host_path_warning(state, state.pods_of(workload))
     return _plan(workload, step, consequences, cluster=cluster, undo=undo, icon=icon)
 
 
 def _availability(workload: Workload) -> Consequence:
-    if workload.update_strategy == "Recreate" or (workload.desired == 1 and workload.kind != Kind.DEPLOYMENT):
+    if workload.update_strategy == "Recreate" or (workload.desired_count == 1 and workload.kind != Kind.DEPLOYMENT):
         return Consequence(
-            Severity.WARN, _("It is unavailable meanwhile"), _("The old pods stop before new ones start.")
+            Severity.WARN,
+            _("The workload is unavailable during the rollout"),
+            _("The old pods stop before new ones start."),
         )
     text = _("If the new pods do not become ready, the remaining old ones keep running.")
-    return Consequence(Severity.INFO, _("Its pods are replaced gradually"), text)
+    return Consequence(Severity.INFO, _("The pods are replaced gradually"), text)
 
 
 def _empty_dir_warning(state: K3sState, workload: Workload) -> Iterator[Consequence]:
@@ -216,30 +222,30 @@ def _empty_dir_warning(state: K3sState, workload: Workload) -> Iterator[Conseque
 
 def host_path_warning(state: K3sState, replaced: Iterable[Pod]) -> Iterator[Consequence]:
     for pod in replaced:
-        if pod.owner is None or pod.is_finished or belongs_to_node(pod):
+        if pod.owner is None or pod.is_finished or is_static_or_daemon_pod(pod):
             continue
-        risk = host_path_risk(state, pod)
-        if risk and not Scheduler(state, offline=[pod.node_name]).obstacle(pod):
+        risk = describe_host_path_risk(state, pod)
+        if risk and not SchedulerSimulation(state, offline_nodes=[pod.node_name]).unschedulable_reason(pod):
             yield Consequence(Severity.WARN, _("A new pod may start on another node"), risk)
             return
 
 
 def _scaling_consequences(state: K3sState, workload: Workload, replicas: int) -> Iterator[Consequence]:
-    difference = abs(replicas - workload.desired)
-    if replicas > workload.desired:
+    difference = abs(replicas - workload.desired_count)
+    if replicas > workload.desired_count:
         title = ngettext("{n} pod is started", "{n} pods are started", difference)
     else:
         title = ngettext("{n} pod is stopped", "{n} pods are stopped", difference)
         if workload.deletes_claims_when_scaled:
             yield claim_deletion_warning()
         if not replicas:
-            yield Consequence(Severity.WARN, _("It is unavailable until you scale it up again"))
+            yield Consequence(Severity.WARN, _("The workload is unavailable until you scale it up again"))
         yield from _empty_dir_warning(state, workload)
     yield Consequence(Severity.INFO, title.format(n=difference))
 
 
 def claim_deletion_warning() -> Consequence:
-    text = _("The retention policy of the stateful set requires it. Their data may be lost.")
+    text = _("The stateful set's retention policy deletes the claims. Their data may be lost.")
     return Consequence(Severity.CRITICAL, _("The volume claims of the stopped pods are deleted"), text)
 
 
@@ -248,16 +254,18 @@ def _plan(
 ) -> Plan:
     listed = list(consequences)
     if workload.owner is not None:
-        title = _("{owner} controls it and may revert the change").format(owner=workload.owner.title)
+        title = _("{owner} controls the workload and may revert the change").format(owner=workload.owner.kind_and_name)
         listed.append(Consequence(Severity.WARN, title))
     return Plan(
         title=step.title,
         cluster=cluster,
         steps=(step,),
         consequences=tuple(sorted(listed, key=lambda consequence: -consequence.severity)),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=workload.name,
-        touches=(touched_path(workload.ref),),
-        cancel_effect=_("The previous setting is restored.") if step.undo else _("Kubernetes continues the rollout."),
+        affected_resources=(object_resource_path(workload.ref),),
+        cancel_effect_text=_("Cancelling restores the previous setting.")
+        if step.undo_command
+        else _("Kubernetes continues the rollout."),
         icon=icon,
     )

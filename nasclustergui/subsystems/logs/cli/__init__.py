@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count
+from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int
 from nasclustergui.console.server_commands import add_server_commands
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import ServerKind
@@ -19,17 +19,19 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     arguments = {"node": _("the node to use as the log collector")}
     collect = commands.add_command(
-        "collect", _("collect the logs of all nodes on one node"), "collect.cli:collect", arguments, change=True
+        "collect", _("collect the logs of all nodes on one node"), "collect.cli:collect", arguments, runs_plan=True
     )
-    address_help = _("the address at which the other nodes reach it (default: its first address)")
+    address_help = _("the address to which the nodes send their logs (default: the receiving node's first address)")
     collect.add_argument("--address", metavar="IP", default="", help=address_help)
     collect.add_argument("--days", type=int, metavar="N", default=0, help=_("retention in days (default: 30)"))
     arguments = {"node": _("the node that runs Loki")}
     promtail_help = _("send the logs of all nodes to Loki with Promtail")
-    commands.add_command("promtail", promtail_help, "collect.cli:promtail", arguments, change=True).add_argument(
+    commands.add_command("promtail", promtail_help, "collect.cli:promtail", arguments, runs_plan=True).add_argument(
         "--address", metavar="IP", help=address_help
     )
-    search = commands.add_command("search", _("search Loki or, without one, the collected logs"), "cli.search:search")
+    search = commands.add_command(
+        "search", _("search Loki, or the collected logs if there is no Loki"), "cli.search:search"
+    )
     search.add_argument(
         "query",
         nargs="?",
@@ -46,7 +48,12 @@ def add(parser: argparse.ArgumentParser) -> None:
     search.add_argument("--since", default="", metavar="TIME", help=time_help)
     search.add_argument("--until", default="", metavar="TIME", help=_("end time, in the same formats"))
     search.add_argument(
-        "-n", "--number", type=entry_count, default=100, metavar="N", help=_("show the last N lines (default: 100)")
+        "-n",
+        "--number",
+        type=non_negative_int,
+        default=100,
+        metavar="N",
+        help=_("show the last N lines (default: 100)"),
     )
     search.add_argument("--follow", action="store_true", help=_("keep printing new entries"))
     search.add_argument(
@@ -54,7 +61,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     search.set_defaults(corrected=False)  # no clock skew correction; the shared printing code reads this option
     commands.add_command(
-        "stop-collecting", _("remove log collection, including the collected logs"), "collect.cli:stop", change=True
+        "stop-collecting", _("remove log collection, including the collected logs"), "collect.cli:stop", runs_plan=True
     )
     add_server_commands(commands, ServerKind.LOKI)
     _add_loki_commands(commands, address_help)
@@ -63,7 +70,7 @@ def add(parser: argparse.ArgumentParser) -> None:
 def _add_loki_commands(commands: CommandGroup, address_help: str) -> None:
     text = _("set up Loki on one node and Grafana Alloy on all nodes")
     setup = commands.add_command(
-        "setup-loki", text, "loki_setup.cli:set_up", {"node": _("the node that runs Loki")}, change=True
+        "setup-loki", text, "loki_setup.cli:set_up", {"node": _("the node that runs Loki")}, runs_plan=True
     )
     setup.add_argument("--address", metavar="IP", help=address_help)
     setup.add_argument("--days", type=int, metavar="N", help=_("retention in days (default: 30)"))
@@ -73,4 +80,4 @@ def _add_loki_commands(commands: CommandGroup, address_help: str) -> None:
         setup.add_argument(f"--{name}-file", metavar="PATH", help=_("install from this .deb file on the nodes"))
         setup.add_argument(f"--{name}-sha256", metavar="HEX", help=_("the checksum of that file"))
     setup.add_argument("--upload", action="store_true", help=_("upload the .deb files from this workstation"))
-    commands.add_command("remove-loki", _("remove Loki, its logs and Alloy"), "loki_setup.cli:remove", change=True)
+    commands.add_command("remove-loki", _("remove Loki, its logs and Alloy"), "loki_setup.cli:remove", runs_plan=True)

@@ -10,24 +10,24 @@ from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput, NasError, SudoRefused
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.logs.cli.printing import EntryFilter, follow_and_print, last_entries, parse_time
+from nasclustergui.subsystems.logs.cli.printing import EntryFilter, follow_and_print, last_entries, parse_time_us
 from nasclustergui.subsystems.logs.manager import LogSession
 from nasclustergui.subsystems.logs.model import (
     LogPage,
     LogPosition,
     LogQuery,
     LogSeverity,
-    NodeLogs,
+    NodeLogInventory,
     describe_clock_skew,
 )
-from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
-from nasclustergui.subsystems.logs.read.reader import find_collected_logs, read_logs, read_page
+from nasclustergui.subsystems.logs.read.formatting import entry_json, format_entry
+from nasclustergui.subsystems.logs.read.reader import find_collected_logs, read_log_inventory, read_page
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline, SourceKey, text_filter
 
 
@@ -35,13 +35,15 @@ def logs(session: Session, options: Namespace) -> Exit:
     """Print the merged logs. If some nodes do not respond, report them, print the rest and exit with 1."""
     names = _selected_nodes(session, options.names)
     try:
-        match = text_filter(options.grep, regex=True)
+        match = text_filter(options.grep, is_regex=True)
     except re.error as error:
         raise InvalidInput(_("Invalid regular expression: {reason}.").format(reason=error), field="grep") from error
     severity = LogSeverity[options.severity.upper()]
-    since = parse_time(options.since, "since")
-    until = parse_time(options.until, "until")
-    query = LogQuery(nodes=names, sources=frozenset(), unit=options.unit, severity=severity, since=since, until=until)
+    since = parse_time_us(options.since, "since")
+    until = parse_time_us(options.until, "until")
+    query = LogQuery(
+        nodes=names, sources=frozenset(), unit=options.unit, min_severity=severity, since_us=since, until_us=until
+    )
     if options.follow:
         run_without_progress("logs", lambda job: _follow(session, query, options, match, job=job))
         return Exit.OK
@@ -50,12 +52,12 @@ def logs(session: Session, options: Namespace) -> Exit:
         [entry for entry in timeline.entries[timeline.first_visible_index :] if match(entry)], options.number
     )
     if options.json:
-        print_json({"entries": [entry_data(entry) for entry in matching], "errors": [str(error) for error in errors]})
+        print_json({"entries": [entry_json(entry) for entry in matching], "errors": [str(error) for error in errors]})
     else:
         for entry in matching:
-            print_line(format_entry(entry), exact=True)
+            print_line(format_entry(entry), keep_nbsp=True)
         for failure in errors:
-            print_note(str(failure))
+            print_stderr(str(failure))
     return Exit.FAILED if errors else Exit.OK
 
 
@@ -68,7 +70,7 @@ def _selected_nodes(session: Session, requested: list[str]) -> tuple[str, ...]:
     return tuple(known) if "all" in requested else tuple(dict.fromkeys(requested))
 
 
-def _with_sources(query: LogQuery, logs: NodeLogs, requested: list[str]) -> LogQuery:
+def _with_sources(query: LogQuery, logs: NodeLogInventory, requested: list[str]) -> LogQuery:
     """Restrict the query to the node's sources that match `requested`. Raises InvalidInput."""
     if not requested:
         return query
@@ -91,16 +93,16 @@ def _read_timeline(
 ) -> tuple[LogTimeline, list[NasError]]:
     """Read pages from all sources until there are enough entries without a gap."""
     nodes = {name: session.nodes[name] for name in query.nodes}
-    listed = gather({name: partial(read_logs, node) for name, node in nodes.items()}, job)
+    listed = gather_outcomes({name: partial(read_log_inventory, node) for name, node in nodes.items()}, job)
     errors = [answer for answer in listed.values() if isinstance(answer, NasError)]
-    logs = {name: answer for name, answer in listed.items() if isinstance(answer, NodeLogs)}
+    logs = {name: answer for name, answer in listed.items() if isinstance(answer, NodeLogInventory)}
     for name in [name for name in nodes if name not in logs]:
         if not session.playback and (collected := find_collected_logs(session.nodes, name, job)) is not None:
             logs[name] = collected
-            nodes[name] = session.nodes[collected.reading_node]
-            print_note(
+            nodes[name] = session.nodes[collected.node_to_read_from]
+            print_stderr(
                 _("{node}: showing the logs that {other} collected from it.").format(
-                    node=name, other=collected.collector
+                    node=name, other=collected.collector_node
                 )
             )
     queries = {name: _with_sources(query, node_logs, options.source) for name, node_logs in logs.items()}
@@ -109,7 +111,7 @@ def _read_timeline(
     )
     for node_logs in logs.values():
         if text := describe_clock_skew(node_logs):
-            print_note(text)
+            print_stderr(text)
         if not node_logs.as_root:
             errors.append(SudoRefused(node_logs.node, _("read as the login user, who may see fewer entries than root")))
 
@@ -130,19 +132,19 @@ def _read_timeline(
         for source in queries[name].selected_sources(node_logs)
     }
     while next_pages:
-        answers = gather(
+        answers = gather_outcomes(
             {" ".join(source_key): task(source_key, position) for source_key, position in next_pages.items()},
             job,
         )
         pages = [answer for answer in answers.values() if isinstance(answer, LogPage)]
-        errors += [error for page in pages for error in (page.error, page.omission) if error is not None]
+        errors += [error for page in pages for error in (page.error, page.missing_entries_error) if error is not None]
         for page in pages:
             timeline.add_page(page)
         if sum(map(match, timeline.entries[timeline.first_visible_index :])) >= count:
             break
         if timeline.is_full():
             if timeline.has_older():
-                print_note(_("Older entries were not searched. Select an earlier time range or fewer sources."))
+                print_stderr(_("Older entries were not searched. Select an earlier time range or fewer sources."))
             break
         failed = {(page.node, page.source) for page in pages if page.error is not None}
         next_pages = {
@@ -154,8 +156,8 @@ def _read_timeline(
 def _follow(session: Session, query: LogQuery, options: Namespace, match: EntryFilter, job: Job) -> None:
     """Print new entries until the job is cancelled."""
     if options.source:
-        listed = gather({name: partial(read_logs, session.nodes[name]) for name in query.nodes}, job)
-        known = (logs for logs in listed.values() if isinstance(logs, NodeLogs))
+        listed = gather_outcomes({name: partial(read_log_inventory, session.nodes[name]) for name in query.nodes}, job)
+        known = (logs for logs in listed.values() if isinstance(logs, NodeLogInventory))
         ids = [_with_sources(query, logs, options.source).sources for logs in known]
         query = replace(query, sources=frozenset().union(*ids))
-    follow_and_print(LogSession(session.nodes, query, count=max(options.number, 1)), options, match, job)
+    follow_and_print(LogSession(session.nodes, query, page_size=max(options.number, 1)), options, match, job)

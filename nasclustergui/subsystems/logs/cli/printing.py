@@ -8,14 +8,14 @@ import time
 from argparse import Namespace
 from collections.abc import Callable, Iterable, Sequence
 
-from nasclustergui.console.terminal import print_line, print_note
+from nasclustergui.console.terminal import print_line, print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.logs.manager import LogPhase, LogSession, LogUpdate
 from nasclustergui.subsystems.logs.model import LogEntry, describe_clock_skew
-from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
+from nasclustergui.subsystems.logs.read.formatting import entry_json, format_entry
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline
 
 POLL_INTERVAL = 0.2  # seconds
@@ -27,7 +27,7 @@ _TIME_FORMATS = ("%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%S", "%Y
 EntryFilter = Callable[[LogEntry], bool]
 
 
-def parse_time(text: str, field: str, now: float | None = None) -> int | None:
+def parse_time_us(text: str, field: str, now: float | None = None) -> int | None:
     """Parse a time argument into microseconds, or None if it is empty. Raises InvalidInput."""
     now = wall_time() if now is None else now
     text = text.strip()
@@ -84,9 +84,9 @@ class _EntryPrinter:
         first_pages_loaded = self._reader.first_pages_loaded  # before the update, which then contains those pages
         update: LogUpdate = self._reader.take_update()
         now = time.monotonic()
-        for logs in update.logs:
+        for logs in update.inventories:
             if (text := describe_clock_skew(logs)) or not logs.as_root:
-                print_note(
+                print_stderr(
                     text
                     or _("{node}: the logs were read as the login user, who may see less than root.").format(
                         node=logs.node
@@ -116,18 +116,18 @@ class _EntryPrinter:
 
     def _print_entries(self, entries: Iterable[LogEntry]) -> None:
         for entry in entries:
-            print_line(json.dumps(entry_data(entry)) if self._options.json else format_entry(entry), exact=True)
+            print_line(json.dumps(entry_json(entry)) if self._options.json else format_entry(entry), keep_nbsp=True)
 
     def _print_status_changes(self) -> None:
-        for status in self._reader.status():
-            text = "\n".join(str(error) for error in status.errors.values())
-            if status.phase is LogPhase.LOST and status.error is not None:
+        for status in self._reader.node_statuses():
+            text = "\n".join(str(error) for error in status.errors_by_source.values())
+            if status.phase is LogPhase.UNREACHABLE and status.error is not None:
                 text = str(status.error)
-            elif status.omission is not None:
-                text = status.omission.with_hint
-            elif status.dropped:
-                text = ngettext("{node}: {n} line skipped", "{node}: {n} lines skipped", status.dropped)
-                text = text.format(node=status.node, n=status.dropped)
+            elif status.missing_entries_error is not None:
+                text = status.missing_entries_error.message_with_hint
+            elif status.dropped_count:
+                text = ngettext("{node}: {n} line skipped", "{node}: {n} lines skipped", status.dropped_count)
+                text = text.format(node=status.node, n=status.dropped_count)
             if text != self._last_notes.get(status.node, ""):
                 self._last_notes[status.node] = text
-                print_note(text or _("{node}: following again").format(node=status.node))
+                print_stderr(text or _("{node}: log stream resumed").format(node=status.node))

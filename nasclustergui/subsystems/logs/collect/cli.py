@@ -24,7 +24,7 @@ def collect(session: Session, options: Namespace) -> Exit:
     address = options.address or address_of(state, options.node)
     return run_plan_command(
         session,
-        plan_collect(state, node=options.node, address=address, days=days, cluster=session.profile.name),
+        plan_collect(state, node=options.node, address=address, retention_days=days, cluster=session.profile.name),
         options,
     )
 

@@ -28,7 +28,7 @@ class NodeLogSetup:
         service_active: Whether its log service is running.
         retention_days: The retention of collected logs.
         config_digest: The SHA-256 of its rsyslog configuration.
-        has_loki: Whether Loki is listening on it.
+        is_loki_listening: Whether Loki is listening on it.
         has_promtail: Whether Promtail is installed.
         has_docker: Whether Docker is present.
         promtail_digest: The SHA-256 of our Promtail configuration, or "" if there is none.
@@ -37,7 +37,7 @@ class NodeLogSetup:
         source_address: The source address of its connection to the collector.
         allowed_senders: The addresses that it accepts logs from, as the collector.
         has_collected_logs: Whether it stores logs of other nodes, possibly from an earlier time as the collector.
-        has_loki_setup: Whether the application has set up Loki or Alloy on it.
+        has_managed_loki_or_alloy: Whether the application has set up Loki or Alloy on it.
     """
 
     node: str
@@ -48,7 +48,7 @@ class NodeLogSetup:
     service_active: bool = False
     retention_days: int = DEFAULT_RETENTION_DAYS
     config_digest: str = ""
-    has_loki: bool = False
+    is_loki_listening: bool = False
     has_promtail: bool = False
     has_docker: bool = False
     promtail_digest: str = ""
@@ -57,17 +57,17 @@ class NodeLogSetup:
     source_address: str = ""
     allowed_senders: tuple[str, ...] = ()
     has_collected_logs: bool = False
-    has_loki_setup: bool = False
+    has_managed_loki_or_alloy: bool = False
 
 
 @dataclass(frozen=True)
 class LogCollectionState:
-    """The log collection setup of the cluster. `unreachable` lists the nodes that could not be read, with the
+    """The log collection setup of the cluster. `node_errors` lists the nodes that could not be read, with the
     error.
     """
 
     setups: tuple[NodeLogSetup, ...] = ()
-    unreachable: tuple[tuple[str, NasError], ...] = ()
+    node_errors: tuple[tuple[str, NasError], ...] = ()
 
     @property
     def collector(self) -> NodeLogSetup | None:
@@ -95,7 +95,7 @@ def _collector_config_for(addresses: Iterable[str]) -> str:
     return resource_text("logs", "collect.conf").replace("@ADDRESSES@", quoted)
 
 
-def accepts_exactly(collector: NodeLogSetup, senders: Sequence[NodeLogSetup]) -> bool:
+def allowlist_matches(collector: NodeLogSetup, senders: Sequence[NodeLogSetup]) -> bool:
     """Return whether the collector's configuration admits every sender, and no address outside the cluster.
 
     The result does not depend on which node currently holds a floating address, such as a virtual IP.

@@ -1,6 +1,6 @@
 """Plans that set up and remove central log collection.
 
-Steps with the driver "nodes" are plain commands that run on a node. `touches` lists the resource paths that a plan
+Steps with the driver "nodes" are plain commands that run on a node. `affected_resources` lists what a plan
 locks against other plans.
 """
 
@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.files import files_are_deleted, write_file_step
+from nasclustergui.machines.files import files_deleted_postcondition, write_file_step
 from nasclustergui.machines.packages import package_command, packages_are_installed
 from nasclustergui.machines.postconditions import unit_is_stopped, unit_listens
 from nasclustergui.machines.scripts import shell
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.logs.collect.model import (
     SENDER_ROLE,
     LogCollectionState,
     NodeLogSetup,
-    accepts_exactly,
+    allowlist_matches,
     collector_config,
     digest,
     promtail_config,
@@ -36,7 +36,7 @@ from nasclustergui.subsystems.logs.collect.model import (
 from nasclustergui.subsystems.logs.collect.postconditions import (
     LOKI_PORT,
     RELP_PORT,
-    can_connect,
+    tcp_connect_postcondition,
 )
 
 _CONFIG_PATH = "/etc/nascluster/logs.conf"
@@ -68,12 +68,12 @@ rm -f {_PROMTAIL_CONFIG_PATH} {_PROMTAIL_UNIT_PATH}; systemctl daemon-reload
 rmdir --ignore-fail-on-non-empty /etc/nascluster; rm -rf /var/lib/nascluster-promtail"""
 
 
-def plan_collect(state: LogCollectionState, node: str, address: str, days: int, cluster: str) -> Plan:
+def plan_collect(state: LogCollectionState, node: str, address: str, retention_days: int, cluster: str) -> Plan:
     """Plan to make `node` the log collector, skipping whatever is already set up.
 
     Args:
         address: The address at which the other nodes reach it.
-        days: The retention of the collected logs.
+        retention_days: The retention of the collected logs.
     """
     collector = next((setup for setup in state.setups if setup.node == node), None)
     if collector is None:
@@ -82,30 +82,32 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
     senders = [setup for setup in state.setups if setup is not collector]
     if not senders:
         raise InvalidInput(_("There are no other nodes to collect logs from."), field="node")
-    if days < 1:
+    if retention_days < 1:
         raise InvalidInput(_("The retention must be at least one day."), field="days")
     admitted = [*senders, *_unreachable_senders(state, collector)]
-    config = None if accepts_exactly(collector, admitted) else collector_config(admitted)
+    config = None if allowlist_matches(collector, admitted) else collector_config(admitted)
     steps = [
         *_role_steps(
             setup=collector,
             role=COLLECTOR_ROLE,
             config=config,
             postcondition=unit_listens("nascluster-logs", RELP_PORT),
-            days=days,
+            days=retention_days,
         )
     ]
     for sender in senders:
         text = sender_config(sender.node, address)
         config = None if sender.config_digest == digest(text) else text
-        steps += _role_steps(sender, SENDER_ROLE, config, can_connect(address, RELP_PORT))
+        steps += _role_steps(sender, SENDER_ROLE, config, tcp_connect_postcondition(address, RELP_PORT))
     if not steps:
         raise AlreadyInEffect(_("{node} is already collecting the logs of the other nodes.").format(node=node))
-    text = _("They remain available while their node is offline, on the Logs page and in /var/log/nascluster.")
+    text = _("A node's logs remain available while it is offline, on the Logs page and in /var/log/nascluster.")
     title = ngettext(
-        "{node} keeps the other nodes' logs for {n} day", "{node} keeps the other nodes' logs for {n} days", days
+        "{node} keeps the other nodes' logs for {n} day",
+        "{node} keeps the other nodes' logs for {n} days",
+        retention_days,
     )
-    title = title.format(node=node, n=days)
+    title = title.format(node=node, n=retention_days)
     consequences = [Consequence(Severity.INFO, title, text)]
     text = _(
         "Firewalls must allow TCP port 2514. Only the cluster's nodes are allowed to send. "
@@ -114,21 +116,27 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
     consequences.append(
         Consequence(Severity.INFO, _("The other nodes send their logs to {address}").format(address=address), text)
     )
-    text = _("It runs as a separate service, so any existing rsyslog configuration is unchanged.")
+    text = _("Log collection runs as a separate service, so any existing rsyslog configuration is unchanged.")
     consequences.append(Consequence(Severity.INFO, _("Uses Debian's rsyslog"), text))
     if address in collector.floating_addresses:
         title = _("{address} may be a virtual IP").format(address=address)
-        consequences.insert(0, Consequence(Severity.WARN, title, _("No logs arrive while another node holds it.")))
+        consequences.insert(
+            0, Consequence(Severity.WARN, title, _("No logs arrive while another node holds this address."))
+        )
     consequences[:0] = _unreachable_warnings(state)
     title = _("Collect all logs on {node}").format(node=node)
     return collection_plan(
-        title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
+        title,
+        cluster,
+        steps,
+        consequences,
+        undo=_("Stop the log collection, which deletes its configuration and the collected logs."),
     )
 
 
 def _unreachable_senders(state: LogCollectionState, collector: NodeLogSetup) -> Iterator[NodeLogSetup]:
     """Yield one stand-in for all unreachable nodes, with the accepted addresses that may be theirs."""
-    if state.unreachable:
+    if state.node_errors:
         known = {address for setup in state.setups for address in (*setup.addresses, *setup.floating_addresses)}
         yield NodeLogSetup(
             node="", addresses=tuple(address for address in collector.allowed_senders if address not in known)
@@ -137,7 +145,7 @@ def _unreachable_senders(state: LogCollectionState, collector: NodeLogSetup) -> 
 
 def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: str) -> Plan:
     """Plan to make every node's Promtail send its logs to the Loki on `node`, reachable at `address`."""
-    if not any(setup.has_loki for setup in state.setups if setup.node == node):
+    if not any(setup.is_loki_listening for setup in state.setups if setup.node == node):
         raise InvalidInput(_("Loki is not listening on port 3100 of {node}.").format(node=node), field="node")
     _check_address(address)
     senders = [setup for setup in state.setups if setup.has_promtail]
@@ -156,7 +164,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
                     _("Write the Promtail configuration"),
                     _PROMTAIL_CONFIG_PATH,
                     config,
-                    replaces=exists,
+                    replaces_existing=exists,
                 )
             )
         if changed or not setup.promtail_active:
@@ -165,7 +173,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
                 _PROMTAIL_UNIT_PATH,
                 _START_PROMTAIL_SCRIPT,
                 stop_script=_REMOVE_PROMTAIL_SCRIPT,
-                postcondition=can_connect(address, LOKI_PORT),
+                postcondition=tcp_connect_postcondition(address, LOKI_PORT),
                 exists=exists,
             )
     if not steps:
@@ -179,18 +187,24 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
     for setup in state.setups:
         if not setup.has_promtail:
             title = _("{node} is skipped because Promtail is not installed").format(node=setup.node)
-            consequences.insert(0, Consequence(Severity.WARN, title, _("Repeat this after installing it there.")))
+            consequences.insert(
+                0, Consequence(Severity.WARN, title, _("Repeat this after installing Promtail on the node."))
+            )
     consequences[:0] = _unreachable_warnings(state)
     title = _("Send all logs to Loki on {node}").format(node=node)
     return collection_plan(
-        title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
+        title,
+        cluster,
+        steps,
+        consequences,
+        undo=_("Stop the log collection, which deletes its configuration and the collected logs."),
     )
 
 
 def _unreachable_warnings(state: LogCollectionState) -> list[Consequence]:
     title = _("{node} is skipped because it is not responding")
-    text = _("Repeat this when it is back online.")
-    return [Consequence(Severity.WARN, title.format(node=node_name), text) for node_name, _error in state.unreachable]
+    text = _("Repeat this when the node is back online.")
+    return [Consequence(Severity.WARN, title.format(node=node_name), text) for node_name, _error in state.node_errors]
 
 
 def _check_address(address: str) -> None:
@@ -211,11 +225,11 @@ def plan_stop_collecting(state: LogCollectionState, cluster: str) -> Plan:
     undo_text = _("Undo: set up sending to Loki again")
     promtail_removed = (
         unit_is_stopped("nascluster-promtail"),
-        files_are_deleted(_PROMTAIL_CONFIG_PATH, _PROMTAIL_UNIT_PATH),
+        files_deleted_postcondition(_PROMTAIL_CONFIG_PATH, _PROMTAIL_UNIT_PATH),
     )
     stop_sending = Command(("sh", "-c", _REMOVE_PROMTAIL_SCRIPT))
     steps = [
-        _node_step(title, node, command=stop_sending, undo_text=undo_text, risk=Risk.CAUTION).verified_by(
+        _node_step(title, node, command=stop_sending, undo_text=undo_text, risk=Risk.CAUTION).with_postconditions(
             *promtail_removed
         )
         for node in senders
@@ -230,23 +244,29 @@ def plan_stop_collecting(state: LogCollectionState, cluster: str) -> Plan:
             undo_text=_("Undo: set up log collection again"),
             risk=Risk.CAUTION,
         )
-        steps.append(stop.verified_by(unit_is_stopped("nascluster-logs"), files_are_deleted(_UNIT_PATH)))
+        steps.append(
+            stop.with_postconditions(unit_is_stopped("nascluster-logs"), files_deleted_postcondition(_UNIT_PATH))
+        )
         risk = Risk.DESTRUCTIVE if setup.role == COLLECTOR_ROLE or setup.has_collected_logs else Risk.CAUTION
         delete = _node_step(
-            title=_("Delete its files and packages"),
+            title=_("Delete the log collection's files and packages"),
             node=setup.node,
             command=shell(_REMOVE_SCRIPT, timeout=300.0),
             undo_text=undo,
             risk=risk,
         )
-        steps.append(delete.verified_by(files_are_deleted(_CONFIG_PATH, _LOGROTATE_PATH, "/var/log/nascluster")))
+        steps.append(
+            delete.with_postconditions(
+                files_deleted_postcondition(_CONFIG_PATH, _LOGROTATE_PATH, "/var/log/nascluster")
+            )
+        )
     text = _("Each node still has its own logs, subject to its own retention.")
     consequences = [Consequence(Severity.WARN, _("The collected logs are deleted"), text)] if configured else []
     if senders:
-        text = _("Logs that it has already received remain until its retention period ends.")
+        text = _("Logs that Loki has already received remain until its retention period ends.")
         consequences.append(Consequence(Severity.INFO, _("Loki no longer receives logs from this cluster"), text))
-    for node_name, _error in state.unreachable:
-        text = _("Its configuration is left in place. Repeat this when it is back online.")
+    for node_name, _error in state.node_errors:
+        text = _("The node's configuration is left in place. Repeat this when the node is back online.")
         consequences.append(
             Consequence(Severity.WARN, _("{node} is skipped because it is not responding").format(node=node_name), text)
         )
@@ -271,16 +291,18 @@ def _role_steps(
         title = _("Install {packages}").format(packages=", ".join(missing))
         undo_text = _("Removed when the log collection is stopped")
         install = package_command(_INSTALL_SCRIPT, *missing)
-        yield _node_step(title, node, command=install, undo_text=undo_text, risk=Risk.CAUTION).verified_by(
+        yield _node_step(title, node, command=install, undo_text=undo_text, risk=Risk.CAUTION).with_postconditions(
             packages_are_installed(missing)
         )
     if config is not None:
         yield write_file_step(
-            node, _("Write the configuration"), _CONFIG_PATH, config, replaces=bool(setup.config_digest)
+            node, _("Write the configuration"), _CONFIG_PATH, config, replaces_existing=bool(setup.config_digest)
         )
     if days and (setup.role != role or setup.retention_days != days):
         text = resource_text("logs", "rotate.conf").replace("@DAYS@", str(days))
-        step = write_file_step(node, _("Set the log retention"), _LOGROTATE_PATH, text, replaces=setup.role == role)
+        step = write_file_step(
+            node, _("Set the log retention"), _LOGROTATE_PATH, text, replaces_existing=setup.role == role
+        )
         if setup.role == role and days < setup.retention_days:
             step = replace(step, risk=Risk.CAUTION, undo_text=_("No undo: older logs are deleted"))
         yield step
@@ -296,12 +318,12 @@ def _service_steps(
     """Yield the steps that install and (re)start a unit. Stopping it is the undo only if it is new."""
     file = path.rpartition("/")[2]
     unit = file.removesuffix(".service")
-    yield write_file_step(node, _("Install the service"), path, resource_text("logs", file), replaces=exists)
-    step = Step(_("Start the service"), node, Command(("sh", "-c", start_script)), "nodes")
-    step = step.verified_by(postcondition, unit_is_active(unit), unit_is_enabled(unit))
+    yield write_file_step(node, _("Install the service"), path, resource_text("logs", file), replaces_existing=exists)
+    step = Step(_("Start the service"), node, Command(("sh", "-c", start_script)), driver="nodes")
+    step = step.with_postconditions(postcondition, unit_is_active(unit), unit_is_enabled(unit))
     if not exists:
-        step = replace(step, undo_text=_("Undo: stop it"), undo=Command(("sh", "-c", stop_script)))
-        step = step.verified_by(undo=[unit_is_stopped(unit)])
+        step = replace(step, undo_text=_("Undo: stop it"), undo_command=Command(("sh", "-c", stop_script)))
+        step = step.with_postconditions(after_undo=[unit_is_stopped(unit)])
     yield step
 
 
@@ -310,7 +332,9 @@ def _node_step(title: str, node: str, command: Command, undo_text: str, risk: Ri
 
 
 def collection_plan(title: str, cluster: str, steps: list[Step], consequences: list[Consequence], undo: str) -> Plan:
-    touches = tuple(resource_path("node", node, "system") for node in dict.fromkeys(step.node for step in steps))
+    affected_resources = tuple(
+        resource_path("node", node, "system") for node in dict.fromkeys(step.node for step in steps)
+    )
     effect = _("Nodes that are already done keep their changes. Run it again to continue.")
     icon = "scroll-text"
     return Plan(
@@ -318,8 +342,8 @@ def collection_plan(title: str, cluster: str, steps: list[Step], consequences: l
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo,
-        touches=touches,
-        cancel_effect=effect,
+        undo_text=undo,
+        affected_resources=affected_resources,
+        cancel_effect_text=effect,
         icon=icon,
     )

@@ -10,8 +10,8 @@ RELP_PORT = 2514
 LOKI_PORT = 3100
 
 
-def can_connect(address: str, port: int) -> Postcondition:
+def tcp_connect_postcondition(address: str, port: int) -> Postcondition:
     """Require that the node can open a TCP connection, which proves the address and the firewall rules."""
     words = ("timeout", "5", "bash", "-c", 'exec 3<> "/dev/tcp/$1/$2"', "connect", address, str(port))
     description = _("The node can reach port {port} of {address}").format(port=port, address=address)
-    return command_succeeds(description, Command(words, root=False))
+    return command_succeeds(description, Command(words, needs_root=False))

@@ -6,7 +6,7 @@ from functools import partial
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.addresses import floating_addresses
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
@@ -49,7 +49,7 @@ echo "@end"
 
 def read_log_collection(nodes: Nodes, job: Job) -> LogCollectionState:
     """Read the setup of all nodes. Raises Cancelled."""
-    results = gather({name: partial(_read_node, nodes[name]) for name in nodes}, job)
+    results = gather_outcomes({name: partial(_read_node, nodes[name]) for name in nodes}, job)
     setups = tuple(result for result in results.values() if isinstance(result, NodeLogSetup))
     unreachable = tuple((name, result) for name, result in results.items() if isinstance(result, NasError))
     return LogCollectionState(setups, unreachable)
@@ -75,7 +75,7 @@ def _read_node(node: Node, job: Job) -> NodeLogSetup:
         service_active=values_by_tag.get("active") == "active",
         retention_days=int(days) if days.isdigit() else DEFAULT_RETENTION_DAYS,
         config_digest=values_by_tag.get("digest", ""),
-        has_loki="loki" in values_by_tag,
+        is_loki_listening="loki" in values_by_tag,
         has_promtail="promtail" in values_by_tag,
         has_docker="docker" in values_by_tag,
         promtail_digest=values_by_tag.get("to_loki", ""),
@@ -83,6 +83,6 @@ def _read_node(node: Node, job: Job) -> NodeLogSetup:
         floating_addresses=tuple(address for address in addresses if address in floating),
         source_address=source,
         has_collected_logs="has_collected" in values_by_tag,
-        has_loki_setup="loki_setup" in values_by_tag,
+        has_managed_loki_or_alloy="loki_setup" in values_by_tag,
         allowed_senders=tuple(values_by_tag.get("admitted", "").split()),
     )

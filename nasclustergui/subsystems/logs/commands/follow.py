@@ -146,15 +146,20 @@ class FollowedFile(NamedTuple):
     position: LogPosition
 
 
-def follow_command(query: LogQuery, journal: LogPosition | None, files: Sequence[FollowedFile], root: bool) -> Command:
-    """Build the follow command. `journal` is the position to continue after, or None to skip the journal."""
+def follow_command(
+    query: LogQuery, journal_position: LogPosition | None, files: Sequence[FollowedFile], as_root: bool
+) -> Command:
+    """Build the follow command. `journal_position` is the position to continue after, or None to skip the journal."""
     journal_command = ""
-    if journal is not None:
+    if journal_position is not None:
         words = ["journalctl", "-f", "--no-tail", *journal_arguments(query)]
-        words.append(f"--after-cursor={journal.cursor}" if journal.cursor else "--since=now")
+        words.append(f"--after-cursor={journal_position.cursor}" if journal_position.cursor else "--since=now")
         journal_command = shlex.join(words)
     file_args = [str(word) for file in files for word in (file.path, file.position.inode, file.position.offset)]
     numbers = [str(n) for n in (MAX_JOURNAL_RATE, MAX_FILE_BYTES, _MAX_CHUNK_SIZE)]
     return Command(
-        ("sh", "-c", _SCRIPT, "sh", journal_command, *numbers, *file_args), timeout=None, root=root, recorded=False
+        ("sh", "-c", _SCRIPT, "sh", journal_command, *numbers, *file_args),
+        timeout=None,
+        needs_root=as_root,
+        include_in_recording=False,
     )

@@ -8,10 +8,17 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.logs.model import JOURNAL, LOOPBACK, LogPosition, LogSource, NodeLogs, SourceKind
+from nasclustergui.subsystems.logs.model import (
+    JOURNAL_SOURCE_ID,
+    LOOPBACK,
+    LogPosition,
+    LogSource,
+    NodeLogInventory,
+    SourceKind,
+)
 
 LOG_DIRECTORY = "/var/log/"
-COLLECTED_DIRECTORY = "/var/log/nascluster/"  # on the log collector, with one subdirectory per node
+COLLECTED_LOGS_DIR = "/var/log/nascluster/"  # on the log collector, with one subdirectory per node
 _SYSLOG_FILES = ("syslog", "messages")
 _COLLECTED_JOURNAL = "journal.log"  # another node's journal, in journalctl's JSON format
 # In /proc/net/tcp, 0C1C is Loki's port 3100 and 0A is a listening socket. Probing the port instead would leave an error
@@ -38,12 +45,16 @@ done
 """
 
 
-def list_logs(root: bool, directory: str = LOG_DIRECTORY) -> Command:
-    """Build the listing command. Without `root` it reports what the login user can read."""
-    return Command(("sh", "-c", _SCRIPT, "sh", directory.rstrip("/")), timeout=30.0, root=root, recorded=False)
+def list_logs_command(as_root: bool, directory: str = LOG_DIRECTORY) -> Command:
+    """Build the listing command. Without `as_root` it reports what the login user can read."""
+    return Command(
+        ("sh", "-c", _SCRIPT, "sh", directory.rstrip("/")), timeout=30.0, needs_root=as_root, include_in_recording=False
+    )
 
 
-def parse_logs(node: str, result: Result, started_at: float, root: bool, directory: str = LOG_DIRECTORY) -> NodeLogs:
+def parse_log_sources(
+    node: str, result: Result, started_at: float, as_root: bool, directory: str = LOG_DIRECTORY
+) -> NodeLogInventory:
     """Parse the listing. `started_at` is the Unix time at which the command was sent. Raises UnexpectedOutput."""
     ended_at = wall_time()
     sources: list[LogSource] = []
@@ -73,20 +84,20 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
         )
     if cursor is not None:
         unreadable_reason = "" if cursor else _journal_error(reason)
-        sources.insert(0, LogSource(JOURNAL, SourceKind.JOURNAL, unreadable_reason=unreadable_reason))
-        end_positions[JOURNAL] = LogPosition(cursor)
+        sources.insert(0, LogSource(JOURNAL_SOURCE_ID, SourceKind.JOURNAL, unreadable_reason=unreadable_reason))
+        end_positions[JOURNAL_SOURCE_ID] = LogPosition(cursor)
     # The node read its clock somewhere between sending and receiving, so the midpoint is accurate to within half the
     # round-trip time.
     skew = node_time - (started_at + ended_at) / 2
-    return NodeLogs(
+    return NodeLogInventory(
         node=node,
         sources=tuple(sources),
         end_positions=end_positions,
         clock_skew=skew,
         skew_uncertainty=(ended_at - started_at) / 2,
         utc_offset=utc_offset,
-        as_root=root,
-        has_loki=bool(loki_addresses),
+        as_root=as_root,
+        is_loki_listening=bool(loki_addresses),
         loki_address=next(iter(loki_addresses), LOOPBACK),
     )
 
@@ -131,9 +142,9 @@ def _parse_file(line: str, directory: str) -> tuple[LogSource, LogPosition] | No
     reason = "" if readable == "y" else _("the login user is not allowed to read this file")
     kind = SourceKind.SYSLOG if name in _SYSLOG_FILES else SourceKind.GLUSTER
     if name == _COLLECTED_JOURNAL:
-        name = JOURNAL
+        name = JOURNAL_SOURCE_ID
         kind = SourceKind.JOURNAL
-    source = LogSource(id=name, kind=kind, path=path, size=size, modified=modified, unreadable_reason=reason)
+    source = LogSource(id=name, kind=kind, path=path, size=size, modified_at=modified, unreadable_reason=reason)
     return source, LogPosition(inode=inode, offset=size)
 
 

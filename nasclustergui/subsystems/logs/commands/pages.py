@@ -59,14 +59,14 @@ class FileBlock(NamedTuple):
 def journal_arguments(query: LogQuery) -> list[str]:
     """Return the journalctl arguments for the query, except for the time range."""
     words = ["-q", "-o", "json", "--all", f"--output-fields={FIELDS}"]  # without --all, long fields are null
-    if query.severity > LogSeverity.DEBUG:
-        words += ["-p", str(7 - query.severity)]  # the syslog priority
+    if query.min_severity > LogSeverity.DEBUG:
+        words += ["-p", str(7 - query.min_severity)]  # the syslog priority
     if query.unit:
         words += ["-u", query.unit]
     return words
 
 
-def journal_page_command(query: LogQuery, before: LogPosition | None, count: int, root: bool) -> Command:
+def journal_page_command(query: LogQuery, before: LogPosition | None, count: int, as_root: bool) -> Command:
     """Read the last `count` entries before a position, newest first. journalctl cannot combine --since and a
     cursor.
     """
@@ -74,23 +74,23 @@ def journal_page_command(query: LogQuery, before: LogPosition | None, count: int
     if before is not None and before.cursor:
         words.append(f"--after-cursor={before.cursor}")
     else:
-        words += [f"--since=@{query.since / 1e6:.6f}"] if query.since is not None else []
-        words += [f"--until=@{query.until / 1e6:.6f}"] if query.until is not None else []
-    return Command(tuple(words), timeout=60.0, root=root, recorded=False)
+        words += [f"--since=@{query.since_us / 1e6:.6f}"] if query.since_us is not None else []
+        words += [f"--until=@{query.until_us / 1e6:.6f}"] if query.until_us is not None else []
+    return Command(tuple(words), timeout=60.0, needs_root=as_root, include_in_recording=False)
 
 
-def journal_fields_command(cursor: str, root: bool, large: Sequence[str] = ()) -> Command:
+def journal_fields_command(cursor: str, as_root: bool, large: Sequence[str] = ()) -> Command:
     """Read all fields of one journal entry, with those of 4 KB or more as null; or read only the `large` fields."""
     field_options = ("--all", f"--output-fields={','.join(large)}") if large else ()
     words = ("journalctl", "-q", "-n", "1", "-o", "json", *field_options, f"--cursor={cursor}")
-    return Command(words, timeout=30.0, root=root, recorded=False)
+    return Command(words, timeout=30.0, needs_root=as_root, include_in_recording=False)
 
 
-def file_block_command(path: str, before: LogPosition | None, size: int, root: bool) -> Command:
+def file_block_command(path: str, before: LogPosition | None, size: int, as_root: bool) -> Command:
     """Read `size` bytes before a position, from the file or its rotated predecessors."""
     position = before or LogPosition(inode=0, offset=-1)  # the end of the current file
     words = ("sh", "-c", _PAGE_SCRIPT, "sh", path, str(position.inode), str(position.offset), str(size))
-    return Command(words, timeout=60.0, root=root, recorded=False)
+    return Command(words, timeout=60.0, needs_root=as_root, include_in_recording=False)
 
 
 def parse_block(result: Result) -> FileBlock | None:

@@ -31,7 +31,9 @@ class CollectLogsDialog(PlanForm):
         self._state = state
         collector = state.collector
         nodes = [(setup.node, setup.node) for setup in state.setups]
-        loki_nodes = [setup.node for setup in state.setups if setup.has_loki and not setup.has_loki_setup]
+        loki_nodes = [
+            setup.node for setup in state.setups if setup.is_loki_listening and not setup.has_managed_loki_or_alloy
+        ]
         nodes += [(_("Loki on {node}, via Promtail").format(node=node), _LOKI_PREFIX + node) for node in loki_nodes]
         self._is_set_up = collector is not None or any(setup.promtail_digest for setup in state.setups)
         self.node = combo([*nodes, *([(_("None (stop collecting)"), "")] if self._is_set_up else [])])
@@ -42,7 +44,7 @@ class CollectLogsDialog(PlanForm):
         )
         self.node.currentIndexChanged.connect(lambda _index: self._suggest_address())
         self._suggest_address()
-        hint = _("The address at which the other nodes reach it")
+        hint = _("The address at which other nodes reach this node")
         address = self.add_field("address", _("Address"), self.address, hint)
         days = self.add_field("days", _("Retention (days)"), self.retention_days)
         self.build_form(self.add_field("node", _("Log collector"), self.node), side_by_side(address, days))
@@ -60,5 +62,9 @@ class CollectLogsDialog(PlanForm):
         if node and node.startswith(_LOKI_PREFIX):
             return plan_promtail(self._state, node.removeprefix(_LOKI_PREFIX), address, self._cluster_name)
         return plan_collect(
-            self._state, node=node or "", address=address, days=self.retention_days.value(), cluster=self._cluster_name
+            self._state,
+            node=node or "",
+            address=address,
+            retention_days=self.retention_days.value(),
+            cluster=self._cluster_name,
         )

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.logs.loki_setup.model import (
 from nasclustergui.subsystems.logs.loki_setup.plans import plan_remove_loki, plan_set_up_loki
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.plans.package_source import PackageSourceFields
-from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+from nasclustergui.ui.widgets.parts import as_widget, col, combo, side_by_side
 
 
 class LokiSetupDialog(PlanForm):
@@ -30,13 +30,15 @@ class LokiSetupDialog(PlanForm):
         )
         self._state = state
         choices = [(facts.node, facts.node) for facts in state.nodes]
-        if any(facts.spec or facts.managed or facts.repository_added_by_app for facts in state.nodes):
+        if any(
+            facts.stored_spec or facts.programs_set_up_by_app or facts.repository_added_by_app for facts in state.nodes
+        ):
             choices.append((_("None (remove Loki)"), ""))
         self.node = combo(choices)
-        spec = state.spec or state.spec_for(self.node.currentText())
+        spec = state.stored_spec or state.spec_for(self.node.currentText())
         self.node.setCurrentIndex(self.node.findData(spec.node))
         self.address = QLineEdit(spec.address)
-        self.storage = QLineEdit(spec.storage)
+        self.storage = QLineEdit(spec.storage_directory)
         self.retention_days = QSpinBox(minimum=1, maximum=MAX_RETENTION_DAYS)
         self.retention_days.setValue(spec.retention_days)
         files = {program.value: spec.package_file(program) for program in LogProgram}
@@ -48,10 +50,10 @@ class LokiSetupDialog(PlanForm):
 
     def _build(self) -> None:
         storage = side_by_side(
-            self.add_field("storage", _("Store below"), self.storage),
+            self.add_field("storage", _("Storage directory"), self.storage),
             self.add_field("days", _("Retention (days)"), self.retention_days),
         )
-        self._settings = box(col(storage, self.source, gap=12))
+        self._settings = as_widget(col(storage, self.source, gap=12))
         self.build_form(
             side_by_side(
                 self.add_field("node", _("Node"), self.node), self.add_field("address", _("Address"), self.address)
@@ -71,7 +73,7 @@ class LokiSetupDialog(PlanForm):
             node=self.node.currentData(),
             address=self.address.text().strip(),
             retention_days=self.retention_days.value(),
-            storage=self.storage.text().strip(),
+            storage_directory=self.storage.text().strip(),
             add_repository=self.source.add_repository.isChecked(),
             loki_file=self.source.package_file(LogProgram.LOKI),
             alloy_file=self.source.package_file(LogProgram.ALLOY),

@@ -27,7 +27,7 @@ def set_up(session: Session, options: Namespace) -> Exit:
         spec,
         address=options.address or spec.address,
         retention_days=spec.retention_days if options.days is None else options.days,
-        storage=options.storage or spec.storage,
+        storage_directory=options.storage or spec.storage_directory,
         loki_file=spec.loki_file.with_options(options.loki_file, options.loki_sha256, upload=options.upload),
         alloy_file=spec.alloy_file.with_options(options.alloy_file, options.alloy_sha256, upload=options.upload),
     )
@@ -40,5 +40,5 @@ def remove(session: Session, options: Namespace) -> Exit:
 
 def _read_state(session: Session) -> LokiSetupState:
     return run_query(
-        session, _("Read the log collection setup"), partial(read_loki_setup, session.nodes, all_firewalls=True)
+        session, _("Read the log collection setup"), partial(read_loki_setup, session.nodes, read_all_firewalls=True)
     )

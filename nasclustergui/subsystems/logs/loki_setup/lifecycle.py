@@ -26,9 +26,9 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
     state = read_loki_setup(cluster.nodes, job)
     if event is LifecycleEvent.LEAVE:
         return _leave_steps(state, node)
-    spec = state.spec
+    spec = state.stored_spec
     facts = state.node(node)
-    if facts is None or not any(other.managed for other in state.nodes):
+    if facts is None or not any(other.programs_set_up_by_app for other in state.nodes):
         return LifecycleSteps()
     if spec is None or (server := state.node(spec.node)) is None:
         return _skipped(node, _("The application has not set up Loki on any reachable node."))
@@ -43,7 +43,9 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
         if not spec.alloy_file.upload and cluster.nodes[node].run(Command(("test", "-f", path)), job).status:
             return _skipped(node, _("The package file {file} is not on the node.").format(file=path))
     try:
-        return _join_steps(server, facts, replace(spec, senders={**spec.senders, node: facts.addresses}))
+        return _join_steps(
+            server, facts, replace(spec, sender_addresses={**spec.sender_addresses, node: facts.addresses})
+        )
     except InvalidInput as error:
         return _skipped(node, str(error))
 
@@ -60,18 +62,20 @@ def _join_steps(server: LokiNodeFacts, facts: LokiNodeFacts, spec: LokiSpec) -> 
 
 def _leave_steps(state: LokiSetupState, node: str) -> LifecycleSteps:
     facts = state.node(node) or LokiNodeFacts(node)
-    if facts.spec:
+    if facts.stored_spec:
         title = _("Loki and its logs stay on {node}").format(node=node)
         text = _("The nodes keep sending their logs there until you set up Loki on another node.")
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
     result = list(steps.removal_steps(facts))
     warnings = []
     for server in state.nodes:
-        if server.spec is None or node not in server.spec.senders:
+        if server.stored_spec is None or node not in server.stored_spec.sender_addresses:
             continue
         if server.port_in_use:
-            senders = {name: addresses for name, addresses in server.spec.senders.items() if name != node}
-            result += steps.loki_steps(server, replace(server.spec, senders=senders))
+            senders = {
+                name: addresses for name, addresses in server.stored_spec.sender_addresses.items() if name != node
+            }
+            result += steps.loki_steps(server, replace(server.stored_spec, sender_addresses=senders))
         else:  # A Loki that cannot start must not keep a node from leaving.
             title = _("{node} keeps its access to Loki").format(node=node)
             warnings.append(_setup_reminder(title, _not_listening_text(server)))

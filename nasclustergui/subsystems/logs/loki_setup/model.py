@@ -8,6 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.package_file import PackageFile
+from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.subsystems.logs.collect.model import DEFAULT_RETENTION_DAYS
 
@@ -34,33 +35,34 @@ class LogProgram(StrEnum):
         return "/etc/nascluster/loki.yml" if self is LogProgram.LOKI else "/etc/nascluster/config.alloy"
 
 
+@stored_as(sender_addresses="senders", storage_directory="storage")
 @dataclass(frozen=True)
 class LokiSpec:
     """How Loki is to be set up. It is stored in `SETTINGS_FILE` on Loki's node.
 
     Attributes:
         address: Where Loki listens.
-        storage: The directory in which Loki gets a directory of its own.
+        storage_directory: The directory in which Loki gets a directory of its own.
         add_repository: Whether the administrator has agreed to add Grafana's package repository.
-        senders: The addresses that may reach Loki, by node. Planning fills this in.
+        sender_addresses: The addresses that may reach Loki, by node. Planning fills this in.
     """
 
     node: str
     address: str
     retention_days: int = DEFAULT_RETENTION_DAYS
-    storage: str = "/var/lib"
+    storage_directory: str = "/var/lib"
     add_repository: bool = False
     loki_file: PackageFile = field(default_factory=PackageFile)
     alloy_file: PackageFile = field(default_factory=PackageFile)
-    senders: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    sender_addresses: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     @property
     def data_directory(self) -> str:
-        return f"{self.storage.rstrip('/')}/nascluster-loki"
+        return f"{self.storage_directory.rstrip('/')}/nascluster-loki"
 
     @property
     def allowed_addresses(self) -> tuple[str, ...]:
-        return tuple(sorted({address for addresses in self.senders.values() for address in addresses}))
+        return tuple(sorted({address for addresses in self.sender_addresses.values() for address in addresses}))
 
     def package_file(self, program: LogProgram) -> PackageFile:
         return self.loki_file if program is LogProgram.LOKI else self.alloy_file
@@ -72,9 +74,9 @@ class LokiNodeFacts:
 
     Attributes:
         addresses: Its permanent IP addresses.
-        managed: The programs that the application has at least begun to set up.
+        programs_set_up_by_app: The programs that the application has at least begun to set up.
         running_config_digests: By running service, the digest of the files that it was started with and still has.
-        spec: The stored settings, if this is Loki's node.
+        stored_spec: The stored settings, if this is Loki's node.
         port_in_use: Whether something listens on one of Loki's ports.
         repository_added_by_app: Whether the application added Grafana's repository.
         has_grafana: Whether the application installed Grafana, which needs that repository too.
@@ -84,10 +86,10 @@ class LokiNodeFacts:
 
     node: str
     addresses: tuple[str, ...] = ()
-    installed: tuple[str, ...] = ()
-    managed: tuple[str, ...] = ()
+    installed_programs: tuple[str, ...] = ()
+    programs_set_up_by_app: tuple[str, ...] = ()
     running_config_digests: tuple[str, ...] = ()
-    spec: LokiSpec | None = None
+    stored_spec: LokiSpec | None = None
     port_in_use: bool = False
     has_apt: bool = True
     has_repository: bool = False
@@ -101,14 +103,14 @@ class LokiNodeFacts:
 
 @dataclass(frozen=True)
 class LokiSetupState:
-    """The setup of all nodes. `unreachable` has those that could not be read."""
+    """The setup of all nodes. `node_errors` has those that could not be read."""
 
     nodes: tuple[LokiNodeFacts, ...] = ()
-    unreachable: tuple[tuple[str, NasError], ...] = ()
+    node_errors: tuple[tuple[str, NasError], ...] = ()
 
     @property
-    def spec(self) -> LokiSpec | None:
-        return next((facts.spec for facts in self.nodes if facts.spec), None)
+    def stored_spec(self) -> LokiSpec | None:
+        return next((facts.stored_spec for facts in self.nodes if facts.stored_spec), None)
 
     def node(self, name: str) -> LokiNodeFacts | None:
         return next((facts for facts in self.nodes if facts.node == name), None)
@@ -116,4 +118,4 @@ class LokiSetupState:
     def spec_for(self, name: str) -> LokiSpec:
         """Return the stored settings of a Loki on this node, or the defaults."""
         facts = self.node(name) or LokiNodeFacts(name)
-        return facts.spec or LokiSpec(name, next(iter(facts.addresses), ""))
+        return facts.stored_spec or LokiSpec(name, next(iter(facts.addresses), ""))

@@ -7,9 +7,9 @@ from functools import partial
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.addresses import LIST_INTERFACES, permanent_addresses
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.addresses import TAGGED_INTERFACES_SCRIPT, permanent_addresses
 from nasclustergui.machines.files import parse_settings
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
@@ -18,18 +18,22 @@ from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.logs.loki_setup.model import SETTINGS_FILE, LokiNodeFacts, LokiSetupState, LokiSpec
 
 
-def read_loki_setup(nodes: Nodes, job: Job, *, all_firewalls: bool = False) -> LokiSetupState:
+def read_loki_setup(nodes: Nodes, job: Job, *, read_all_firewalls: bool = False) -> LokiSetupState:
     """Read all nodes. Only the firewall of Loki's node is read, unless a node is still to be chosen."""
-    results = gather({name: partial(_read_node, nodes[name], all_firewalls) for name in nodes}, job)
+    results = gather_outcomes({name: partial(_read_node, nodes[name], read_all_firewalls) for name in nodes}, job)
     return LokiSetupState(
         nodes=tuple(result for result in results.values() if isinstance(result, LokiNodeFacts)),
-        unreachable=tuple((name, result) for name, result in results.items() if isinstance(result, NasError)),
+        node_errors=tuple((name, result) for name, result in results.items() if isinstance(result, NasError)),
     )
 
 
 def _read_node(node: Node, with_firewall: bool, job: Job) -> LokiNodeFacts:
     result = node.run(
-        shell(LIST_INTERFACES + compact_script("grafana_packages", "read.sh") + compact_script("logs", "read_loki.sh")),
+        shell(
+            TAGGED_INTERFACES_SCRIPT
+            + load_compact_script("grafana_packages", "read.sh")
+            + load_compact_script("logs", "read_loki.sh")
+        ),
         job,
     )
     tags = parse_tagged_lines(result)
@@ -39,10 +43,10 @@ def _read_node(node: Node, with_firewall: bool, job: Job) -> LokiNodeFacts:
     return LokiNodeFacts(
         node=node.name,
         addresses=permanent_addresses(tags.get("interface", ())),
-        installed=tuple(tags.get("installed", ())),
-        managed=tuple(tags.get("managed", ())),
+        installed_programs=tuple(tags.get("installed", ())),
+        programs_set_up_by_app=tuple(tags.get("managed", ())),
         running_config_digests=tuple(tags.get("running", ())),
-        spec=spec,
+        stored_spec=spec,
         port_in_use="port_in_use" in tags,
         has_apt="apt" in tags,
         has_repository="repository" in tags,

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from urllib.parse import quote
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -18,7 +18,7 @@ from nasclustergui.machines.files import write_file_step
 from nasclustergui.machines.firewall.closing import close_port_steps
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps
-from nasclustergui.machines.postconditions import HTTP_GET, START_TIMEOUT, http_responds
+from nasclustergui.machines.postconditions import HTTP_GET_SCRIPT, START_TIMEOUT, http_responds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.logs.collect.postconditions import LOKI_PORT
 from nasclustergui.subsystems.logs.loki_setup.config_files import ServiceFiles, alloy_files, loki_files
@@ -39,21 +39,21 @@ _START_ID = "$(systemctl show -p InvocationID --value nascluster-alloy)"
 _LOG_TEST_LINE = f'echo "Delivery test {_START_ID}" | systemd-cat -t nascluster'
 _FIND_TEST_LINE = f"""id={_START_ID} now=$(date +%s)
 set -- "$1" "$2" "$3%22${{id:?}}%22&start=$((now - 900))&end=$((now + 1))" "$id"
-{HTTP_GET}"""
+{HTTP_GET_SCRIPT}"""
 
 
-def check_step(spec: LokiSpec) -> Step:
+def preflight_step(spec: LokiSpec) -> Step:
     """Return the step that refuses a node without enough space, or on which access cannot be restricted."""
     no_space = _("{directory} needs at least 1 GiB of free space and must be less than 85 % full.")
     no_filter = _("systemd cannot filter IP addresses on this node, so Loki would be open to everybody.")
-    command = shell(_CHECK_NODE, spec.storage, no_space.format(directory=spec.storage), no_filter)
-    step = Step(_("Check the free space and the IP filter"), spec.node, command, "nodes")
-    return replace(step, unverified=_("This check changes nothing."))
+    command = shell(_CHECK_NODE, spec.storage_directory, no_space.format(directory=spec.storage_directory), no_filter)
+    step = Step(_("Check the free space and the IP filter"), spec.node, command, driver="nodes")
+    return replace(step, unverified_reason=_("This check changes nothing."))
 
 
 def missing_programs(facts: LokiNodeFacts, spec: LokiSpec) -> list[LogProgram]:
     needed = {LogProgram.LOKI: facts.node == spec.node, LogProgram.ALLOY: not facts.runs_promtail}
-    return [program for program in LogProgram if needed[program] and program not in facts.installed]
+    return [program for program in LogProgram if needed[program] and program not in facts.installed_programs]
 
 
 def needs_repository(facts: LokiNodeFacts, spec: LokiSpec) -> bool:
@@ -82,13 +82,13 @@ def port_rules(spec: LokiSpec) -> list[PortRule]:
 def loki_steps(facts: LokiNodeFacts, spec: LokiSpec) -> Iterator[Step]:
     """Yield the steps that Loki's node still needs after the installation."""
     program = LogProgram.LOKI
-    previous = facts.spec or spec
+    previous = facts.stored_spec or spec
     yield from close_port_steps(
         facts.node, facts.firewall, LOKI_PORT, {*previous.allowed_addresses} - {*spec.allowed_addresses}
     )
-    if facts.spec != spec:
-        text = json.dumps(to_plain(spec), indent=2) + "\n"
-        step = write_file_step(facts.node, _("Save Loki's settings"), SETTINGS_FILE, text, replaces=True)
+    if facts.stored_spec != spec:
+        text = json.dumps(to_json_data(spec), indent=2) + "\n"
+        step = write_file_step(facts.node, _("Save Loki's settings"), SETTINGS_FILE, text, replaces_existing=True)
         if spec.retention_days < previous.retention_days:
             step = replace(step, risk=Risk.DESTRUCTIVE, undo_text=_("No undo: older logs are deleted"))
         yield step
@@ -96,7 +96,9 @@ def loki_steps(facts: LokiNodeFacts, spec: LokiSpec) -> Iterator[Step]:
     if files.digest not in facts.running_config_digests:
         command = shell(_CREATE_STORAGE, program.unit, spec.data_directory)
         is_writable = Command(("runuser", "-u", program.unit, "--", "test", "-w", spec.data_directory))
-        yield grafana_packages.setup_step(_("Create Loki's user and directory"), facts.node, command).verified_by(
+        yield grafana_packages.setup_step(
+            _("Create Loki's user and directory"), facts.node, command
+        ).with_postconditions(
             command_succeeds(_("Loki can write to {directory}").format(directory=spec.data_directory), is_writable)
         )
         yield from _service_steps(
@@ -121,22 +123,22 @@ def _delivery_test_step(node: str, spec: LokiSpec) -> Step:
     path = "/loki/api/v1/query_range?limit=1&query=" + quote('{job="journal"} |= ')
     query = Command(("timeout", "10", "bash", "-c", _FIND_TEST_LINE, "get", spec.address, str(LOKI_PORT), path))
     description = _("Loki has received the test line of {node}").format(node=node)
-    step = Step(_("Write a test line to the journal"), node, shell(_LOG_TEST_LINE), "nodes")
-    return step.verified_by(command_succeeds(description, query, timeout=DELIVERY_TIMEOUT))
+    step = Step(_("Write a test line to the journal"), node, shell(_LOG_TEST_LINE), driver="nodes")
+    return step.with_postconditions(command_succeeds(description, query, timeout=DELIVERY_TIMEOUT))
 
 
 def _record_step(node: str, program: LogProgram, files: ServiceFiles) -> Step:
     """Return the step after which a repeated setup skips the program. It must follow all checks."""
     path = f"{program.config_file}.started"
-    return write_file_step(node, _("Record the completed setup"), path, f"{files.digest}\n", replaces=True)
+    return write_file_step(node, _("Mark the setup as complete"), path, f"{files.digest}\n", replaces_existing=True)
 
 
 def removal_steps(facts: LokiNodeFacts) -> Iterator[Step]:
     """Yield the steps that remove all that the setup has added to the node."""
-    if LogProgram.ALLOY in facts.managed:
+    if LogProgram.ALLOY in facts.programs_set_up_by_app:
         yield _remove_program(facts, LogProgram.ALLOY, "/var/lib/nascluster-alloy")
-    if facts.spec or LogProgram.LOKI in facts.managed:
-        spec = facts.spec or LokiSpec(facts.node, address="")
+    if facts.stored_spec or LogProgram.LOKI in facts.programs_set_up_by_app:
+        spec = facts.stored_spec or LokiSpec(facts.node, address="")
         yield from close_port_steps(facts.node, facts.firewall, LOKI_PORT, spec.allowed_addresses)
         step = _remove_program(facts, LogProgram.LOKI, spec.data_directory)
         yield replace(step, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone"))
@@ -153,13 +155,13 @@ def _remove_program(facts: LokiNodeFacts, program: LogProgram, data_directory: s
 def _service_steps(
     facts: LokiNodeFacts, program: LogProgram, files: ServiceFiles, *postconditions: Postcondition
 ) -> Iterator[Step]:
-    exists = program in facts.managed
+    exists = program in facts.programs_set_up_by_app
     name = program.capitalize()
     yield write_file_step(
-        facts.node, _("Configure {name}").format(name=name), program.config_file, files.config, replaces=exists
+        facts.node, _("Configure {name}").format(name=name), program.config_file, files.config, replaces_existing=exists
     )
-    yield write_file_step(facts.node, _("Install the service"), program.unit_file, files.unit, replaces=exists)
+    yield write_file_step(facts.node, _("Install the service"), program.unit_file, files.unit, replaces_existing=exists)
     command = shell(_START, program.unit, program.config_file, timeout=START_TIMEOUT)
-    yield grafana_packages.setup_step(_("Start {name}").format(name=name), facts.node, command).verified_by(
+    yield grafana_packages.setup_step(_("Start {name}").format(name=name), facts.node, command).with_postconditions(
         unit_is_enabled(program.unit), *postconditions
     )

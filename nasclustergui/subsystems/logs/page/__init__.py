@@ -5,12 +5,12 @@ from __future__ import annotations
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.page.page import LogsPage
 from nasclustergui.subsystems.logs.read.loki import loki_of_profile
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 __all__ = ["LogsPage"]
 
 
-def make(session: Session, jobs: Jobs) -> LogsPage:
+def make(session: Session, jobs: JobRunner) -> LogsPage:
     return LogsPage(
         session.nodes,
         [node.name for node in session.profile.nodes],

@@ -8,7 +8,7 @@ from functools import partial
 from PySide6.QtCore import QSize
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.logs.model import JOURNAL, LOKI, LogEntry, severity_label
+from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LOKI_SOURCE_ID, LogEntry, severity_label
 from nasclustergui.subsystems.logs.page.rows import SEVERITY_STYLES, format_time, source_label
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
 from nasclustergui.ui.theme import manager as theme
@@ -61,7 +61,7 @@ class EntryDetail(Panel):
         exact = f"{format_time(entry.at)[:-3]}{entry.at % 1000000:06}"
         self.time_label.set_text(_("{time} (node clock)").format(time=exact))
         self._show(entry, self._basic_fields(entry))
-        if entry.source == JOURNAL and entry.position.cursor:
+        if entry.source == JOURNAL_SOURCE_ID and entry.position.cursor:
             self._read_fields(entry, partial(self._on_fields, entry), partial(self._on_failed, entry))
 
     def _basic_fields(self, entry: LogEntry) -> Fields:
@@ -70,7 +70,7 @@ class EntryDetail(Panel):
             ("unit", entry.unit),
             ("pid", entry.pid),
             ("MSGID", entry.message_id),
-            ("labels" if entry.source == LOKI else "location", entry.origin),
+            ("labels" if entry.source == LOKI_SOURCE_ID else "location", entry.origin),
         )
         return tuple((name, value) for name, value in known if value)
 

@@ -11,14 +11,14 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QDateTimeEdit, QLineEdit, QW
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogs, severity_label
+from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogInventory, severity_label
 from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectBox
 from nasclustergui.subsystems.logs.page.loki_query_bar import LokiQueryBar
 from nasclustergui.subsystems.logs.page.rows import source_label
 from nasclustergui.subsystems.logs.read.timeline import text_filter
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, SearchField, box, col, row, set_invalid
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, SearchField, as_widget, col, row, set_invalid
 from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 NEWEST, LAST_15_MINUTES, LAST_HOUR, TODAY, LAST_DAY, CUSTOM_RANGE = range(6)
@@ -32,7 +32,7 @@ class LogFilterBar(QWidget):
 
     Attributes:
         main_controls: The filters that are always shown, for the page to place.
-        origin: Selects whether logs are read from the nodes or from Loki, if there is one.
+        origin_combo: Selects whether logs are read from the nodes or from Loki, if there is one.
         loki_bar: The Loki query bar.
 
     Signals:
@@ -46,13 +46,13 @@ class LogFilterBar(QWidget):
     def __init__(self, names: list[str], search_field: SearchField) -> None:
         super().__init__()
         self._node_names = names
-        self.nodes = MultiSelectBox(
+        self.node_selector = MultiSelectBox(
             (_("All {n} nodes") if len(names) > 1 else ngettext("{n} node", "{n} nodes", len(names))).format(
                 n=len(names)
             ),
             _("Nodes"),
         )
-        self.nodes.add_items((name, name) for name in names)
+        self.node_selector.add_items((name, name) for name in names)
         self.sources = MultiSelectBox(
             _("Default sources"), _("Log sources; by default the journal and the GlusterFS logs")
         )
@@ -67,7 +67,7 @@ class LogFilterBar(QWidget):
         self.regex = QCheckBox(_("Regular expression"))
         self.correct_skew = QCheckBox(_("Correct clock skew"))
         self.correct_skew.setToolTip(_("Sort entries as if all node clocks matched this workstation's clock"))
-        self.origin = _combo([_("Logs on the nodes")], _("Log origin"))
+        self.origin_combo = _combo([_("Logs on the nodes")], _("Log origin"))
         self.loki_bar = LokiQueryBar()
         self.start_edit = _time_edit(_("From"))
         self.end_edit = _time_edit(_("To"))
@@ -89,29 +89,43 @@ class LogFilterBar(QWidget):
     def _compose(self) -> None:
         begin = Label(_("From"), "label", "text_secondary")
         end = Label(_("to"), "label", "text_secondary")
-        self._range_row = box(row(begin, self.start_edit, end, self.end_edit, FLEXIBLE_SPACE, margins=_ROW_MARGINS))
+        self._range_row = as_widget(
+            row(begin, self.start_edit, end, self.end_edit, FLEXIBLE_SPACE, margins=_ROW_MARGINS)
+        )
         self._range_row.hide()
         self.error_label.hide()
-        self.origin.hide()
+        self.origin_combo.hide()
         self.loki_bar.hide()
         self.loki_bar.setContentsMargins(*_ROW_MARGINS)
         self.error_label.setIndent(_ROW_MARGINS[0])
-        self._more_row = box(
+        self._more_row = as_widget(
             row(self.unit, self.regex, self.correct_skew, FLEXIBLE_SPACE, gap=14, margins=_ROW_MARGINS)
         )
         self._more_row.hide()
         self.setLayout(col(self._more_row, self.loki_bar, self._range_row, self.error_label, gap=0))
         controls = WrapLayout(gap=8)
-        for control in (self.origin, self.nodes, self.sources, self.time_range, self.severity, self.more_button):
+        for control in (
+            self.origin_combo,
+            self.node_selector,
+            self.sources,
+            self.time_range,
+            self.severity,
+            self.more_button,
+        ):
             controls.addWidget(control)
-        self.main_controls = box(controls)
+        self.main_controls = as_widget(controls)
 
     def _connect(self) -> None:
-        for signal in (self.nodes.changed, self.sources.changed, self.correct_skew.toggled, self.loki_bar.query_edited):
+        for signal in (
+            self.node_selector.changed,
+            self.sources.changed,
+            self.correct_skew.toggled,
+            self.loki_bar.query_edited,
+        ):
             signal.connect(lambda *_args: self.query_changed.emit())
         self.loki_bar.labels_changed.connect(self._on_selection_changed)
         self.severity.currentIndexChanged.connect(lambda _index: self._on_selection_changed())
-        self.origin.currentIndexChanged.connect(lambda _index: self._on_origin_changed())
+        self.origin_combo.currentIndexChanged.connect(lambda _index: self._on_origin_changed())
         self.time_range.currentIndexChanged.connect(self._on_range)
         self.start_edit.editingFinished.connect(self._on_range_edited)
         self.end_edit.editingFinished.connect(self._on_range_edited)
@@ -132,12 +146,12 @@ class LogFilterBar(QWidget):
     @property
     def loki_node(self) -> str:
         """The node whose Loki is queried, or "" if the logs are read from the nodes."""
-        return str(self.origin.currentData() or "")
+        return str(self.origin_combo.currentData() or "")
 
     def add_loki(self, node: str) -> None:
-        if self.origin.findData(node) < 0:
-            self.origin.addItem(_("Loki on {node}").format(node=node), node)
-            self.origin.show()
+        if self.origin_combo.findData(node) < 0:
+            self.origin_combo.addItem(_("Loki on {node}").format(node=node), node)
+            self.origin_combo.show()
 
     def set_loki_labels(self, labels: Mapping[str, tuple[str, ...]], current_query: str) -> None:
         """Set Loki's labels, and query again if the filters now produce a different query than `current_query`."""
@@ -154,7 +168,7 @@ class LogFilterBar(QWidget):
     def _on_origin_changed(self) -> None:
         uses_loki = bool(self.loki_node)
         self.loki_bar.setVisible(uses_loki)
-        for tool in (self.nodes, self.sources, self.unit, self.correct_skew):
+        for tool in (self.node_selector, self.sources, self.unit, self.correct_skew):
             tool.setVisible(not uses_loki)
         self.text_filter_changed.emit()
         self._on_selection_changed()
@@ -178,11 +192,11 @@ class LogFilterBar(QWidget):
             self._set_range(now.addSecs(-3600), now)
         self.query_changed.emit()
 
-    def show_around(self, at: int, nodes: Iterable[str]) -> None:
+    def show_around_time(self, at: int, nodes: Iterable[str]) -> None:
         """Show all entries of these nodes (or of all nodes) from one minute before to one minute after a Unix time."""
         self.blockSignals(True)
-        self.origin.setCurrentIndex(0)
-        self.nodes.select(nodes)
+        self.origin_combo.setCurrentIndex(0)
+        self.node_selector.select(nodes)
         self.severity.setCurrentIndex(0)
         self.unit.clear()
         self.search_field.clear()
@@ -220,13 +234,13 @@ class LogFilterBar(QWidget):
     # ---- Building the query
 
     def query(self) -> LogQuery:
-        nodes = self.nodes.selected() or tuple(self._node_names)
+        nodes = self.node_selector.selected() or tuple(self._node_names)
         sources = frozenset(self.sources.selected())
         since, until = self._bounds()
         if self.loki_node:  # the other filters are part of the LogQL query
-            return LogQuery((self.loki_node,), since=since, until=until)
+            return LogQuery((self.loki_node,), since_us=since, until_us=until)
         severity = LogSeverity(self.severity.currentIndex())
-        return LogQuery(nodes, sources, self.unit.text().strip(), severity, since=since, until=until)
+        return LogQuery(nodes, sources, self.unit.text().strip(), severity, since_us=since, until_us=until)
 
     def _bounds(self) -> tuple[int | None, int | None]:
         index = self.time_range.currentIndex()
@@ -253,7 +267,7 @@ class LogFilterBar(QWidget):
         self._show_error("")
         return match
 
-    def add_sources(self, logs: Iterable[NodeLogs]) -> None:
+    def add_sources(self, logs: Iterable[NodeLogInventory]) -> None:
         for node_logs in logs:
             self.sources.add_items((source.id, source_label(source.id)) for source in node_logs.sources)
 

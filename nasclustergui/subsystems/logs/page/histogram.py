@@ -11,7 +11,7 @@ from PySide6.QtGui import QHelpEvent, QMouseEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity, SeverityCounts
 from nasclustergui.subsystems.logs.read.timeline import EntryKey
 from nasclustergui.ui.theme import manager as theme
@@ -30,7 +30,7 @@ def count_bars(keys: Sequence[EntryKey], rows: Sequence[LogEntry], n: int = BAR_
         return []
     first = keys[0].timestamp_us
     span = keys[-1].timestamp_us - keys[0].timestamp_us + 1
-    ends = [bisect_left(keys, EntryKey.before_all_at(bar_start(bar, first, span, n))) for bar in range(n + 1)]
+    ends = [bisect_left(keys, EntryKey.lower_bound(bar_start(bar, first, span, n))) for bar in range(n + 1)]
     counts = []
     for begin, end in pairwise(ends):
         severities = [entry.severity for entry in rows[begin:end]]
@@ -108,7 +108,7 @@ class LogHistogram(QWidget):
             left = min(max(x - width / 2, 0), self.width() - width)
             painter.fillRect(QRectF(x, baseline, 1, 3), role_color("control"))
             rect = QRectF(left, baseline + 2, width, self.height() - baseline - 2)
-            theme.draw_text(painter, rect, text, style="tick", role="text_muted")
+            theme.draw_text(painter, rect, text, style="tick", color_role="text_muted")
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
         if self._span_us and event.button() is Qt.MouseButton.LeftButton:
@@ -122,7 +122,7 @@ class LogHistogram(QWidget):
             n = self._bar_at(event.pos().x())
             text = _("From {time} · entries: {n} · warnings: {warnings} · errors: {errors}")
             numbers = {"n": sum(self.bars[n]), "warnings": self.bars[n].warnings, "errors": self.bars[n].errors}
-            formatted = {name: count(number) for name, number in numbers.items()}
+            formatted = {name: format_count(number) for name, number in numbers.items()}
             QToolTip.showText(
                 event.globalPos(), text.format(time=short_time(self._bar_start(n) / 1e6), **formatted), self
             )

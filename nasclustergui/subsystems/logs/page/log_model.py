@@ -26,17 +26,17 @@ class LogModel(QAbstractTableModel):
 
     Attributes:
         timeline: All entries.
-        rows: The visible entries.
-        keys: Their sort keys.
+        visible_entries: The visible entries.
+        sort_keys: Their sort keys.
     """
 
     def __init__(self, parent: QObject | None = None) -> None:
         super().__init__(parent)
         self.timeline = LogTimeline()
-        self.keys: list[EntryKey] = []
-        self.rows: list[LogEntry] = []
+        self.sort_keys: list[EntryKey] = []
+        self.visible_entries: list[LogEntry] = []
         self._headers = column_headers()
-        self._match: Callable[[LogEntry], bool] = text_filter("", regex=False)
+        self._match: Callable[[LogEntry], bool] = text_filter("", is_regex=False)
 
     # ---- Updates
 
@@ -52,10 +52,10 @@ class LogModel(QAbstractTableModel):
         self.beginResetModel()
         first = self.timeline.first_visible_index
         match = self._match
-        pairs = zip(self.timeline.keys[first:], self.timeline.entries[first:], strict=True)
+        pairs = zip(self.timeline.sort_keys[first:], self.timeline.entries[first:], strict=True)
         visible = [(key, entry) for key, entry in pairs if match(entry)]
-        self.keys = [key for key, _entry in visible]
-        self.rows = [entry for _key, entry in visible]
+        self.sort_keys = [key for key, _entry in visible]
+        self.visible_entries = [entry for _key, entry in visible]
         self.endResetModel()
 
     def add_pages(self, pages: Iterable[LogPage]) -> None:
@@ -68,54 +68,54 @@ class LogModel(QAbstractTableModel):
         fresh, grown = self.timeline.add_new_entries(entries)
         self._insert([(key, entry) for key, entry in fresh if self._is_visible(key, entry)])
         for key, entry in grown:
-            row = bisect_left(self.keys, key)
-            if row < len(self.keys) and self.keys[row] == key:
-                self.rows[row] = entry
+            row = bisect_left(self.sort_keys, key)
+            if row < len(self.sort_keys) and self.sort_keys[row] == key:
+                self.visible_entries[row] = entry
                 self.dataChanged.emit(self.index(row, 0), self.index(row, len(self._headers) - 1))
             elif self._is_visible(key, entry):  # only its new lines match the filter
                 self._insert([(key, entry)])
-        if self.timeline.evict():
-            self._remove_before(self.timeline.keys[0])
+        if self.timeline.evict_oldest():
+            self._remove_before(self.timeline.sort_keys[0])
 
     def _is_visible(self, key: EntryKey, entry: LogEntry) -> bool:
-        since = self.timeline.complete_since
+        since = self.timeline.complete_since_us
         return (since is None or key.timestamp_us >= since) and self._match(entry)
 
     def _insert(self, pairs: list[tuple[EntryKey, LogEntry]]) -> None:
         groups: dict[int, list[tuple[EntryKey, LogEntry]]] = {}  # by the row at which they are inserted
         for key, entry in pairs:
-            groups.setdefault(bisect_left(self.keys, key), []).append((key, entry))
+            groups.setdefault(bisect_left(self.sort_keys, key), []).append((key, entry))
         if len(groups) > MAX_INSERTION_POINTS:
             self.rebuild()
             return
         for row, group in reversed(groups.items()):
             self.beginInsertRows(QModelIndex(), row, row + len(group) - 1)
-            self.keys[row:row] = [key for key, _entry in group]
-            self.rows[row:row] = [entry for _key, entry in group]
+            self.sort_keys[row:row] = [key for key, _entry in group]
+            self.visible_entries[row:row] = [entry for _key, entry in group]
             self.endInsertRows()
 
     def _remove_before(self, key: EntryKey) -> None:
-        row = bisect_left(self.keys, key)
+        row = bisect_left(self.sort_keys, key)
         if row:
             self.beginRemoveRows(QModelIndex(), 0, row - 1)
-            del self.keys[:row], self.rows[:row]
+            del self.sort_keys[:row], self.visible_entries[:row]
             self.endRemoveRows()
 
     # ---- Model interface
 
     def entry(self, index: Index) -> LogEntry | None:
-        return self.rows[index.row()] if 0 <= index.row() < len(self.rows) else None
+        return self.visible_entries[index.row()] if 0 <= index.row() < len(self.visible_entries) else None
 
     def cell(self, index: Index) -> Cell:
         row = index.row()
         return (
-            entry_cell(self.rows[row], index.column(), self.keys[row].timestamp_us)
-            if 0 <= row < len(self.rows)
+            entry_cell(self.visible_entries[row], index.column(), self.sort_keys[row].timestamp_us)
+            if 0 <= row < len(self.visible_entries)
             else EMPTY_CELL
         )
 
     def rowCount(self, parent: Index = _ROOT) -> int:
-        return 0 if parent.isValid() else len(self.rows)
+        return 0 if parent.isValid() else len(self.visible_entries)
 
     def columnCount(self, parent: Index = _ROOT) -> int:
         return 0 if parent.isValid() else len(self._headers)

@@ -46,7 +46,7 @@ class LogDelegate(CellDelegate):
 
     def __init__(self, model: LogModel, view: LogTable) -> None:
         # the delegate only needs the model's cells
-        super().__init__(cast(TreeModel, model), flat=True, row="row", parent=view)
+        super().__init__(cast(TreeModel, model), flat=True, row_height_token="row", parent=view)
         self._view = view
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
@@ -92,9 +92,9 @@ class LogTable(FlatTable):
         headers = list(zip(column_headers(), _WIDTHS, strict=True))
         header = self.horizontalHeader()
         self.columns = ColumnManager(
-            self, header, headers, sample=self._sample_rows, hide_below_width=_OPTIONAL_COLUMNS
+            self, header, headers, sample_rows=self._sample_rows, hide_below_width=_OPTIONAL_COLUMNS
         )
-        self.columns.stretch_share = _MESSAGE_SHARE
+        self.columns.stretch_width_fraction = _MESSAGE_SHARE
         self.table_menu = TableMenu(self, header, self.columns, export_rows=self._export_rows)
         self.restyle()
 
@@ -102,15 +102,15 @@ class LogTable(FlatTable):
 
     def _sample_rows(self) -> Iterator[SampledRow]:
         first = max(0, self.rowAt(0))
-        for entry in self.log_model.rows[first : first + self.height() // theme.size("row") + 1]:
+        for entry in self.log_model.visible_entries[first : first + self.height() // theme.size("row") + 1]:
             yield SampledRow(entry_cells(entry))
 
     def _export_rows(self) -> Iterator[Row]:
-        return (exported_row(entry) for entry in tuple(self.log_model.rows))
+        return (exported_row(entry) for entry in tuple(self.log_model.visible_entries))
 
     def paintEvent(self, event: QPaintEvent) -> None:
         super().paintEvent(event)
-        if self.placeholder and not self.log_model.rows:
+        if self.placeholder and not self.log_model.visible_entries:
             draw_placeholder(self.viewport(), self.placeholder)
 
     def contextMenuEvent(self, event: QContextMenuEvent) -> None:
@@ -137,13 +137,13 @@ class LogTable(FlatTable):
     def _save_position(self) -> None:
         """Save the keys of the top row and the current row."""
         self._at_end = self.at_end
-        keys = self.log_model.keys
+        keys = self.log_model.sort_keys
         rows = (self.rowAt(0), self.currentIndex().row())
         self._saved_keys = [keys[row] if 0 <= row < len(keys) else None for row in rows]
 
     def _restore_position(self) -> None:
         top, current = self._saved_keys
-        keys = self.log_model.keys
+        keys = self.log_model.sort_keys
         if current is not None and (n := bisect_left(keys, current)) < len(keys) and keys[n] == current:
             self.setCurrentIndex(self.log_model.index(n, 0))
         else:
@@ -155,14 +155,14 @@ class LogTable(FlatTable):
 
     def scroll_to_time(self, micros: int) -> None:
         """Scroll the first entry at or after this time to the top."""
-        self.verticalScrollBar().setValue(bisect_left(self.log_model.keys, EntryKey.before_all_at(micros)))
+        self.verticalScrollBar().setValue(bisect_left(self.log_model.sort_keys, EntryKey.lower_bound(micros)))
 
     # ---- Keyboard and mouse
 
     def selected_entries(self) -> list[LogEntry]:
         """Return the selected entries from top to bottom."""
         rows = sorted(index.row() for index in self.selectionModel().selectedRows())
-        return [self.log_model.rows[n] for n in rows]
+        return [self.log_model.visible_entries[n] for n in rows]
 
     def copy_text(self) -> str:
         return "\n".join(format_entry(entry) for entry in self.selected_entries())

@@ -14,7 +14,7 @@ from PySide6.QtWidgets import QFileDialog, QWidget
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.local.files import save_text
 from nasclustergui.remote.http import HttpService
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.logs.dialogs.collect import CollectLogsDialog
 from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.manager import LogSession
-from nasclustergui.subsystems.logs.model import LOKI, LogEntry
+from nasclustergui.subsystems.logs.model import LOKI_SOURCE_ID, LogEntry
 from nasclustergui.subsystems.logs.page.detail import EntryDetail, Fields
 from nasclustergui.subsystems.logs.page.filter_bar import LogFilterBar
 from nasclustergui.subsystems.logs.page.histogram import LogHistogram
@@ -34,7 +34,7 @@ from nasclustergui.subsystems.logs.read.formatting import format_entry
 from nasclustergui.subsystems.logs.read.loki import LineCounts, loki_on_node
 from nasclustergui.subsystems.logs.read.timeline import MAX_ENTRIES, LogTimeline
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
@@ -49,7 +49,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     fixed_space,
@@ -75,12 +75,12 @@ class LogsPage(ServicePage):
 
     Attributes:
         session: The running query, or None before the first.
-        paused: The Unix time at which it was paused, or None.
+        paused_at: The Unix time at which it was paused, or None.
     """
 
     page_id = "logs"
 
-    def __init__(self, nodes: SshNodes, names: list[str], jobs: Jobs, loki: HttpService | None = None) -> None:
+    def __init__(self, nodes: SshNodes, names: list[str], jobs: JobRunner, loki: HttpService | None = None) -> None:
         """`loki` is the server that the profile names, if any."""
         super().__init__()
         self._nodes = nodes
@@ -88,12 +88,12 @@ class LogsPage(ServicePage):
         self._awaits_loki = False  # switch to Loki as soon as a node reports one
         self._loki_services: dict[str, HttpService] = {}
         self.session: LogSession | None = None
-        self.paused: float | None = None
+        self.paused_at: float | None = None
         self._read_at: float | None = None
         self._rounds_left = 0
         self._line_counts: LineCounts | None = None
         self.set_page_layout(PageLayout(_("Logs"), [Tab("logs", _("Logs"), self._create_tab)]))
-        self.filters = LogFilterBar(names, search_field=self.page_layout.tabs.filter)
+        self.filters = LogFilterBar(names, search_field=self.page_layout.tabs.filter_field)
         if loki is not None:
             self._loki_services[loki.name] = loki
             self.filters.add_loki(loki.name)
@@ -114,11 +114,13 @@ class LogsPage(ServicePage):
         self.older_label.setAlignment(Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter)
         self.older_label.setMinimumWidth(theme.px(OLDER_LABEL_MIN_WIDTH))
         self._icon = state_icon(DisplayState.BUSY)
-        self.state = ElidedLabel("", "label", "text_secondary")
+        self.status_label = ElidedLabel("", "label", "text_secondary")
         self.count: Label = Label("", "caption", "text_muted")
         self.problems: Label = Label("", "caption", "warn", wrap=True)
         histogram = row(self.histogram, margins=(14, 0, 14, 2))
-        self.stack = ContentStack(box(col(histogram, Separator(), stretched(self.table), gap=0)), _("Loading logs…"))
+        self.stack = ContentStack(
+            as_widget(col(histogram, Separator(), stretched(self.table), gap=0)), _("Loading logs…")
+        )
         self.detail.hide()
         self.page_layout.tabs.show_tab("logs")
         self._timer = repeating_timer(self, 0, self._tick)
@@ -130,17 +132,17 @@ class LogsPage(ServicePage):
         self._histogram_timer = single_shot_timer(self, HISTOGRAM_INTERVAL_MS, self._update_histogram)
         for changed in (self.model.rowsInserted, self.model.rowsRemoved, self.model.modelReset):
             changed.connect(lambda *_rows: self._schedule_histogram())
-        self.stack.retry.connect(self.restart)
+        self.stack.retry_requested.connect(self.restart)
         self.set_subtitle(_("Logs of all nodes, merged by time"))
 
     def _create_tab(self) -> TabContent:
-        self._problem_box = box(col(self.problems, gap=0, margins=(14, 0, 14, 8)))
+        self._problem_box = as_widget(col(self.problems, gap=0, margins=(14, 0, 14, 8)))
         self._problem_box.hide()
         older = (stretched(self.older_label), self.older_button)
-        status = row(self._icon, self.state, fixed_space(4), self.count, *older, gap=8, margins=(14, 3, 8, 3))
+        status = row(self._icon, self.status_label, fixed_space(4), self.count, *older, gap=8, margins=(14, 3, 8, 3))
         tab = TabContent()
-        tab.filter_hint = N_("Filter by text")
-        tab.action_bar = ActionBar(leading=[self.filters.main_controls])
+        tab.filter_placeholder = N_("Filter by text")
+        tab.action_bar = ActionBar(left_widgets=[self.filters.main_controls])
         tab.details_pane = self.detail
         tab.table_menu = self.table.table_menu
         tab.setLayout(col(tab.action_bar, self.filters, status, self._problem_box, stretched(self.stack), gap=0))
@@ -187,7 +189,7 @@ class LogsPage(ServicePage):
         self._read_at = None
         self._rounds_left = 0
         self._line_counts = None
-        self.model.restart(LogTimeline(only=(loki, LOKI) if loki else None))
+        self.model.restart(LogTimeline(single_source=(loki, LOKI_SOURCE_ID) if loki else None))
         self.detail.hide()
         self.stack.show_loading(", ".join(query.nodes))
         self.session.start()
@@ -207,18 +209,18 @@ class LogsPage(ServicePage):
         session = self.session
         if session is None:
             return
-        if self.paused is None:
+        if self.paused_at is None:
             update = session.take_update(MAX_ENTRIES_PER_TICK)
-            self.filters.add_sources(update.logs)
+            self.filters.add_sources(update.inventories)
             if isinstance(session, LokiSession):
                 self._update_from_loki(session)
-            for logs in update.logs:
-                if logs.has_loki:
+            for logs in update.inventories:
+                if logs.is_loki_listening:
                     self._loki_services[logs.node] = loki_on_node(self._nodes[logs.node], logs.loki_address)
                     self.filters.add_loki(logs.node)
                     if self._awaits_loki:
                         self._awaits_loki = False
-                        self.filters.origin.setCurrentIndex(self.filters.origin.findData(logs.node))
+                        self.filters.origin_combo.setCurrentIndex(self.filters.origin_combo.findData(logs.node))
                         return
                 self.model.timeline.remove_node(logs.node)
                 self.model.timeline.end_positions.update(
@@ -256,11 +258,11 @@ class LogsPage(ServicePage):
         if self._line_counts is not None:
             self.histogram.show_bars(*self._line_counts)
         else:
-            self.histogram.show_entries(self.model.keys, self.model.rows)
+            self.histogram.show_entries(self.model.sort_keys, self.model.visible_entries)
 
     def _on_bar_clicked(self, at: int) -> None:
         """Scroll to a bar's time. If Loki counted lines there that are not loaded yet, query that interval."""
-        loaded_since = self.model.timeline.complete_since
+        loaded_since = self.model.timeline.complete_since_us
         if self._line_counts is not None and loaded_since is not None and at < loaded_since:
             begin = at // 10**6
             self.filters.show_range(
@@ -270,22 +272,22 @@ class LogsPage(ServicePage):
             self.table.scroll_to_time(at)
 
     def _update_status(self, session: LogSession) -> None:
-        statuses = session.status()
+        statuses = session.node_statuses()
         last_contact = {status.node: session.last_contact(status.node) for status in statuses}
         status_line = build_status_line(
             statuses,
             last_contact,
-            live=session.live,
-            paused_at=self.paused,
+            follows_new_entries=session.follows_new_entries,
+            paused_at=self.paused_at,
             read_at=self._read_at,
             loki_node=self.filters.loki_node,
         )
-        self.loki_button.setVisible(not session.recorded)
-        self.collect_button.setVisible(not session.recorded)
-        if session.recorded:
+        self.loki_button.setVisible(not session.is_playback)
+        self.collect_button.setVisible(not session.is_playback)
+        if session.is_playback:
             status_line = LogStatusLine("info", _("Recorded logs, not live"))
-        self._icon.set_state(status_line.state)
-        self.state.set_text(status_line.text)
+        self._icon.set_state(status_line.display_state)
+        self.status_label.set_text(status_line.text)
         text = "\n".join(status_line.problems[:MAX_SHOWN_PROBLEMS])
         more = len(status_line.problems) - MAX_SHOWN_PROBLEMS
         if more > 0:
@@ -294,16 +296,16 @@ class LogsPage(ServicePage):
         self.problems.setToolTip("\n".join(status_line.problems))
         self._problem_box.setVisible(bool(text))
         timeline = self.model.timeline
-        n = len(self.model.rows)
+        n = len(self.model.visible_entries)
         total = len(timeline.entries) - timeline.first_visible_index
         if n == total:
-            self.count.set_text(ngettext("{n} entry", "{n} entries", n).format(n=count(n)))
+            self.count.set_text(ngettext("{n} entry", "{n} entries", n).format(n=format_count(n)))
         else:
-            self.count.set_text(_("{n} of {total} entries").format(n=count(n), total=count(total)))
+            self.count.set_text(_("{n} of {total} entries").format(n=format_count(n), total=format_count(total)))
         has_older = timeline.has_older()
         self.older_button.set_enabled(has_older and not timeline.is_full() and not self._rounds_left)
         self.older_label.set_text(
-            older_entries_text(timeline.complete_since, timeline.is_full(), has_older, MAX_ENTRIES)
+            older_entries_text(timeline.complete_since_us, timeline.is_full(), has_older, MAX_ENTRIES)
         )
         self._update_stack(session, bool(total))
 
@@ -311,9 +313,9 @@ class LogsPage(ServicePage):
         if has_entries:
             self.stack.show_content()
         elif session.first_pages_loaded:
-            errors = [status.error for status in session.status()]
+            errors = [status.error for status in session.node_statuses()]
             if errors and all(errors) and errors[0] is not None:
-                if session.recorded:
+                if session.is_playback:
                     text = _("This recording contains no logs for that time.")
                     self.stack.show_empty("scroll-text", _("No logs"), f"{text} {errors[0].hint}")
                 else:
@@ -329,7 +331,7 @@ class LogsPage(ServicePage):
     def read_older(self) -> None:
         """Read older pages of the sources that limit how far back the view reaches."""
         self._rounds_left = MAX_OLDER_ROUNDS
-        self._rows_before = len(self.model.rows)
+        self._rows_before = len(self.model.visible_entries)
         self._read_round()
 
     def _read_round(self) -> None:
@@ -341,7 +343,7 @@ class LogsPage(ServicePage):
 
     def _on_older_loaded(self) -> None:
         self._rounds_left -= 1
-        if self._rounds_left > 0 and len(self.model.rows) <= self._rows_before + MIN_OLDER_ROWS:
+        if self._rounds_left > 0 and len(self.model.visible_entries) <= self._rows_before + MIN_OLDER_ROWS:
             self._read_round()
         else:
             self._rounds_left = 0
@@ -369,16 +371,16 @@ class LogsPage(ServicePage):
         session = self.session
         if session is not None:
             self._jobs.submit(
-                self, Job("fields", quiet=True), lambda job: session.read_fields(entry, job), done, failed
+                self, Job("fields", unlisted=True), lambda job: session.read_fields(entry, job), done, failed
             )
 
     def toggle_pause(self) -> None:
         """Pause or resume. Entries written while paused appear on resuming."""
-        self._set_paused(wall_time() if self.paused is None else None)
+        self._set_paused(wall_time() if self.paused_at is None else None)
         self._tick()
 
     def _set_paused(self, since: float | None) -> None:
-        self.paused = since
+        self.paused_at = since
         self.pause_button.set_text(_("Pause") if since is None else _("Resume"))
         self.pause_button.set_icon("pause" if since is None else "play")
 
@@ -388,7 +390,11 @@ class LogsPage(ServicePage):
         """Read the current setup, then open the dialog."""
         read = partial(read_log_collection, self._nodes)
         self._jobs.submit(
-            self, Job(_("Read the log collection setup"), quiet=True), read, self._open_collect_dialog, self._show_error
+            self,
+            Job(_("Read the log collection setup"), unlisted=True),
+            read,
+            self._open_collect_dialog,
+            self._show_error,
         )
 
     def _open_collect_dialog(self, state: LogCollectionState) -> None:
@@ -401,8 +407,8 @@ class LogsPage(ServicePage):
 
         self._jobs.submit(
             self,
-            Job(_("Read the log collection setup"), quiet=True),
-            partial(read_loki_setup, self._nodes, all_firewalls=True),
+            Job(_("Read the log collection setup"), unlisted=True),
+            partial(read_loki_setup, self._nodes, read_all_firewalls=True),
             lambda state: self._open_dialog(LokiSetupDialog(state, self._nodes.profile, self.window())),
             self._show_error,
         )
@@ -421,10 +427,10 @@ class LogsPage(ServicePage):
     def copy(self) -> None:
         """Copy the selected entries if there are several, or else all visible ones."""
         selected = self.table.selected_entries()
-        entries = selected if len(selected) > 1 else self.model.rows
+        entries = selected if len(selected) > 1 else self.model.visible_entries
         QGuiApplication.clipboard().setText("\n".join(format_entry(entry) for entry in entries))
-        text = ngettext("{n} entry copied", "{n} entries copied", len(entries)).format(n=count(len(entries)))
-        self.notice.emit(DisplayState.OK, text)
+        text = ngettext("{n} entry copied", "{n} entries copied", len(entries)).format(n=format_count(len(entries)))
+        self.toast_requested.emit(DisplayState.OK, text)
 
     def save(self) -> None:
         name = time.strftime("logs-%Y-%m-%d-%H%M.txt")
@@ -433,7 +439,7 @@ class LogsPage(ServicePage):
             self.save_to(Path(path))
 
     def save_to(self, path: Path) -> None:
-        entries = list(self.model.rows)
+        entries = list(self.model.visible_entries)
 
         def work() -> int:
             save_text(path, "".join(format_entry(entry) + "\n" for entry in entries))
@@ -441,23 +447,23 @@ class LogsPage(ServicePage):
 
         def done(n: int) -> None:
             text = ngettext("{n} entry saved to {file}", "{n} entries saved to {file}", n)
-            self.notice.emit(DisplayState.OK, text.format(n=count(n), file=path.name))
+            self.toast_requested.emit(DisplayState.OK, text.format(n=format_count(n), file=path.name))
 
-        self._jobs.submit_quiet(self, work, done, partial(show_error, self.window()))
+        self._jobs.submit_unlisted(self, work, done, partial(show_error, self.window()))
 
     def run_action(self, action: str) -> bool:
         """Run "logs.show:NODE" (one node's logs), "logs.loki" or "logs.at:SECONDS:NODE,NODE" (around that time)."""
         verb, _colon, subject = action.partition(":")
         if verb == "logs.show":
-            self.filters.origin.setCurrentIndex(0)
-            self.filters.nodes.select([subject] if subject else [])
+            self.filters.origin_combo.setCurrentIndex(0)
+            self.filters.node_selector.select([subject] if subject else [])
         elif verb == "logs.loki":
             self.run_action("logs.show")
             self._awaits_loki = True
             self.restart()
         elif verb == "logs.at":
             at, _colon, nodes = subject.partition(":")
-            self.filters.show_around(int(at), nodes.split(",") if nodes else [])
+            self.filters.show_around_time(int(at), nodes.split(",") if nodes else [])
         else:
             return False
         return True

@@ -6,7 +6,7 @@ import time
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.logs.model import JOURNAL, LOKI, LogEntry, LogSeverity, severity_label
+from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LOKI_SOURCE_ID, LogEntry, LogSeverity, severity_label
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 
 # The icon, colour state and text role of each severity.
@@ -37,9 +37,9 @@ def format_time(micros: int, now: float | None = None) -> str:
 
 def source_label(name: str) -> str:
     """Return a source's display name, such as "bricks/data.log" for "glusterfs/bricks/data.log"."""
-    if name == LOKI:
+    if name == LOKI_SOURCE_ID:
         return "Loki"
-    return _("Journal") if name == JOURNAL else name.removeprefix("glusterfs/")
+    return _("Journal") if name == JOURNAL_SOURCE_ID else name.removeprefix("glusterfs/")
 
 
 def entry_cell(entry: LogEntry, column: int, sort_time: int) -> Cell:
@@ -51,18 +51,18 @@ def entry_cell(entry: LogEntry, column: int, sort_time: int) -> Cell:
         return Cell(entry.node)
     if column == SEVERITY:
         icon, state, role = SEVERITY_STYLES[entry.severity]
-        return Cell(severity_label(entry.severity), CellKind.NAME, icon, state=state, role=role)
+        return Cell(severity_label(entry.severity), CellKind.NAME, icon, state=state, color_role=role)
     if column == SOURCE:
-        return Cell(source_label(entry.source), role="text_muted")
+        return Cell(source_label(entry.source), color_role="text_muted")
     if column == UNIT:
-        return Cell(entry.unit, role="text_muted")
+        return Cell(entry.unit, color_role="text_muted")
     prominent = entry.severity >= LogSeverity.WARNING
     extra_lines = entry.text.count("\n")
     return Cell(
         entry.first_line[:2000],
         CellKind.NAME,
         secondary_text=f"+{extra_lines}" if extra_lines else "",
-        role="text" if prominent else "text_secondary",
+        color_role="text" if prominent else "text_secondary",
     )
 
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.logs.manager import LogPhase, NodeLogStatus
 from nasclustergui.subsystems.logs.model import describe_clock_skew
 
@@ -17,23 +17,23 @@ FOLLOWER_TIMEOUT = 6.0  # seconds; the script that streams a node's logs sends a
 class LogStatusLine(NamedTuple):
     """The status line: a display state such as "ok" or "warn", its text, and a list of problems."""
 
-    state: str
+    display_state: str
     text: str
     problems: tuple[str, ...] = ()
 
 
 def lost_since(status: NodeLogStatus, last_contact: float, now: float) -> float | None:
     """Return the Unix time since which a node has been unresponsive, or None if it is not."""
-    if status.phase is LogPhase.LOST:
-        return status.since
-    return last_contact if status.phase is LogPhase.LIVE and now - last_contact > FOLLOWER_TIMEOUT else None
+    if status.phase is LogPhase.UNREACHABLE:
+        return status.last_contact_at
+    return last_contact if status.phase is LogPhase.FOLLOWING and now - last_contact > FOLLOWER_TIMEOUT else None
 
 
 def build_status_line(
     statuses: Sequence[NodeLogStatus],
     last_contact: dict[str, float],
     *,
-    live: bool,
+    follows_new_entries: bool,
     paused_at: float | None,
     read_at: float | None,
     loki_node: str = "",
@@ -51,12 +51,14 @@ def build_status_line(
         for status in statuses
         if (at := lost_since(status, last_contact.get(status.node, 0.0), now)) is not None
     }
-    reading = [status.node for status in statuses if status.phase is LogPhase.READING]
+    reading = [status.node for status in statuses if status.phase is LogPhase.LOADING]
     parts = [] if loki_node else [_lost_text(node, at) for node, at in lost_at.items()]
-    parts += [text for status in statuses if status.logs is not None and (text := describe_clock_skew(status.logs))]
-    dropped = sum(status.dropped for status in statuses)
+    parts += [
+        text for status in statuses if status.inventory is not None and (text := describe_clock_skew(status.inventory))
+    ]
+    dropped = sum(status.dropped_count for status in statuses)
     if dropped:
-        parts.append(ngettext("{n} line skipped", "{n} lines skipped", dropped).format(n=count(dropped)))
+        parts.append(ngettext("{n} line skipped", "{n} lines skipped", dropped).format(n=format_count(dropped)))
     available = len(statuses) - len(lost_at) - len(reading)
     nodes = ngettext("{online} of {n} node", "{online} of {n} nodes", len(statuses)).format(
         online=available, n=len(statuses)
@@ -70,10 +72,10 @@ def build_status_line(
     elif paused_at is not None:
         state = "stopped"
         label = _("Paused since {time}").format(time=short_time(paused_at))
-    elif live and not available:
+    elif follows_new_entries and not available:
         state = "stale"
         label = _("Not live")
-    elif live:
+    elif follows_new_entries:
         label = _("Live")
     else:
         state = "stale"
@@ -89,15 +91,15 @@ def _lost_text(node: str, at: float) -> str:
 
 def _problems(statuses: Iterable[NodeLogStatus]) -> Iterable[str]:
     for status in statuses:
-        if status.error is not None and status.phase is LogPhase.LOST and status.logs is None:
+        if status.error is not None and status.phase is LogPhase.UNREACHABLE and status.inventory is None:
             yield str(status.error)
-        elif status.logs is not None and status.logs.collector:
+        elif status.inventory is not None and status.inventory.collector_node:
             text = _("{node}: showing the logs that {other} collected from it.")
-            yield text.format(node=status.node, other=status.logs.collector)
-        yield from (str(error) for error in status.errors.values())
-        if status.omission is not None:
-            yield status.omission.with_hint
-        if status.logs is not None and not status.logs.as_root:
+            yield text.format(node=status.node, other=status.inventory.collector_node)
+        yield from (str(error) for error in status.errors_by_source.values())
+        if status.missing_entries_error is not None:
+            yield status.missing_entries_error.message_with_hint
+        if status.inventory is not None and not status.inventory.as_root:
             yield _("{node}: the logs were read as the login user, who may see less than root.").format(
                 node=status.node
             )
@@ -108,7 +110,7 @@ def older_entries_text(complete_since: int | None, full: bool, has_older: bool, 
     if full:
         return _(
             "At most {n} entries are kept in memory. To see older ones, select a time range or fewer sources."
-        ).format(n=count(limit))
+        ).format(n=format_count(limit))
     if complete_since is not None:
         at = short_time(complete_since / 1e6)
         return _("Showing all entries since {time}. Older entries are available.").format(time=at)

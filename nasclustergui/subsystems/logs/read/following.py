@@ -14,7 +14,14 @@ from dataclasses import dataclass, field
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.subsystems.logs.commands.follow import POLL_REQUEST, FollowedFile
-from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogPosition, LogQuery, LogSource, NodeLogs
+from nasclustergui.subsystems.logs.model import (
+    JOURNAL_SOURCE_ID,
+    LogEntry,
+    LogPosition,
+    LogQuery,
+    LogSource,
+    NodeLogInventory,
+)
 from nasclustergui.subsystems.logs.read.files import EntryAssembler, EntryHeader, header_parser_for
 from nasclustergui.subsystems.logs.read.journal import parse_journal
 
@@ -27,12 +34,12 @@ class LogBatch:
 
     Attributes:
         entries: The entries, in the order in which each source wrote them.
-        dropped: The number of entries skipped by the rate limit, by source ID.
+        dropped_by_source: The number of entries skipped by the rate limit, by source ID.
         is_keepalive: Whether the source showed that it is alive, so that the batch is delivered even if it is empty.
     """
 
     entries: list[LogEntry] = field(default_factory=list)
-    dropped: Counter[str] = field(default_factory=Counter)
+    dropped_by_source: Counter[str] = field(default_factory=Counter)
     is_keepalive: bool = False
     journal_ended: bool = False  # journalctl has exited, while the files are still followed
 
@@ -41,7 +48,7 @@ class FileFollowState:
     """A followed file's entry assembler and current position."""
 
     def __init__(
-        self, node: str, source: LogSource, position: LogPosition, logs: NodeLogs, last: LogEntry | None
+        self, node: str, source: LogSource, position: LogPosition, logs: NodeLogInventory, last: LogEntry | None
     ) -> None:
         self.source = source
         self.position = position
@@ -65,20 +72,22 @@ class LogFollower:
 
     def __init__(
         self,
-        logs: NodeLogs,
+        logs: NodeLogInventory,
         query: LogQuery,
         positions: dict[str, LogPosition],
-        last: dict[str, LogEntry],
+        last_entry_by_source: dict[str, LogEntry],
         sink: Callable[[LogBatch], None],
     ) -> None:
-        """`positions` is where to start in each source, and `last` its most recent entry, which may still grow."""
+        """Start each source at its position. The entries in `last_entry_by_source` may still grow."""
         self.node = logs.node
         self._query = query
         self._sink = sink
         self.logs = logs
         readable = [source for source in query.selected_sources(logs) if not source.unreadable_reason]
         self.journal_position = (
-            positions.get(JOURNAL, LogPosition()) if any(source.id == JOURNAL for source in readable) else None
+            positions.get(JOURNAL_SOURCE_ID, LogPosition())
+            if any(source.id == JOURNAL_SOURCE_ID for source in readable)
+            else None
         )
         self.files = [
             FileFollowState(
@@ -86,16 +95,16 @@ class LogFollower:
                 source=source,
                 position=positions.get(source.id, LogPosition()),
                 logs=logs,
-                last=last.get(source.id),
+                last=last_entry_by_source.get(source.id),
             )
             for source in readable
-            if source.id != JOURNAL
+            if source.id != JOURNAL_SOURCE_ID
         ]
         self._data = bytearray()
         self._partial_line = b""
         self._poll_due = False
 
-    def begin(self) -> tuple[LogPosition | None, list[FollowedFile]]:
+    def prepare_resume(self) -> tuple[LogPosition | None, list[FollowedFile]]:
         """Reset the stream state for a new connection, and return the positions to resume from."""
         self._data.clear()
         self._partial_line = b""
@@ -123,7 +132,7 @@ class LogFollower:
             self._handle_line(line, batch)
         for file in self.files:
             batch.entries += [entry for entry in file.assembler.take_entries() if self._query.matches(entry)]
-        if batch.entries or batch.dropped or batch.is_keepalive or batch.journal_ended:
+        if batch.entries or batch.dropped_by_source or batch.is_keepalive or batch.journal_ended:
             self._sink(batch)
 
     def _handle_line(self, line: bytes, batch: LogBatch) -> None:
@@ -139,7 +148,7 @@ class LogFollower:
             return
         file = None if channel == b"j" else self.files[int(channel) - 1]
         if kind == b"!" and rest.isdigit():
-            batch.dropped[file.source.id if file else JOURNAL] += int(rest)
+            batch.dropped_by_source[file.source.id if file else JOURNAL_SOURCE_ID] += int(rest)
         elif file is None:
             self._handle_journal_line(kind, rest, batch)
         else:

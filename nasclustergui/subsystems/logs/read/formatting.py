@@ -30,7 +30,7 @@ def _escape_controls(text: str) -> str:
     )
 
 
-def entry_data(entry: LogEntry) -> dict[str, Any]:
+def entry_json(entry: LogEntry) -> dict[str, Any]:
     """Return an entry for JSON. `at` is in seconds since the epoch, by the node's clock."""
     data = {
         "at": entry.at / 1e6,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogPosition, LogSeverity
+from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LogEntry, LogPosition, LogSeverity
 from nasclustergui.subsystems.logs.read.files import MAX_ENTRY_LENGTH, EntryHeader
 
 _NEVER_FETCHED = ("MESSAGE", "COREDUMP")
@@ -57,7 +57,7 @@ def parse_journal(node: str, line: str) -> LogEntry | None:
         text = text[:MAX_ENTRY_LENGTH] + "…"
     return LogEntry(
         node=node,
-        source=JOURNAL,
+        source=JOURNAL_SOURCE_ID,
         at=at,
         severity=severity,
         unit=unit,
@@ -75,12 +75,12 @@ def parse_collected_journal_header(line: str) -> EntryHeader | None:
     return EntryHeader(timestamp_us=entry.at, severity=entry.severity, unit=entry.unit, text=entry.text, pid=entry.pid)
 
 
-def large_fields(line: str) -> tuple[str, ...]:
+def oversized_field_names(line: str) -> tuple[str, ...]:
     """Return the fields omitted for their size, except the message (already known) and a core dump (not text)."""
     return tuple(name for name, value in _parse_fields(line).items() if value is None and name not in _NEVER_FETCHED)
 
 
-def all_fields(line: str, large: str = "") -> tuple[tuple[str, str], ...]:
+def parse_all_fields(line: str, large: str = "") -> tuple[tuple[str, str], ...]:
     """Return all fields of an entry, with the message first and the journal's own last; none if it is invalid.
 
     `large` is a second line with the fields that are null in the first.

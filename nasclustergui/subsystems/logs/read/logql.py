@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from nasclustergui.subsystems.logs.model import LogSeverity
 
 # The level names used by Loki and its clients.
-LEVELS = {
+SEVERITY_BY_LEVEL = {
     **dict.fromkeys(("critical", "fatal", "emerg", "alert", "crit"), LogSeverity.CRITICAL),
     **dict.fromkeys(("error", "err"), LogSeverity.ERROR),
     **dict.fromkeys(("warn", "wrn", "warning"), LogSeverity.WARNING),
@@ -23,7 +23,7 @@ def build_logql(
     selected: Iterable[tuple[str, str]],
     labels: Collection[str],
     text: str = "",
-    regex: bool = False,
+    is_regex: bool = False,
     severity: LogSeverity = LogSeverity.DEBUG,
 ) -> str:
     """Build a query for lines with the selected (label, value) pairs that contain the text, ignoring case.
@@ -39,17 +39,17 @@ def build_logql(
     parts += [
         f"{name}=~{_quote('|'.join(map(re.escape, choices)))}" for name, choices in values.items() if len(choices) > 1
     ]
-    query = f"{{{', '.join(parts)}}}" if parts else select_all(labels)
+    query = f"{{{', '.join(parts)}}}" if parts else match_all_logql(labels)
     if text:
-        query += f" |~ {_quote('(?im)' + text if regex else '(?i)' + re.escape(text))}"
+        query += f" |~ {_quote('(?im)' + text if is_regex else '(?i)' + re.escape(text))}"
     if detected_levels:
         query += f" | detected_level=~{_any_of(detected_levels)}"
     # As in the severity column, detected_level counts only for lines without a level.
     if severity is LogSeverity.INFO:  # unknown levels count as info
-        levels = _any_of(word for word, level in LEVELS.items() if level < severity)
+        levels = _any_of(word for word, level in SEVERITY_BY_LEVEL.items() if level < severity)
         query += f' | level!~{levels} | level!="" or detected_level!~{levels}'
     elif severity > LogSeverity.INFO:
-        levels = _any_of(word for word, level in LEVELS.items() if level >= severity)
+        levels = _any_of(word for word, level in SEVERITY_BY_LEVEL.items() if level >= severity)
         query += f' | level="" or level=~{levels} | level!="" or detected_level=~{levels}'
     return query
 
@@ -59,7 +59,7 @@ def _any_of(words: Iterable[str]) -> str:
     return _quote(f"(?i)^({'|'.join(map(re.escape, words))})$")
 
 
-def select_all(labels: Collection[str]) -> str:
+def match_all_logql(labels: Collection[str]) -> str:
     """Build a query for all lines that have the most common label, or one that an empty Loki will have."""
     name = next((name for name in (*_COMMON_LABELS, *labels) if name in labels), "service_name")
     return f'{{{name}=~".+"}}'

@@ -15,12 +15,12 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, Une
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile, ServerKind
-from nasclustergui.remote.http import HttpNode, HttpService
-from nasclustergui.remote.http_server import HttpServer
+from nasclustergui.remote.http import HttpService, NodeHttpClient
+from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.remote.node import Node
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.model import (
-    LOKI,
+    LOKI_SOURCE_ID,
     LOOPBACK,
     LogEntry,
     LogPage,
@@ -28,11 +28,11 @@ from nasclustergui.subsystems.logs.model import (
     LogQuery,
     LogSeverity,
     LogSource,
-    NodeLogs,
+    NodeLogInventory,
     SeverityCounts,
     SourceKind,
 )
-from nasclustergui.subsystems.logs.read.logql import LEVELS
+from nasclustergui.subsystems.logs.read.logql import SEVERITY_BY_LEVEL
 from nasclustergui.subsystems.logs.read.loki_paging import (
     MAX_LINES,
     Direction,
@@ -44,9 +44,9 @@ from nasclustergui.subsystems.logs.read.recorded import matches_query
 
 PORT = 3100
 REQUEST_TIMEOUT = 20.0  # seconds
-MAX_QUERY_RANGE = 30 * 86400 * 10**9  # Loki's default limit on the time range of a query, in nanoseconds
+MAX_QUERY_RANGE_NS = 30 * 86400 * 10**9  # Loki's default limit on the time range of a query, in nanoseconds
 BAR_COUNT = 120
-LOKI_SOURCE = LogSource(LOKI, SourceKind.JOURNAL)
+LOKI_SOURCE = LogSource(LOKI_SOURCE_ID, SourceKind.JOURNAL)
 _API = "/loki/api/v1"
 # labels that Loki's clients use for the machine name
 _NODE_LABELS = ("host", "hostname", "node", "nodename", "instance")
@@ -70,7 +70,7 @@ class LineCounts(NamedTuple):
 
 
 @dataclass(frozen=True)
-class LokiLogs(NodeLogs):
+class LokiLogs(NodeLogInventory):
     """Logs read from Loki. Positions are nanoseconds since the epoch.
 
     Attributes:
@@ -83,7 +83,7 @@ class LokiLogs(NodeLogs):
     node_names: frozenset[str] = frozenset()
 
     @property
-    def reading_node(self) -> str:
+    def node_to_read_from(self) -> str:
         return self.node  # The collector may be outside the cluster; `service` does the reading.
 
     @cached_property
@@ -94,10 +94,10 @@ class LokiLogs(NodeLogs):
         self, source: LogSource, query: LogQuery, before: LogPosition | None, count: int, job: Job | None
     ) -> LogPage:
         """Read a page like `reader.read_page`, but raise NasError on failure."""
-        until = round(wall_time() * 1e6) if query.until is None else query.until
+        until = round(wall_time() * 1e6) if query.until_us is None else query.until_us
         end = before.loki_time_ns if before is not None else (until + 1) * 1000
-        since = (query.since or 0) * 1000
-        start = max(end - MAX_QUERY_RANGE, since)
+        since = (query.since_us or 0) * 1000
+        start = max(end - MAX_QUERY_RANGE_NS, since)
         if start >= end:
             return LogPage(self.node, source.id)
         # One more, because the oldest line is deferred to the next page.
@@ -112,8 +112,8 @@ class LokiLogs(NodeLogs):
             source=source.id,
             entries=matching,
             older_position=LogPosition(offset=older),
-            complete_since=entries[0].at if entries else older // 1000,
-            omission=omission,
+            complete_since_us=entries[0].at if entries else older // 1000,
+            missing_entries_error=omission,
         )
 
     def read_lines(
@@ -148,7 +148,7 @@ class LokiLogs(NodeLogs):
         text = text.rstrip("\n")
         return LogEntry(
             node=node,
-            source=LOKI,
+            source=LOKI_SOURCE_ID,
             at=offset // 1000,
             severity=_severity(labels),
             unit=unit,
@@ -157,7 +157,7 @@ class LokiLogs(NodeLogs):
             **details,
         )
 
-    def count_lines(self, since: int, until: int, job: Job | None) -> LineCounts:
+    def read_histogram(self, since: int, until: int, job: Job | None) -> LineCounts:
         """Count the lines between two times in microseconds, at most 29 days apart. Raises NasError."""
         begin = since // 10**6
         end = until // 10**6 + 1
@@ -198,21 +198,25 @@ class LokiLogs(NodeLogs):
 
 
 def _severity(labels: Mapping[str, str]) -> LogSeverity:
-    return LEVELS.get((labels.get("level") or labels.get("detected_level", "")).lower(), LogSeverity.INFO)
+    return SEVERITY_BY_LEVEL.get((labels.get("level") or labels.get("detected_level", "")).lower(), LogSeverity.INFO)
 
 
 def loki_of_profile(profile: Profile, nodes: SshNodes) -> HttpService | None:
-    return HttpServer(profile, ServerKind.LOKI, nodes) if profile.loki.url else None
+    return ExternalServerClient(profile, ServerKind.LOKI, nodes) if profile.loki.url else None
 
 
 def loki_on_node(node: Node, address: str = LOOPBACK) -> HttpService:
-    return HttpNode(node, PORT, address)
+    return NodeHttpClient(node, PORT, address)
 
 
-def node_logs_in_loki(service: HttpService, name: str, job: Job | None) -> LokiLogs | None:
+def find_node_logs_in_loki(service: HttpService, name: str, job: Job | None) -> LokiLogs | None:
     """Return the logs that Loki has of the node `name`. Raises NasError if there is no Loki."""
     selector = read_node_selectors(service, job).get(name)
-    return LokiLogs(name, (LOKI_SOURCE,), collector=service.name, service=service, logql=selector) if selector else None
+    return (
+        LokiLogs(name, (LOKI_SOURCE,), collector_node=service.name, service=service, logql=selector)
+        if selector
+        else None
+    )
 
 
 def read_node_selectors(service: HttpService, job: Job | None) -> dict[str, str]:
@@ -226,11 +230,11 @@ def read_node_selectors(service: HttpService, job: Job | None) -> dict[str, str]
 
 
 def _node_labels(service: HttpService | None) -> tuple[str, ...]:
-    configured = service.settings.node_label if isinstance(service, HttpServer) else ""
+    configured = service.settings.node_label if isinstance(service, ExternalServerClient) else ""
     return (configured,) if configured else _NODE_LABELS
 
 
-def query_loki(nodes: Iterable[str], service: HttpService, query: str) -> LokiLogs:
+def loki_logs_for_query(nodes: Iterable[str], service: HttpService, query: str) -> LokiLogs:
     """Return the results of a LogQL query."""
     return LokiLogs(service.name, (LOKI_SOURCE,), service=service, logql=query, node_names=frozenset(nodes))
 
@@ -238,7 +242,7 @@ def query_loki(nodes: Iterable[str], service: HttpService, query: str) -> LokiLo
 def read_labels(service: HttpService, job: Job | None, only: tuple[str, ...] = ()) -> dict[str, tuple[str, ...]]:
     """Read Loki's labels and their values of the last 30 days. Raises NasError."""
     now = round(wall_time() * 1e9)
-    parameters = {"start": now - MAX_QUERY_RANGE, "end": now}
+    parameters = {"start": now - MAX_QUERY_RANGE_NS, "end": now}
 
     def read(data: Any) -> tuple[str, ...]:
         return tuple(str(item) for item in data or ())
@@ -259,7 +263,7 @@ def _request(
     service: HttpService, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]
 ) -> T:
     try:
-        response = service.request(_API + path, job, parameters, seconds=REQUEST_TIMEOUT)
+        response = service.request(_API + path, job, parameters, timeout_seconds=REQUEST_TIMEOUT)
     except CommandFailed as error:
         raise _explain_error(error) from error
     try:

@@ -10,7 +10,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandTimeout, InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, exact_time
+from nasclustergui.core.units import exact_time, format_count
 from nasclustergui.subsystems.logs.model import LogEntry
 
 MAX_LINES = 5000  # Loki's default limit of lines per response
@@ -39,13 +39,13 @@ class LineChunk(NamedTuple):
     """Consecutive lines, oldest first.
 
     Attributes:
-        resume_at: The start (forward) or end (backward) of the remaining range, or None if nothing remains.
-        omission: Says which lines of the chunk's range could not be read.
+        resume_at_ns: The start (forward) or end (backward) of the remaining range, or None if nothing remains.
+        missing_entries_error: Says which lines of the chunk's range could not be read.
     """
 
     entries: list[LogEntry]
-    resume_at: int | None = None
-    omission: NasError | None = None
+    resume_at_ns: int | None = None
+    missing_entries_error: NasError | None = None
 
 
 class LokiPager:
@@ -107,4 +107,6 @@ def _lines_that_fit(sample: list[LogEntry]) -> int:
 def _omission(entries: list[LogEntry]) -> NasError:
     text = _("Some lines may be missing: Loki returned only the first {n} with the timestamp {time}.")
     hint = _("Narrow the query by label or text to see the others.")
-    return NasError(text.format(n=count(len(entries)), time=exact_time(entries[0].at / 1e6, wall_time())), hint=hint)
+    return NasError(
+        text.format(n=format_count(len(entries)), time=exact_time(entries[0].at / 1e6, wall_time())), hint=hint
+    )

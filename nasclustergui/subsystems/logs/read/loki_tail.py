@@ -10,7 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.logs.model import LogEntry, LogPage
-from nasclustergui.subsystems.logs.read.loki import MAX_QUERY_RANGE, LokiLogs
+from nasclustergui.subsystems.logs.read.loki import MAX_QUERY_RANGE_NS, LokiLogs
 from nasclustergui.subsystems.logs.read.loki_paging import Direction
 
 SECOND = 10**9
@@ -24,14 +24,14 @@ class LokiTail:
     """Polls Loki for new lines. Each pass covers the last minute, because lines arrive late and out of order.
 
     Attributes:
-        omission: Says that some lines were not delivered, once that has happened.
+        missing_entries_error: Says that some lines were not delivered, once that has happened.
     """
 
-    def __init__(self, logs: LokiLogs, since: int = 0) -> None:
-        self.omission: NasError | None = None
+    def __init__(self, logs: LokiLogs, since_ns: int = 0) -> None:
+        self.missing_entries_error: NasError | None = None
         self._logs = logs
         self._pass_began_at = _now()
-        self._start = max(self._pass_began_at - MAX_DELIVERY_DELAY, since)
+        self._start = max(self._pass_began_at - MAX_DELIVERY_DELAY, since_ns)
         self._first_start = self._start
         self._resume_at: int | None = None
         self._seen: set[LogEntry] = set()
@@ -47,7 +47,7 @@ class LokiTail:
                 return
             chunk = self._logs.pager.read_chunk(self._start, end, Direction.BACKWARD, job)
             self._remember(chunk.entries)
-            end = chunk.resume_at
+            end = chunk.resume_at_ns
 
     def poll(self, job: Job) -> tuple[list[LogEntry], bool]:
         """Return the new lines and whether more are waiting. Raises NasError."""
@@ -55,23 +55,25 @@ class LokiTail:
         end = now + MAX_CLOCK_LEAD
         if self._resume_at is None:
             self._pass_began_at = now
-        start = min(max(self._resume_at or self._start, now - MAX_QUERY_RANGE), end)
+        start = min(max(self._resume_at or self._start, now - MAX_QUERY_RANGE_NS), end)
         chunk = self._logs.pager.read_chunk(start, end, Direction.FORWARD, job)
-        self.omission = chunk.omission or self.omission
-        self._resume_at = chunk.resume_at
+        self.missing_entries_error = chunk.missing_entries_error or self.missing_entries_error
+        self._resume_at = chunk.resume_at_ns
         fresh = self._remember(chunk.entries)
         self._advance_start()
-        return fresh, chunk.resume_at is not None
+        return fresh, chunk.resume_at_ns is not None
 
     def check_for_late_lines(self, job: Job) -> None:
-        """Set `omission` if Loki has more lines than were seen in the time that is no longer polled."""
+        """Set `missing_entries_error` if Loki has more lines than were seen in the time that is no longer polled."""
         now = _now()
         first = _second_of(max(self._first_start, now - LATE_CHECK_RANGE))
         last = (min(self._start, now) - 1) // SECOND
         self._lines_by_second = Counter({second: n for second, n in self._lines_by_second.items() if second > first})
         seen = sum(n for second, n in self._lines_by_second.items() if second <= last)
-        if self.omission is None and last > first and self._logs.count_between(first, last, job) > seen:
-            self.omission = NasError(_("Some lines reached Loki too late to be shown. Search again to see them."))
+        if self.missing_entries_error is None and last > first and self._logs.count_between(first, last, job) > seen:
+            self.missing_entries_error = NasError(
+                _("Some lines reached Loki too late to be shown. Search again to see them.")
+            )
 
     def _remember(self, entries: Iterable[LogEntry]) -> list[LogEntry]:
         """Remember the entries, and return those that were not known."""

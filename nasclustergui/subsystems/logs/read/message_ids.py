@@ -68,7 +68,7 @@ def explain_message_id(message_id: str) -> MessageExplanation | None:
         ),
         114046: MessageExplanation(_("The connection to a brick was established.")),
         114058: MessageExplanation(
-            _("glusterd has no port for the brick, which means that it is not running."), check_brick
+            _("glusterd has no port for the brick, which means that the brick is not running."), check_brick
         ),
         115029: MessageExplanation(_("A client connected to the brick.")),
         115036: MessageExplanation(_("A client disconnected from the brick, or its connection was lost.")),

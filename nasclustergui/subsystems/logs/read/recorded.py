@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.masking import mask_secrets
-from nasclustergui.recording import LOGS
+from nasclustergui.recording import LOGS_STREAM
 from nasclustergui.recording.file import StreamEntry
 from nasclustergui.recording.playback import TICK_INTERVAL, Playback
 from nasclustergui.remote.node import Node
@@ -25,14 +25,14 @@ from nasclustergui.subsystems.logs.model import (
     LogQuery,
     LogSeverity,
     LogSource,
-    NodeLogs,
+    NodeLogInventory,
     SourceKind,
 )
 from nasclustergui.subsystems.logs.read.following import LogBatch
 
 
 @dataclass(frozen=True)
-class RecordedLogs(NodeLogs):
+class RecordedLogs(NodeLogInventory):
     """A node's recorded entries up to the Unix time `playback_time`, oldest first. Positions are entry numbers."""
 
     playback: Playback | None = None
@@ -43,7 +43,7 @@ class RecordedLogs(NodeLogs):
         """Read a page like `reader.read_page`."""
         matching: list[LogEntry] = []
         for entry in reversed(self.entries[: before.offset if before is not None else None]):
-            if query.since is not None and entry.at < query.since:
+            if query.since_us is not None and entry.at < query.since_us:
                 break
             if entry.source == source.id and matches_query(query, entry):
                 matching.append(entry)
@@ -53,7 +53,7 @@ class RecordedLogs(NodeLogs):
                         source=source.id,
                         entries=tuple(reversed(matching)),
                         older_position=entry.position,
-                        complete_since=entry.at,
+                        complete_since_us=entry.at,
                     )
         return LogPage(self.node, source.id, tuple(reversed(matching)))
 
@@ -85,7 +85,7 @@ def playback_of(node: Node) -> Playback | None:
 def recorded_logs(playback: Playback, node: str) -> RecordedLogs:
     """Return a node's logs at the playback time. Raises NasError if there are none."""
     now = playback.clock.now()
-    listing = playback.answer(node, LOGS)
+    listing = playback.latest_answer(node, LOGS_STREAM)
     if listing is None:
         hint = _("Incident bundles contain the logs of their time range.")
         raise NasError(_("This recording contains no logs of {node} for that time.").format(node=node), hint=hint)
@@ -96,7 +96,7 @@ def recorded_logs(playback: Playback, node: str) -> RecordedLogs:
 
 
 def _read_entries(playback: Playback, node: str, since: float, until: float, first: int) -> tuple[LogEntry, ...]:
-    items = playback.stream(f"{LOGS} {node}", since, until)
+    items = playback.read_stream(f"{LOGS_STREAM} {node}", since, until)
     return tuple(_deserialize_entry(node, number, item) for number, item in enumerate(items, first))
 
 

@@ -10,7 +10,7 @@ from hashlib import sha256
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.config_files import dump_yaml
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
@@ -49,12 +49,12 @@ _NTFY_PARAMETERS = {
 NTFY_QUERY = urlencode(_NTFY_PARAMETERS, quote_via=quote)
 
 
-def receivers_file(receivers: Receivers, *, relay_teams: bool = True) -> str:
+def render_alertmanager_config(receivers: Receivers, *, use_teams_relay: bool = True) -> str:
     """Build the configuration: one notification per node, repeated every four hours.
 
-    Without `relay_teams`, Teams receivers require Alertmanager 0.28.
+    Without `use_teams_relay`, Teams receivers require Alertmanager 0.28.
     """
-    receivers = webhooks.conceal_urls(receivers)
+    receivers = webhooks.with_secret_references(receivers)
     entries: list[dict[str, Any]] = [
         {
             "name": DEFAULT_RECEIVER,
@@ -65,7 +65,7 @@ def receivers_file(receivers: Receivers, *, relay_teams: bool = True) -> str:
     routes: list[dict[str, Any]] = []
     for receiver in receivers.named:
         name = f"{receiver.kind}-{receiver.name}"
-        integration, config = _integration_config(receiver, receivers, relay_teams)
+        integration, config = _integration_config(receiver, receivers, use_teams_relay)
         entries.append({"name": name, f"{integration}_configs": [{**config, "send_resolved": True}]})
         routes.append({"receiver": name, "matchers": [*_MATCHERS[receiver.severity]], "continue": True})
     # Alertmanager's API shows this unused receiver, which tells what a node has loaded without reading its secrets.
@@ -83,7 +83,7 @@ def receivers_file(receivers: Receivers, *, relay_teams: bool = True) -> str:
 
 def receivers_revision(receivers: Receivers) -> str:
     """Return a digest of the receivers' settings. It does not depend on any secret."""
-    return sha256(json.dumps(to_plain(webhooks.conceal_urls(receivers))).encode()).hexdigest()[:12]
+    return sha256(json.dumps(to_json_data(webhooks.with_secret_references(receivers))).encode()).hexdigest()[:12]
 
 
 def _email_config(recipients: str, receivers: Receivers) -> dict[str, Any]:
@@ -120,7 +120,7 @@ def _integration_config(receiver: NamedReceiver, receivers: Receivers, relay_tea
             chat = {"api_url": url, "bot_token": token, "chat_id": int(receiver.recipient)}
             return "telegram", {**chat, "parse_mode": "", "message": f"{_TITLE}\n{_message_template()}"}
         case ReceiverKind.TEAMS if relay_teams:
-            relay_url = f"http://{TEAMS_RELAY_ADDRESS}/{webhooks.file_name(url)}"
+            relay_url = f"http://{TEAMS_RELAY_ADDRESS}/{webhooks.secret_file_name(url)}"
             return "webhook", {"url": relay_url, "max_alerts": _MAX_LISTED_ALERTS}
         case ReceiverKind.TEAMS:
             return "msteamsv2", {"webhook_url": url, "title": _TITLE, "text": _message_template()}

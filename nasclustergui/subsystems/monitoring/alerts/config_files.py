@@ -63,7 +63,7 @@ def rule_expression(rule: AlertRule) -> str:
     return result
 
 
-def rules_file(rules: Iterable[AlertRule]) -> str:
+def render_rules_file(rules: Iterable[AlertRule]) -> str:
     """Build the file that Prometheus loads through `rule_files`."""
     return dump_yaml(
         {"groups": [{"name": "nascluster", "rules": [_rule_entry(rule) for rule in rules if rule.enabled]}]}
@@ -90,12 +90,12 @@ def _definition(rule: AlertRule) -> dict[str, Any]:
 
 
 def digests_of_rules(rules: Iterable[AlertRule]) -> dict[str, str]:
-    """Return what `digests_of_file` would return for a file with these rules."""
+    """Return what `rule_digests_in_file` would return for a file with these rules."""
     return {rule.name: _digest(_definition(rule)) for rule in rules if rule.enabled}
 
 
 @lru_cache(maxsize=4)  # The same file is parsed at every poll
-def digests_of_file(text: str) -> Mapping[str, str]:
+def rule_digests_in_file(text: str) -> Mapping[str, str]:
     """Return a digest of each rule by name. Annotations are ignored, because they are in their author's language."""
     import yaml  # Imported late for a fast start
 

@@ -19,12 +19,14 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 
 
-def alerting_pair(state: MonitoringState) -> tuple[str, ...]:
+def central_and_standby(state: MonitoringState) -> tuple[str, ...]:
     """Return the central node and the standby node, or () if there is no standby.
 
     Both nodes record the pair. A record does not count if the other node is known to disagree.
     """
-    records = {node_state.node: node_state.component(PROMETHEUS_SERVER).alerting_pair for node_state in state.nodes}
+    records = {
+        node_state.node: node_state.component(PROMETHEUS_SERVER).central_and_standby for node_state in state.nodes
+    }
     unreachable = {node_state.node for node_state in state.nodes if node_state.unreachable}
     for pair in (records[node] for node in sorted(records, key=lambda node: node in unreachable)):
         if pair and all(node in unreachable or set(records.get(node, ())) == set(pair) for node in pair):
@@ -34,7 +36,7 @@ def alerting_pair(state: MonitoringState) -> tuple[str, ...]:
 
 def find_alerting_nodes(state: MonitoringState) -> list[MonitoringNode]:
     """Return the managed central node and then the standby node, if any. They may be unreachable."""
-    if pair := alerting_pair(state):
+    if pair := central_and_standby(state):
         return [node_state for node in pair for node_state in state.nodes if node_state.node == node]
     central = find_central_node(state)
     return [] if central is None else [central]
@@ -51,8 +53,10 @@ def running_alerting_nodes(state: MonitoringState) -> list[MonitoringNode]:
 
 def find_central_node(state: MonitoringState) -> MonitoringNode | None:
     """Return the managed central node, or the standby node while that stands in for it. It may be unreachable."""
-    with_alertmanager = [node_state for node_state in state.nodes if node_state.component(ALERTMANAGER).managed]
-    managed = [node_state for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).managed]
+    with_alertmanager = [
+        node_state for node_state in state.nodes if node_state.component(ALERTMANAGER).is_managed_by_app
+    ]
+    managed = [node_state for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).is_managed_by_app]
     candidates = with_alertmanager or [node_state for node_state in managed if node_state.is_central]
     if candidates:
         return min(candidates, key=lambda node_state: (node_state.unreachable, not node_state.is_central))
@@ -66,12 +70,12 @@ def unreachable_central_nodes(state: MonitoringState) -> list[str]:
     """
     if node_state := find_central_node(state):
         return [node_state.node] if node_state.unreachable else []
-    if not any(node_state.component(PROMETHEUS_SERVER).managed for node_state in state.nodes):
+    if not any(node_state.component(PROMETHEUS_SERVER).is_managed_by_app for node_state in state.nodes):
         return []
     return [node_state.node for node_state in state.nodes if node_state.unreachable]
 
 
-def unloaded_rules(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
+def out_of_sync_rules(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
     """Return the names of the rules that are missing, different or unexpected in the node's Prometheus."""
     if node_state.rule_digests is None or node_state.error or state.store_error:
         return []
@@ -84,31 +88,31 @@ def missing_silences(state: MonitoringState, node_state: MonitoringNode, at: flo
     """Return the silences that the node's Alertmanager should have at that Unix time but does not."""
     if node_state.silence_ids is None or node_state.error or state.store_error:
         return []
-    current = (silence for silence in state.silences if silence.ends_at > at and not silence.external)
+    current = (silence for silence in state.silences if silence.ends_at > at and not silence.only_in_alertmanager)
     return [silence for silence in current if silence.id not in node_state.silence_ids and matcher_sets(silence)]
 
 
-def leftover_silences(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
+def leftover_silence_ids(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
     """Return the IDs of ended silences that Alertmanager still has.
 
     Without a store there are none, because they may belong to another workstation.
     """
-    if node_state.silence_ids is None or node_state.error or state.store_error or not state.is_shared:
+    if node_state.silence_ids is None or node_state.error or state.store_error or not state.uses_shared_store:
         return []
     return sorted(set(node_state.silence_ids) - {silence.id for silence in state.silences})
 
 
-def missing_webhooks(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
+def receivers_missing_secrets(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
     """Return the names of the receivers whose secret URL or token is neither on this node nor in the store."""
-    stored = node_state.webhook_files if node_state.component(ALERTMANAGER).managed else ()
+    stored = node_state.webhook_files if node_state.component(ALERTMANAGER).is_managed_by_app else ()
     if stored is None:
         return []
     return [
         receiver.name
         for receiver in state.receivers.entries
         if any(
-            not isinstance(reference, webhooks.PendingWebhook) and webhooks.file_name(reference) not in stored
-            for reference in webhooks.references([receiver])
+            not isinstance(reference, webhooks.UnstoredSecretRef) and webhooks.secret_file_name(reference) not in stored
+            for reference in webhooks.secret_references([receiver])
         )
     ]
 
@@ -117,30 +121,40 @@ def has_outdated_receivers(state: MonitoringState, node_state: MonitoringNode) -
     """Return whether the node's Alertmanager has missed a change of the receivers."""
     if node_state.receivers_revision is None or node_state.error or state.store_error:
         return False
-    expected = state.receivers.without(missing_webhooks(state, node_state))
+    expected = state.receivers.without(receivers_missing_secrets(state, node_state))
     return node_state.receivers_revision != receivers_revision(expected)
 
 
 def find_secret_source(state: MonitoringState, node_state: MonitoringNode) -> MonitoringNode | None:
     """Return another node that has secrets which this one needs, if any."""
-    is_new = not node_state.component(ALERTMANAGER).managed
+    is_new = not node_state.component(ALERTMANAGER).is_managed_by_app
     needs_password = state.receivers.smtp_user and (is_new or has_outdated_receivers(state, node_state))
-    missing = set(missing_webhooks(state, node_state))
+    missing = set(receivers_missing_secrets(state, node_state))
     for other in find_alerting_nodes(state):
-        is_usable = other.component(ALERTMANAGER).managed and not (other.error or has_outdated_receivers(state, other))
-        if other != node_state and is_usable and (needs_password or missing - set(missing_webhooks(state, other))):
+        is_usable = other.component(ALERTMANAGER).is_managed_by_app and not (
+            other.error or has_outdated_receivers(state, other)
+        )
+        if (
+            other != node_state
+            and is_usable
+            and (needs_password or missing - set(receivers_missing_secrets(state, other)))
+        ):
             return other
     return None
 
 
 def needs_receiver_sync(state: MonitoringState, node_state: MonitoringNode) -> bool:
     """Return whether a setup would bring the node's receivers up to date."""
-    if state.store_error or node_state.unreachable or not node_state.component(ALERTMANAGER).managed:
+    if state.store_error or node_state.unreachable or not node_state.component(ALERTMANAGER).is_managed_by_app:
         return False
     return has_outdated_receivers(state, node_state) or find_secret_source(state, node_state) is not None
 
 
-def lost_webhooks(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
-    """Return those of the node's `missing_webhooks` that cannot be copied from another node."""
+def receivers_with_lost_secrets(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
+    """Return those of the node's `receivers_missing_secrets` that cannot be copied from another node."""
     source = find_secret_source(state, node_state) or node_state
-    return [name for name in missing_webhooks(state, node_state) if name in missing_webhooks(state, source)]
+    return [
+        name
+        for name in receivers_missing_secrets(state, node_state)
+        if name in receivers_missing_secrets(state, source)
+    ]

@@ -16,7 +16,7 @@ import re
 
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
-from nasclustergui.subsystems.monitoring.labels import labels_of_key
+from nasclustergui.subsystems.monitoring.labels import labels_of_problem_key
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import Silence
 
@@ -30,7 +30,7 @@ def alert_labels(key: str) -> dict[str, str]:
     """Return the labels of the Alertmanager alerts that correspond to a problem key, or {} if there are none."""
     match key.split("/"):
         case ["monitoring", rule, *rest]:
-            labels = labels_of_key(key)
+            labels = labels_of_problem_key(key)
             subject = "/".join(rest[:-1] if labels else rest).rstrip("/")
             series = {name: value for name, value in labels if name != "__name__"}
             return {"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series}
@@ -57,7 +57,7 @@ def is_about_one_disk(key: str) -> bool:
 def matcher_sets(silence: Silence) -> list[list[str]]:
     """Return the matchers of each Alertmanager silence needed for this silence. They never cover more than it does."""
     sets = []
-    for labels in _label_sets(silence) if silence.key_prefixes else [{}]:
+    for labels in _label_sets(silence) if silence.problem_key_prefixes else [{}]:
         matchers = [f"{name}={quote_promql(value)}" for name, value in labels.items() if value]
         if silence.nodes:
             matchers.append(f"{NODE_LABEL}=~{quote_promql('|'.join(map(re.escape, silence.nodes)))}")
@@ -67,8 +67,10 @@ def matcher_sets(silence: Silence) -> list[list[str]]:
 
 def _label_sets(silence: Silence) -> list[dict[str, str]]:
     """Return the labels of the alerts that the silence's key prefixes stand for."""
-    whole_volumes = (key.split("/")[1] for key in silence.key_prefixes if re.fullmatch(r"gluster/([^/]+/)?", key))
-    keys = (*(f"gluster/{volume}/split-brain" for volume in whole_volumes), *silence.key_prefixes)
+    whole_volumes = (
+        key.split("/")[1] for key in silence.problem_key_prefixes if re.fullmatch(r"gluster/([^/]+/)?", key)
+    )
+    keys = (*(f"gluster/{volume}/split-brain" for volume in whole_volumes), *silence.problem_key_prefixes)
     excluded = set(_RULES_WITHOUT_NODE if silence.nodes else ())
     if silence.severity is not None and silence.severity < Severity.CRITICAL:
         excluded.add("virtual-ip-down")  # A virtual IP without a standby has the same key as one that no node holds

@@ -38,7 +38,7 @@ class DeliveryAttempts(NamedTuple):
         return DeliveryAttempts(total, failed, failing=failed - earlier.failed >= total - earlier.total)
 
 
-class NotificationWatch:
+class DeliveryTracker:
     """Tracks the delivery counters of one node's Prometheus and Alertmanager across readings."""
 
     def __init__(self, node: str) -> None:
@@ -112,6 +112,6 @@ def _is_refusing(url: str, fetch: Fetch, job: Job) -> bool:
     except CommandFailed as error:
         return error.status not in (401, 403)  # Prometheus may have valid credentials
     except ServiceDown:
-        job.check()
+        job.raise_if_cancelled()
         return True
     return False

@@ -15,9 +15,9 @@ from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
     find_central_node,
     has_outdated_receivers,
-    missing_webhooks,
+    out_of_sync_rules,
+    receivers_missing_secrets,
     running_alerting_nodes,
-    unloaded_rules,
     unreachable_central_nodes,
 )
 from nasclustergui.subsystems.monitoring.model import (
@@ -83,13 +83,13 @@ def describe_outside_change(node_state: MonitoringNode) -> str:
             "The next change of a receiver replaces it."
         )
         return text.format(node=node_state.node)
-    if node_state.unlisted_silences:
+    if node_state.unsupported_silence_comments:
         text = _("Alertmanager on {node} has silences that only “amtool silence” can show: {reasons}.")
-        return text.format(node=node_state.node, reasons=summarize_names(node_state.unlisted_silences))
+        return text.format(node=node_state.node, reasons=summarize_names(node_state.unsupported_silence_comments))
     return ""
 
 
-def notification_gap(state: MonitoringState | None, error: NasError | None) -> Problem | None:
+def notification_problem(state: MonitoringState | None, error: NasError | None) -> Problem | None:
     """Describe why an alert would not be sent, or why that is unknown. Return None if it would, or while loading."""
     if error is not None:
         return _gap_problem(Finding(Readiness.UNKNOWN, str(error)))
@@ -117,14 +117,14 @@ def _gap_problem(finding: Finding) -> Problem:
 
 def _unmanaged_alertmanager_nodes(state: MonitoringState) -> list[str]:
     alertmanagers = ((node_state.node, node_state.component(ALERTMANAGER)) for node_state in state.nodes)
-    return [node for node, alertmanager in alertmanagers if alertmanager.running and not alertmanager.managed]
+    return [node for node, alertmanager in alertmanagers if alertmanager.running and not alertmanager.is_managed_by_app]
 
 
 def _check_servers(state: MonitoringState, central: MonitoringNode | None) -> Finding:
     if unreachable := unreachable_central_nodes(state):
         text = _("The node that runs Alertmanager is unreachable: {nodes}.")
         return Finding(Readiness.UNKNOWN, text.format(nodes=", ".join(unreachable)))
-    if central is None or not central.component(ALERTMANAGER).managed:
+    if central is None or not central.component(ALERTMANAGER).is_managed_by_app:
         return _check_unmanaged_servers(state)
     stopped = [name.capitalize() for name in (PROMETHEUS_SERVER, ALERTMANAGER) if not central.component(name).running]
     if stopped:
@@ -135,7 +135,7 @@ def _check_servers(state: MonitoringState, central: MonitoringNode | None) -> Fi
         return Finding(Readiness.MISSING, f"{text}.")
     if central.error:
         return Finding(Readiness.UNKNOWN, central.error)
-    return Finding(Readiness.READY, _("Both are running on {node}.").format(node=central.node))
+    return Finding(Readiness.READY, _("Prometheus and Alertmanager are running on {node}.").format(node=central.node))
 
 
 def _check_unmanaged_servers(state: MonitoringState) -> Finding:
@@ -144,9 +144,9 @@ def _check_unmanaged_servers(state: MonitoringState) -> Finding:
         text = _("The Alertmanager on {nodes} is not managed by the application, so its receivers are unknown.")
         return Finding(Readiness.UNKNOWN, text.format(nodes=summarize_names(nodes)))
     if all(node_state.unreachable for node_state in state.nodes):
-        return Finding(Readiness.UNKNOWN, _("No node can be read."))
+        return Finding(Readiness.UNKNOWN, _("The monitoring status cannot be read from any node."))
     servers = [node_state.component(PROMETHEUS_SERVER) for node_state in state.nodes]
-    is_unmanaged = any(server.running and server.config_modified and not server.managed for server in servers)
+    is_unmanaged = any(server.running and server.config_modified and not server.is_managed_by_app for server in servers)
     if is_unmanaged or state.external_server:
         text = _("No node runs Alertmanager, but an unmanaged Prometheus may send its alerts elsewhere.")
         return Finding(Readiness.UNKNOWN, text)
@@ -161,7 +161,7 @@ def _check_rules(state: MonitoringState, central: MonitoringNode | None) -> Find
     enabled = sum(rule.enabled for rule in state.rules)
     if not enabled:
         return Finding(Readiness.MISSING, _("No alert rule is enabled."))
-    if central is not None and (unloaded := unloaded_rules(state, central)):
+    if central is not None and (unloaded := out_of_sync_rules(state, central)):
         text = _("Prometheus on {node} has not loaded these rules: {rules}")
         return Finding(Readiness.INCOMPLETE, text.format(node=central.node, rules=summarize_names(unloaded)) + ".")
     text = ngettext("{n} alert rule is enabled.", "{n} alert rules are enabled.", enabled)
@@ -174,16 +174,16 @@ def _check_receivers(state: MonitoringState, central: MonitoringNode | None) -> 
     receivers = state.receivers.names
     if not receivers:
         return Finding(Readiness.MISSING, _("There is no email recipient and no webhook."))
-    if central is not None and (missing := missing_webhooks(state, central)):
+    if central is not None and (missing := receivers_missing_secrets(state, central)):
         text = _("{node} is missing the URLs of these webhooks: {webhooks}")
         readiness = Readiness.MISSING if len(missing) == len(receivers) else Readiness.INCOMPLETE
         return Finding(readiness, text.format(node=central.node, webhooks=", ".join(missing)))
-    if gap := routing_gap(state.receivers):
+    if gap := unrouted_critical_text(state.receivers):
         return Finding(Readiness.INCOMPLETE, gap)
     return Finding(Readiness.READY, summarize_names(receivers))
 
 
-def routing_gap(receivers: Receivers) -> str:
+def unrouted_critical_text(receivers: Receivers) -> str:
     """Return a sentence if there are receivers, but none for critical alerts."""
     only_warnings = {receiver.severity for receiver in receivers.entries} == {SeverityFilter.WARNING}
     return _("No receiver gets critical alerts.") if only_warnings else ""

@@ -10,7 +10,8 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import NTFY_QUERY
-from nasclustergui.subsystems.monitoring.alerts.plans import ICON, TOUCHES, plan_all_receivers
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_replace_receivers
+from nasclustergui.subsystems.monitoring.alerts.plan_building import AFFECTED_RESOURCES, ICON
 from nasclustergui.subsystems.monitoring.alerts.receiver_kinds import TELEGRAM_API_URL, validate_receiver
 from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets_step
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, MonitoringState, NamedReceiver, ReceiverKind
@@ -34,7 +35,7 @@ def plan_add_receiver(state: MonitoringState, receiver: NamedReceiver, cluster: 
     validate_receiver(receiver, before=None)
     receivers = state.receivers._replace(named=(*state.receivers.named, _conceal_secrets(receiver)))
     title = _("Add receiver {name}").format(name=receiver.name)
-    return replace(plan_all_receivers(state, receivers, password=None, cluster=cluster), title=title)
+    return replace(plan_replace_receivers(state, receivers, password=None, cluster=cluster), title=title)
 
 
 @replannable
@@ -47,28 +48,29 @@ def plan_change_receiver(state: MonitoringState, receiver: NamedReceiver, cluste
     named = tuple(_conceal_secrets(receiver) if other == before else other for other in state.receivers.named)
     title = _("Change receiver {name}").format(name=receiver.name)
     return replace(
-        plan_all_receivers(state, state.receivers._replace(named=named), password=None, cluster=cluster), title=title
+        plan_replace_receivers(state, state.receivers._replace(named=named), password=None, cluster=cluster),
+        title=title,
     )
 
 
 @replannable
 def plan_remove_receiver(state: MonitoringState, name: str, cluster: str) -> Plan:
     """Plan removing a receiver and its secrets. One without a name is given by its address. Raises NotFound."""
-    before = webhooks.conceal_urls(state.receivers)
+    before = webhooks.with_secret_references(state.receivers)
     if name not in before.names:
         raise NotFound(_("There is no receiver named {name}.").format(name=webhooks.mask_url(name)), field="name")
     title = _("Remove receiver {name}").format(name=name)
-    return replace(plan_all_receivers(state, before.without([name]), password=None, cluster=cluster), title=title)
+    return replace(plan_replace_receivers(state, before.without([name]), password=None, cluster=cluster), title=title)
 
 
 @replannable
 def plan_copy_secrets(state: MonitoringState, source: str, target: str, cluster: str) -> Plan:
     """Plan copying the secret URLs, the tokens and the SMTP password to another node. Raises InvalidInput."""
-    managed = {node_state.node for node_state in state.nodes if node_state.component(ALERTMANAGER).managed}
+    managed = {node_state.node for node_state in state.nodes if node_state.component(ALERTMANAGER).is_managed_by_app}
     if source == target or not {source, target} <= managed:
         raise InvalidInput(_("Specify two nodes whose Alertmanager the application manages."), field="source")
     step = copy_secrets_step(source, target)
-    return Plan(step.title, cluster, (step,), touches=TOUCHES, seconds=1.0, icon=ICON)
+    return Plan(step.title, cluster, (step,), affected_resources=AFFECTED_RESOURCES, estimated_seconds=1.0, icon=ICON)
 
 
 def _conceal_secrets(receiver: NamedReceiver) -> NamedReceiver:
@@ -77,9 +79,10 @@ def _conceal_secrets(receiver: NamedReceiver) -> NamedReceiver:
     token = receiver.token
     if receiver.kind is ReceiverKind.TELEGRAM:
         url = url.rstrip("/") or TELEGRAM_API_URL
-    if receiver.kind is ReceiverKind.NTFY and not webhooks.file_name(url):
+    if receiver.kind is ReceiverKind.NTFY and not webhooks.secret_file_name(url):
         url = url.rstrip("/") + ("&" if "?" in url else "?") + NTFY_QUERY
     seed = f"{plan_time()!r} {receiver.name}"
     return receiver._replace(
-        url=webhooks.conceal_url(url, f"{seed} url"), token=webhooks.conceal_token(token, url, f"{seed} token")
+        url=webhooks.url_to_reference(url, f"{seed} url"),
+        token=webhooks.token_to_reference(token, url, f"{seed} token"),
     )

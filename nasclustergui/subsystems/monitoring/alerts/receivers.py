@@ -16,10 +16,17 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring import postconditions
 from nasclustergui.subsystems.monitoring.alerts import webhooks
-from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import TEAMS_RELAY_ADDRESS, receivers_file
-from nasclustergui.subsystems.monitoring.alerts.delivery import find_secret_source, lost_webhooks, missing_webhooks
-from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets_step, store_secret
-from nasclustergui.subsystems.monitoring.commands import has_version
+from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import (
+    TEAMS_RELAY_ADDRESS,
+    render_alertmanager_config,
+)
+from nasclustergui.subsystems.monitoring.alerts.delivery import (
+    find_secret_source,
+    receivers_missing_secrets,
+    receivers_with_lost_secrets,
+)
+from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets_step, store_secret_command
+from nasclustergui.subsystems.monitoring.commands import has_min_version
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     ALERTMANAGER_CONFIG_FILE,
@@ -37,12 +44,12 @@ _RESTORE_AND_FAIL = '{ if [ -e "$1.old" ]; then cp -p "$1.old" "$1"; else rm -f 
 _UNIT = "prometheus-alertmanager"
 
 
-def restore_and_reload(path: str, unit: str) -> Command:
+def restore_and_reload_command(path: str, unit: str) -> Command:
     """Build the command that restores the previous file and reloads the unit, which may have loaded the new one."""
     return shell(_RESTORE_AND_RELOAD, path, unit)
 
 
-def check_or_restore(checker: str, path: str) -> Command:
+def check_or_restore_command(checker: str, path: str) -> Command:
     """Build the command that runs `checker` on a file that was just written, and restores the previous one on failure.
 
     A rejected file would prevent the next start of the service, and not every plan that writes one rolls back.
@@ -53,9 +60,9 @@ def check_or_restore(checker: str, path: str) -> Command:
 def store_password_step(node: str, password: Secret) -> Step:
     """Build the step that stores the SMTP password."""
     title = _("Store the password in a file that only Alertmanager can read")
-    command = store_secret(SMTP_PASSWORD_FILE, secret=password)
-    step = Step(title, node, command, "nodes", undo_text=_("No undo: enter the previous password again"))
-    return step.verified_by(postconditions.file_is_private(SMTP_PASSWORD_FILE))
+    command = store_secret_command(SMTP_PASSWORD_FILE, secret=password)
+    step = Step(title, node, command, driver="nodes", undo_text=_("No undo: enter the previous password again"))
+    return step.with_postconditions(postconditions.file_is_private(SMTP_PASSWORD_FILE))
 
 
 def sync_receivers_steps(
@@ -69,60 +76,62 @@ def sync_receivers_steps(
     if password is not None:
         steps.append(store_password_step(node, password))
     available = receivers.without(unavailable_receivers(state, node_state, receivers))
-    relay_teams = not has_version(node_state.component(ALERTMANAGER), (0, 28))
+    relay_teams = not has_min_version(node_state.component(ALERTMANAGER), (0, 28))
     return steps + load_receivers_steps(node, available, relay_teams=relay_teams)
 
 
 def unavailable_receivers(state: MonitoringState, node_state: MonitoringNode, receivers: Receivers) -> list[str]:
     """Return the names of those of the new `receivers` whose secrets the node cannot get."""
-    missing = missing_webhooks(replace(state, receivers=receivers), node_state)
-    return [name for name in lost_webhooks(state, node_state) if name in missing]
+    missing = receivers_missing_secrets(replace(state, receivers=receivers), node_state)
+    return [name for name in receivers_with_lost_secrets(state, node_state) if name in missing]
 
 
 def load_receivers_steps(node: str, receivers: Receivers, *, relay_teams: bool = True) -> list[Step]:
     """Store new URLs and tokens, then write, check and load the configuration."""
-    steps = [_store_url_step(node, hook) for hook in webhooks.pending_webhooks(receivers)]
+    steps = [_store_url_step(node, hook) for hook in webhooks.unstored_secret_refs(receivers)]
     if relay_teams and receivers.has_kind(ReceiverKind.TEAMS):
         steps.append(_install_teams_relay_step(node))
-    config = receivers_file(receivers, relay_teams=relay_teams)
+    config = render_alertmanager_config(receivers, use_teams_relay=relay_teams)
     script = resource_text("monitoring", "receivers.sh")
     write = Step(
         _("Write {file}").format(file="config.yml"),
         node,
         shell(script, ALERTMANAGER_CONFIG_FILE, WEBHOOKS_DIR, stdin=config.encode()),
-        "nodes",
+        driver="nodes",
         undo_text=_("Undo: restore the previous state"),
-        undo=restore_and_reload(ALERTMANAGER_CONFIG_FILE, _UNIT),
-        args=SHOW_STDIN,
+        undo_command=restore_and_reload_command(ALERTMANAGER_CONFIG_FILE, _UNIT),
+        driver_args=SHOW_STDIN,
     )
     check = Step(
         _("Check {file}").format(file="config.yml"),
         node,
-        check_or_restore("amtool check-config", ALERTMANAGER_CONFIG_FILE),
-        "nodes",
+        check_or_restore_command("amtool check-config", ALERTMANAGER_CONFIG_FILE),
+        driver="nodes",
     )
     title = _("Reload {service}").format(service=_UNIT)
-    reload = Step(title, node, Command(("systemctl", "reload", _UNIT)), "nodes")
+    reload = Step(title, node, Command(("systemctl", "reload", _UNIT)), driver="nodes")
     return [
         *steps,
-        write.verified_by(postconditions.file_is_private(ALERTMANAGER_CONFIG_FILE)),
+        write.with_postconditions(postconditions.file_is_private(ALERTMANAGER_CONFIG_FILE)),
         check,
-        reload.verified_by(postconditions.receivers_are_loaded(receivers)),
+        reload.with_postconditions(postconditions.receivers_are_loaded(receivers)),
     ]
 
 
 def _install_teams_relay_step(node: str) -> Step:
     relay = resource_text("monitoring", "teams_relay.py").encode()
     command = shell(resource_text("monitoring", "teams_relay.sh"), TEAMS_RELAY_ADDRESS, WEBHOOKS_DIR, stdin=relay)
-    step = Step(_("Install the Teams relay, which Alertmanager needs before version 0.28"), node, command, "nodes")
-    return step.verified_by(unit_is_active("nascluster-teams.socket"))
+    step = Step(
+        _("Install the Teams relay, which Alertmanager needs before version 0.28"), node, command, driver="nodes"
+    )
+    return step.with_postconditions(unit_is_active("nascluster-teams.socket"))
 
 
-def _store_url_step(node: str, hook: webhooks.PendingWebhook) -> Step:
+def _store_url_step(node: str, hook: webhooks.UnstoredSecretRef) -> Step:
     title = _("Store the secret for {webhook} in a file that only Alertmanager can read").format(webhook=hook)
-    path = f"{WEBHOOKS_DIR}/{webhooks.file_name(hook)}"
-    step = Step(title, node, store_secret(path, secret=hook.url), "nodes")
-    return step.verified_by(postconditions.file_is_private(path))
+    path = f"{WEBHOOKS_DIR}/{webhooks.secret_file_name(hook)}"
+    step = Step(title, node, store_secret_command(path, secret=hook.url), driver="nodes")
+    return step.with_postconditions(postconditions.file_is_private(path))
 
 
 def delete_urls_steps(node: str, names: Collection[str]) -> list[Step]:
@@ -131,4 +140,4 @@ def delete_urls_steps(node: str, names: Collection[str]) -> list[Step]:
         return []
     command = Command(("rm", "-f", "--", *(f"{WEBHOOKS_DIR}/{name}" for name in sorted(names))))
     title = _("Delete the URLs and tokens that are no longer used")
-    return [Step(title, node, command, "nodes", undo_text=_("No undo: enter them again"))]
+    return [Step(title, node, command, driver="nodes", undo_text=_("No undo: enter them again"))]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.metrics import Sample
+from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.machines.health import DISK_FULL_PERCENT, MEMORY_FULL_PERCENT
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity
 from nasclustergui.subsystems.monitoring.metrics import FILESYSTEM_FILTER, NODE_LABEL, node_metrics
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     import numpy as np  # For types only, so that the status command starts without numpy
     import numpy.typing as npt
 
-    from nasclustergui.core.series import Times
+    from nasclustergui.core.series import TimeArray
 
-    Samples = tuple[Times, npt.NDArray[np.floating[Any]]]
+    Samples = tuple[TimeArray, npt.NDArray[np.floating[Any]]]
 
 Key = TypeVar("Key", str, SeriesIdentity)  # A node name stands for that node's only series
 
@@ -187,7 +187,7 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
     return {rule.name: rule for rule in rules}
 
 
-def current_values(rules: Iterable[AlertRule], samples: Mapping[str, Sample]) -> dict[str, dict[str, float]]:
+def current_values(rules: Iterable[AlertRule], samples: Mapping[str, NodeMetricsSample]) -> dict[str, dict[str, float]]:
     """Return rule name → node → current value. PromQL rules are left out."""
     metrics_by_id = node_metrics()
     return {

@@ -25,7 +25,7 @@ tr -d '\\n' > "$1.new" && chown prometheus "$1.new" && mv -f "$1.new" "$1"
 """
 
 
-def store_secret(path: str, secret: Secret) -> Command:
+def store_secret_command(path: str, secret: Secret) -> Command:
     """Build the command that writes a file that only Alertmanager and root can read."""
     return shell(_STORE, path, secret=secret)
 
@@ -35,23 +35,23 @@ def copy_secrets_step(source: str, target: str) -> Step:
     step = Step(
         title=_("Copy the receivers' secrets from {source} to {target}").format(**nodes),
         node="",
-        command=Command((*COPY_COMMAND, source, target, "--yes"), root=False),
+        command=Command((*COPY_COMMAND, source, target, "--yes"), needs_root=False),
         driver=DRIVER,
     )
     description = _("{target} has the secrets of {source}").format(**nodes)
-    return step.verified_by(Postcondition(description, MonitoringVerifier.SECRETS.value, nodes, driver=DRIVER))
+    return step.with_postconditions(Postcondition(description, MonitoringVerifier.SECRETS.value, nodes, driver=DRIVER))
 
 
 def copy_secrets(source: Node, target: Node, job: Job) -> None:
     for path, secret in _read_secrets(source, job).items():
-        _run_unrecorded(target, store_secret(path, secret), job)
+        _run_unrecorded(target, store_secret_command(path, secret), job)
 
 
 def verify_copy(source: Node, target: Node, job: Job) -> str:
     """Return "" if the target has all secrets of the source, and otherwise what is wrong."""
     if _read_secrets(source, job).items() <= _read_secrets(target, job).items():
         return ""
-    return _("The files on {node} differ.").format(node=target.name)
+    return _("The receivers' secrets on {node} differ from those on the source node.").format(node=target.name)
 
 
 def _read_secrets(node: Node, job: Job) -> Mapping[str, Secret]:
@@ -66,6 +66,6 @@ def _read_secrets(node: Node, job: Job) -> Mapping[str, Secret]:
 
 def _run_unrecorded(node: Node, command: Command, job: Job) -> str:
     """Return the command's output, which is kept out of errors too."""
-    result = node.run(replace(command, recorded=False), job)
+    result = node.run(replace(command, include_in_recording=False), job)
     check_result(node.name, command, replace(result, stdout=""))
     return result.stdout

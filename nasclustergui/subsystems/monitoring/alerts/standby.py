@@ -12,16 +12,16 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.packages import package_command
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
+from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState
 from nasclustergui.subsystems.monitoring.postconditions import alertmanagers_are_connected
 
-LIST_PORT_FILTER = shell("nft list table inet nascluster_alertmanager")
+LIST_NFT_RULES_COMMAND = shell("nft list table inet nascluster_alertmanager")
 
 
 def choose_alerting_nodes(state: MonitoringState, central_node: str, standby_node: str | None) -> tuple[str, ...]:
     """Return the central node and the standby node, if any. None keeps the current standby. Raises InvalidInput."""
-    current = alerting_pair(state)
+    current = central_and_standby(state)
     if standby_node is None:
         standby_node = next((node for node in reversed(current) if node != central_node), "")
     if not standby_node:
@@ -41,23 +41,23 @@ def restrict_ports_step(node: str, peer: MonitoringNode) -> Step:
     """Build the step that lets only the other node of the pair reach the node's Alertmanager."""
     title = _("Restrict Alertmanager's ports to {node} with nftables").format(node=peer.node)
     command = package_command(resource_text("monitoring", "peer_filter.sh"), peer.host)
-    is_loaded = command_succeeds(_("The nftables rules are loaded"), LIST_PORT_FILTER)
-    return Step(title, node, command, "nodes").verified_by(is_loaded)
+    is_loaded = command_succeeds(_("The nftables rules are loaded"), LIST_NFT_RULES_COMMAND)
+    return Step(title, node, command, driver="nodes").with_postconditions(is_loaded)
 
 
 def remove_restriction_step(node: str) -> Step:
     """Build the step that undoes `restrict_ports_step`, once Alertmanager listens only on the loopback interface."""
     command = shell(resource_text("monitoring", "remove_peer_filter.sh") + "remove_peer_filter")
-    return Step(_("Remove the nftables rules for Alertmanager's ports"), node, command, "nodes")
+    return Step(_("Remove the nftables rules for Alertmanager's ports"), node, command, driver="nodes")
 
 
-def verify_connection(state: MonitoringState, alerting_nodes: Sequence[str], steps: Sequence[Step]) -> list[Step]:
+def with_peer_postcondition(state: MonitoringState, alerting_nodes: Sequence[str], steps: Sequence[Step]) -> list[Step]:
     """Make the last step on either node of a reachable pair wait until their Alertmanagers are connected."""
     reachable = [item.node for item in state.nodes if item.node in alerting_nodes and not item.unreachable]
     positions = [index for index, step in enumerate(steps) if step.node in reachable]
     verified = list(steps)
     if len(reachable) > 1 and positions:
-        verified[positions[-1]] = steps[positions[-1]].verified_by(alertmanagers_are_connected())
+        verified[positions[-1]] = steps[positions[-1]].with_postconditions(alertmanagers_are_connected())
     return verified
 
 

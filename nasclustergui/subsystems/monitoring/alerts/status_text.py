@@ -7,14 +7,21 @@ from collections.abc import Collection, Iterator, Sequence
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
-from nasclustergui.core.units import count, decimal, duration, percent, rate, short_time
+from nasclustergui.core.units import (
+    format_byte_rate,
+    format_count,
+    format_decimal,
+    format_duration,
+    format_percent,
+    short_time,
+)
 from nasclustergui.subsystems.monitoring.alerts.rules import (
     FiringPeriod,
     RulePreview,
     default_rules,
     prometheus_only_rules,
 )
-from nasclustergui.subsystems.monitoring.labels import describe_series, key_suffix
+from nasclustergui.subsystems.monitoring.labels import describe_series, problem_key_suffix
 from nasclustergui.subsystems.monitoring.metrics import PERCENT, node_metrics
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState
 
@@ -24,7 +31,7 @@ _LATE_START_TOLERANCE = 3600.0  # Seconds; the preview mentions it if the data s
 
 def format_number(value: float) -> str:
     """Format a value whose unit is unknown."""
-    return count(value) if abs(value) >= 1000 or value % 1 == 0 else decimal(value, 3)
+    return format_count(value) if abs(value) >= 1000 or value % 1 == 0 else format_decimal(value, 3)
 
 
 def format_value(rule: AlertRule, value: float) -> str:
@@ -32,7 +39,7 @@ def format_value(rule: AlertRule, value: float) -> str:
     metric = node_metrics().get(rule.metric)
     if metric is None:
         return format_number(value)
-    return percent(value) if metric.unit == PERCENT else rate(value)
+    return format_percent(value) if metric.unit == PERCENT else format_byte_rate(value)
 
 
 def condition_text(rule: AlertRule) -> str:
@@ -51,7 +58,7 @@ def condition_text(rule: AlertRule) -> str:
         template = _("{metric} above {limit}") if rule.fires_above else _("{metric} below {limit}")
     metric_name = metric.title if metric is not None else rule.name
     return template.format(
-        metric=metric_name, limit=format_value(rule, rule.threshold), time=duration(rule.for_seconds)
+        metric=metric_name, limit=format_value(rule, rule.threshold), time=format_duration(rule.for_seconds)
     )
 
 
@@ -87,13 +94,13 @@ def alert_problems(state: MonitoringState, unreachable: Collection[str]) -> Iter
         description = condition_text(rule) if is_known_rule else ""
         source = _("Reported by Prometheus.") if alert.from_prometheus or not is_known_rule else ""
         text = join_sentences(rule.note if rule.note != description else "", description, source)
-        key = f"monitoring/{rule.name}/{alert.subject}{key_suffix(alert.labels)}"
+        key = f"monitoring/{rule.name}/{alert.subject}{problem_key_suffix(alert.labels)}"
         yield Problem(
             key=key,
             severity=rule.severity,
             title=title.format(**names),
             text=text,
-            todo=(),
+            advice=(),
             action=action,
             subject=alert.subject,
             since=alert.since,
@@ -126,7 +133,7 @@ def _periods_text(periods: Sequence[FiringPeriod], days: int) -> str:
     listed = ", ".join(
         (
             f"{describe_series(period.subject, period.labels)} ({short_time(period.since)}, "
-            f"{duration(period.until - period.since)})"
+            f"{format_duration(period.until - period.since)})"
         ).lstrip()
         for period in periods[-MAX_LISTED_PERIODS:]
     )

@@ -58,7 +58,7 @@ def _acknowledges(acknowledgement: Acknowledgement, problem: Problem) -> bool:
     """Return whether the acknowledgement matches. A key of rule and node covers all series of that node."""
     if _has_escalated(acknowledgement, problem):
         return False
-    return acknowledgement.key == problem.key or problem.key.startswith(f"{acknowledgement.key}/{{")
+    return acknowledgement.problem_key == problem.key or problem.key.startswith(f"{acknowledgement.problem_key}/{{")
 
 
 def _has_escalated(suppression: Silence | Acknowledgement, problem: Problem) -> bool:
@@ -68,9 +68,9 @@ def _has_escalated(suppression: Silence | Acknowledgement, problem: Problem) -> 
 
 def _matches_key(silence: Silence, key: str) -> bool:
     """Match a problem's key. A silence for the problem "balancer/web" does not match "balancer/web-ui"."""
-    if silence.title:
-        return any(f"{key}/".startswith(f"{prefix.removesuffix('/')}/") for prefix in silence.key_prefixes)
-    return key.startswith(silence.key_prefixes)
+    if silence.problem_title:
+        return any(f"{key}/".startswith(f"{prefix.removesuffix('/')}/") for prefix in silence.problem_key_prefixes)
+    return key.startswith(silence.problem_key_prefixes)
 
 
 def current_silences(state: MonitoringState, at: float) -> tuple[Silence, ...]:
@@ -78,14 +78,14 @@ def current_silences(state: MonitoringState, at: float) -> tuple[Silence, ...]:
     default_reason = _("acknowledged")
     acknowledgements = (
         Silence(
-            id=entry.key,
-            key_prefixes=(entry.key,),
+            id=entry.problem_key,
+            problem_key_prefixes=(entry.problem_key,),
             nodes=(),
             starts_at=entry.acknowledged_at,
             ends_at=entry.acknowledged_at + ACKNOWLEDGEMENT_SECONDS,
             reason=entry.note or default_reason,
             created_by=entry.acknowledged_by,
-            title=entry.title,
+            problem_title=entry.problem_title,
             severity=entry.severity,
         )
         for entry in state.acknowledgements
@@ -95,8 +95,8 @@ def current_silences(state: MonitoringState, at: float) -> tuple[Silence, ...]:
 
 def silence_scope(silence: Silence) -> str:
     """Describe what the silence covers."""
-    rules = (item.removeprefix("monitoring/").rstrip("/") for item in silence.key_prefixes)
-    return silence.title or ", ".join(filter(None, (*silence.nodes, *rules))) or _("everything")
+    rules = (item.removeprefix("monitoring/").rstrip("/") for item in silence.problem_key_prefixes)
+    return silence.problem_title or ", ".join(filter(None, (*silence.nodes, *rules))) or _("everything")
 
 
 def is_acknowledgement_active(acknowledgement: Acknowledgement, at: float) -> bool:
@@ -105,11 +105,15 @@ def is_acknowledgement_active(acknowledgement: Acknowledgement, at: float) -> bo
 
 def silence_covers(silence: Silence, problem: Problem) -> bool:
     """Return whether the silence covers the problem. Silencing a node includes everything on that node."""
-    if _has_escalated(silence, problem) or (silence.key_prefixes and not _matches_key(silence, problem.key)):
+    if _has_escalated(silence, problem) or (silence.problem_key_prefixes and not _matches_key(silence, problem.key)):
         return False
-    if silence.nodes and not silence.key_prefixes and not {*problem.caused_by_nodes} <= {*silence.nodes}:
+    if silence.nodes and not silence.problem_key_prefixes and not {*problem.caused_by_nodes} <= {*silence.nodes}:
         return False  # a node that is not silenced has failed too
     parts = (part.partition(":")[0] for part in problem.key.split("/"))  # gluster/data/brick/node3:/bricks/d1
     subjects = {problem.subject, problem.unreachable_node, *parts}
-    covers_all_nodes = {*problem.nodes} <= {*silence.nodes}
-    return not silence.nodes or not subjects.isdisjoint(silence.nodes) or (bool(problem.nodes) and covers_all_nodes)
+    covers_all_nodes = {*problem.responsible_nodes} <= {*silence.nodes}
+    return (
+        not silence.nodes
+        or not subjects.isdisjoint(silence.nodes)
+        or (bool(problem.responsible_nodes) and covers_all_nodes)
+    )

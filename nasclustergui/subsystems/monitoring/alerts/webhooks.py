@@ -19,7 +19,7 @@ _URL_PATTERN = re.compile(r"(?P<scheme>\w+://)?(?P<login>[^/?#]*@)?(?P<host>[^/?
 _REFERENCE_PATTERN = re.compile(r"https?://[^/]*/\*\*\*#([0-9a-f]{8})")
 
 
-class PendingWebhook(str):
+class UnstoredSecretRef(str):
     """A reference whose URL has yet to be stored on the node.
 
     It is printed, compared and serialized as the reference.
@@ -28,7 +28,7 @@ class PendingWebhook(str):
     url: Secret
 
 
-def file_name(hook: str) -> str:
+def secret_file_name(hook: str) -> str:
     """Return the name of the file that a reference stands for, or "" for a plain URL."""
     match = _REFERENCE_PATTERN.fullmatch(hook)
     return match[1] if match else ""
@@ -49,18 +49,18 @@ def is_valid_url(url: str) -> bool:
     return re.fullmatch(r"https?://[^\s/?#]\S*", url) is not None and url.isprintable()
 
 
-def conceal_urls(receivers: Receivers, origin: str = LEGACY_ORIGIN) -> Receivers:
-    """Replace each secret URL with a `PendingWebhook`.
+def with_secret_references(receivers: Receivers, file_name_seed: str = LEGACY_ORIGIN) -> Receivers:
+    """Replace each secret URL with a `UnstoredSecretRef`.
 
-    File names are hashed from the text `origin`, such as the time of the change, and never from the secret.
+    File names are hashed from the text `file_name_seed`, such as the time of the change, and never from the secret.
     """
-    hooks = tuple(conceal_url(hook, f"{origin} {index}") for index, hook in enumerate(receivers.webhooks))
+    hooks = tuple(url_to_reference(hook, f"{file_name_seed} {index}") for index, hook in enumerate(receivers.webhooks))
     return receivers._replace(webhooks=hooks)
 
 
-def conceal_url(hook: str, seed: str) -> str:
+def url_to_reference(hook: str, seed: str) -> str:
     """Return a reference for a secret URL. `seed` determines the name of its file."""
-    if file_name(hook):
+    if secret_file_name(hook):
         return hook
     masked = mask_url(hook)
     if masked == hook:
@@ -68,29 +68,33 @@ def conceal_url(hook: str, seed: str) -> str:
     return _pending_reference(masked, hook, seed)
 
 
-def conceal_token(token: str, url: str, seed: str) -> str:
+def token_to_reference(token: str, url: str, seed: str) -> str:
     """Return a reference for the token that is sent to this URL, or "" if there is no token."""
-    if not token or file_name(token):
+    if not token or secret_file_name(token):
         return token
     return _pending_reference(mask_url(url + "/token"), token, seed)
 
 
-def _pending_reference(masked_url: str, secret: str, seed: str) -> PendingWebhook:
-    reference = PendingWebhook(f"{masked_url}#{sha256(seed.encode()).hexdigest()[:8]}")
+def _pending_reference(masked_url: str, secret: str, seed: str) -> UnstoredSecretRef:
+    reference = UnstoredSecretRef(f"{masked_url}#{sha256(seed.encode()).hexdigest()[:8]}")
     reference.url = Secret(secret)
     return reference
 
 
-def references(receivers: Iterable[NamedReceiver]) -> list[str]:
+def secret_references(receivers: Iterable[NamedReceiver]) -> list[str]:
     """Return the references to the secrets of these receivers."""
-    return [value for receiver in receivers for value in (receiver.url, receiver.token) if file_name(value)]
+    return [value for receiver in receivers for value in (receiver.url, receiver.token) if secret_file_name(value)]
 
 
-def file_names(receivers: Receivers) -> set[str]:
+def secret_file_names(receivers: Receivers) -> set[str]:
     """Return the names of the files that hold the receivers' secrets."""
-    return set(map(file_name, references(conceal_urls(receivers).entries)))
+    return set(map(secret_file_name, secret_references(with_secret_references(receivers).entries)))
 
 
-def pending_webhooks(receivers: Receivers) -> list[PendingWebhook]:
+def unstored_secret_refs(receivers: Receivers) -> list[UnstoredSecretRef]:
     """Return the references whose secret has not been moved to the node yet."""
-    return [item for item in references(conceal_urls(receivers).entries) if isinstance(item, PendingWebhook)]
+    return [
+        item
+        for item in secret_references(with_secret_references(receivers).entries)
+        if isinstance(item, UnstoredSecretRef)
+    ]

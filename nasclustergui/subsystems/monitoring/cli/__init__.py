@@ -6,7 +6,7 @@ import argparse
 import re
 from functools import partial
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count, time_span
+from nasclustergui.console.commands import CommandGroup, add_common_options, duration_in_seconds, non_negative_int
 from nasclustergui.console.server_commands import add_server_commands
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import ServerKind
@@ -17,7 +17,7 @@ from nasclustergui.subsystems.monitoring.model import ReceiverKind, SeverityFilt
 
 def duration_or_zero(text: str) -> float:
     """Parse a duration, also accepting "0" and "0s"."""
-    return 0.0 if re.fullmatch(r"0+(\.0*)?[smhdw]?", text) else time_span(text)
+    return 0.0 if re.fullmatch(r"0+(\.0*)?[smhdw]?", text) else duration_in_seconds(text)
 
 
 def add(parser: argparse.ArgumentParser) -> None:
@@ -38,13 +38,13 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     query.add_argument(
         "--since",
-        type=time_span,
+        type=duration_in_seconds,
         metavar="TIME",
         help=_("query this time range, such as 2h (default: only the latest values)"),
     )
     query.add_argument(
         "--points",
-        type=entry_count,
+        type=non_negative_int,
         default=60,
         metavar="N",
         help=_("approximate number of values per series (default: 60)"),
@@ -62,21 +62,21 @@ def add(parser: argparse.ArgumentParser) -> None:
 def _add_rule_commands(commands: CommandGroup) -> None:
     name = {"name": _("the name of the rule")}
     subcommand = partial(
-        commands.add_nested_command, "rule", group_text=_("add, change, preview or remove alert rules")
+        commands.add_nested_command, "rule", group_help=_("add, change, preview or remove alert rules")
     )
-    _add_rule_options(subcommand("add", _("add a rule"), "run:save_rule", name, change=True))
+    _add_rule_options(subcommand("add", _("add a rule"), "run:save_rule", name, runs_plan=True))
     _add_rule_options(
-        subcommand("change", _("change the given settings and keep the rest"), "run:save_rule", name, change=True)
+        subcommand("change", _("change the given settings and keep the rest"), "run:save_rule", name, runs_plan=True)
     )
     preview = subcommand(
         "preview", _("show when an existing or new rule would have fired"), "run:preview_rule", name, aliases=("try",)
     )
     preview.add_argument(
-        "--days", type=entry_count, default=7, metavar="N", help=_("check the last N days (default: 7)")
+        "--days", type=non_negative_int, default=7, metavar="N", help=_("check the last N days (default: 7)")
     )
     _add_rule_options(preview)
     text = _("delete a rule, or reset a built-in rule to its defaults")
-    subcommand("remove", text, "run:remove_rule", name, change=True)
+    subcommand("remove", text, "run:remove_rule", name, runs_plan=True)
 
 
 def _add_rule_options(parser: argparse.ArgumentParser) -> None:
@@ -103,7 +103,7 @@ def _add_rule_options(parser: argparse.ArgumentParser) -> None:
 
 def _add_silence_commands(commands: CommandGroup) -> None:
     subcommand = partial(
-        commands.add_nested_command, "silence", change=True, group_text=_("suppress notifications temporarily")
+        commands.add_nested_command, "silence", runs_plan=True, group_help=_("suppress notifications temporarily")
     )
     add = subcommand("add", _("silence some or all problems"), "run:add_silence")
     text = _("a rule name or a prefix of problem keys, such as gluster/data/")
@@ -117,7 +117,12 @@ def _add_silence_commands(commands: CommandGroup) -> None:
         help=_("silence only problems of this node"),
     )
     add.add_argument(
-        "--for", dest="seconds", type=time_span, required=True, metavar="TIME", help=_("the duration, such as 2h")
+        "--for",
+        dest="seconds",
+        type=duration_in_seconds,
+        required=True,
+        metavar="TIME",
+        help=_("the duration, such as 2h"),
     )
     text = _("start after this delay, such as 30m")
     add.add_argument("--in", dest="later", type=duration_or_zero, default=0.0, metavar="TIME", help=text)
@@ -126,7 +131,7 @@ def _add_silence_commands(commands: CommandGroup) -> None:
     subcommand("end", text, "run:end_silence", {"id": _("the ID shown by “monitoring silences”")})
     arguments = {"problem": _("the problem's key, as shown by “status --json”")}
     ack = commands.add_command(
-        "ack", _("acknowledge a problem"), "run:acknowledge", arguments, change=True, aliases=("care",)
+        "ack", _("acknowledge a problem"), "run:acknowledge", arguments, runs_plan=True, aliases=("care",)
     )
     ack.add_argument("--note", default="", metavar="TEXT", help=_("text shown to other administrators"))
 
@@ -135,24 +140,24 @@ def _add_receiver_commands(commands: CommandGroup) -> None:
     text = _("set the email and webhook receivers")
     group_text = _("configure where notifications are sent")
     _add_receiver_options(
-        commands.add_nested_command("receiver", "set", text, "run:set_receivers", change=True, group_text=group_text)
+        commands.add_nested_command("receiver", "set", text, "run:set_receivers", runs_plan=True, group_help=group_text)
     )
     _add_named_receiver_commands(commands)
     # Earlier name
-    _add_receiver_options(commands.add_command("tell", text, "run:set_receivers", change=True, hidden=True))
+    _add_receiver_options(commands.add_command("tell", text, "run:set_receivers", runs_plan=True, hidden=True))
     commands.add_command(
-        "test", _("send a test notification to all receivers"), "run:send_test_notification", change=True
+        "test", _("send a test notification to all receivers"), "run:send_test_notification", runs_plan=True
     )
 
 
 def _add_named_receiver_commands(commands: CommandGroup) -> None:
-    subcommand = partial(commands.add_nested_command, "receiver", change=True)
+    subcommand = partial(commands.add_nested_command, "receiver", runs_plan=True)
     name = {"name": _("the name of the receiver")}
     add = subcommand("add", _("add a receiver for all alerts or for one severity"), "receivers:add", name)
     add.add_argument("--type", required=True, choices=tuple(map(str, ReceiverKind)), help=_("the service to notify"))
     change = subcommand("change", _("change the given settings and keep the rest"), "receivers:change", name)
     for parser in (add, change):
-        text = _("the alerts that it receives (at first: all)")
+        text = _("the alerts to send (default for a new receiver: all)")
         parser.add_argument("--severity", choices=tuple(map(str, SeverityFilter)), help=text)
         text = _("email addresses separated by commas, or the ID of a Telegram chat")
         parser.add_argument("--to", metavar="RECIPIENT", help=text)
@@ -161,7 +166,7 @@ def _add_named_receiver_commands(commands: CommandGroup) -> None:
         text = _("read the token for Telegram, ntfy or a webhook in the same way; “” removes it")
         parser.add_argument("--token-file", metavar="FILE", help=text)
     subcommand("remove", _("remove a receiver and its secrets"), "receivers:remove", name)
-    nodes = {"source": _("the node that has them"), "target": _("the node that needs them")}
+    nodes = {"source": _("the node to copy the secrets from"), "target": _("the node to copy the secrets to")}
     text = _("copy the receivers' secrets to another node; the setup does this when needed")
     subcommand("copy-secrets", text, "receivers:copy_secrets", nodes)
 
@@ -190,7 +195,7 @@ def _add_receiver_options(parser: argparse.ArgumentParser) -> None:
 
 def _add_setup_commands(commands: CommandGroup) -> None:
     setup = commands.add_command(
-        "setup", _("set up Prometheus on all nodes, or add what is missing"), "run:setup", change=True
+        "setup", _("set up Prometheus on all nodes, or add what is missing"), "run:setup", runs_plan=True
     )
     setup.add_argument(
         "central_node",
@@ -203,7 +208,7 @@ def _add_setup_commands(commands: CommandGroup) -> None:
     text = _("a second node that evaluates the rules and sends notifications (default: unchanged)")
     standby.add_argument("--standby", metavar="NODE", help=text)
     standby.add_argument("--no-standby", dest="standby", action="store_const", const="", help=_("use no standby node"))
-    setup.add_argument("--days", type=entry_count, metavar="N", help=_("retention time in days (default: 15)"))
+    setup.add_argument("--days", type=non_negative_int, metavar="N", help=_("retention time in days (default: 15)"))
     text = _("retention size per node, such as 20G; 0 for no limit")
     setup.add_argument("--retention-size", metavar="SIZE", help=text)
     text = _("IP addresses or networks that may query Prometheus besides the nodes, separated by commas")
@@ -213,9 +218,9 @@ def _add_setup_commands(commands: CommandGroup) -> None:
         "sync-targets",
         _("sync the scrape targets with the cluster's current nodes"),
         "run:sync_targets",
-        change=True,
+        runs_plan=True,
         aliases=("follow",),
     )
     commands.add_command(
-        "remove", _("remove the Prometheus setup that the application manages"), "run:remove", change=True
+        "remove", _("remove the Prometheus setup that the application manages"), "run:remove", runs_plan=True
     )

@@ -13,26 +13,26 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_json, print_line, print_note, read_password_file
+from nasclustergui.console.terminal import print_json, print_line, print_stderr, read_password_file
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import DASH, decimal, exact_time
+from nasclustergui.core.units import DASH, exact_time, format_decimal
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.monitoring import columns
 from nasclustergui.subsystems.monitoring import plans as setup_plans
-from nasclustergui.subsystems.monitoring.alerts import plans, webhooks
+from nasclustergui.subsystems.monitoring.alerts import notification_plans, rule_plans, silence_plans, webhooks
 from nasclustergui.subsystems.monitoring.alerts.receiver_kinds import kind_title, severity_title
 from nasclustergui.subsystems.monitoring.alerts.status_text import preview_text
 from nasclustergui.subsystems.monitoring.alerts.suppression import current_silences
 from nasclustergui.subsystems.monitoring.dashboards import export_dashboards
 from nasclustergui.subsystems.monitoring.health import delivery_problems
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, Silence
-from nasclustergui.subsystems.monitoring.scraping.access import parse_sources
+from nasclustergui.subsystems.monitoring.scraping.access import parse_allowed_sources
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.tables.columns import build_text_rows
 
@@ -44,9 +44,9 @@ def read_state(session: Session) -> MonitoringState:
     state = run_query(session, _("Read the monitoring state"), session.require_manager(MONITORING).read_once)
     for text in (*(item.error for item in state.nodes), state.store_error, state.external_error):
         if text:
-            print_note(text)
+            print_stderr(text)
     for key in state.invalid_keys:
-        print_note(_("The value of the key {key} cannot be parsed.").format(key=key))
+        print_stderr(_("The value of the key {key} cannot be parsed.").format(key=key))
     return state
 
 
@@ -63,9 +63,9 @@ def show_list(session: Session, options: Namespace) -> Exit:
         "silences": (columns.silence_columns(), current_silences(state, wall_time())),
     }
     for problem in delivery_problems(state):
-        print_note(f"{problem.title}. {problem.text}")
+        print_stderr(f"{problem.title}. {problem.text}")
     table_columns, items = tables[options.kind]
-    return print_result(options, to_plain(tuple(items)), build_text_rows(table_columns, items), _("No entries."))
+    return print_result(options, to_json_data(tuple(items)), build_text_rows(table_columns, items), _("No entries."))
 
 
 def query(session: Session, options: Namespace) -> Exit:
@@ -84,7 +84,7 @@ def query(session: Session, options: Namespace) -> Exit:
         for curve, pairs in series
     ]
     rows = [
-        (curve.name or DASH, exact_time(at, current_time), decimal(value, 3))
+        (curve.name or DASH, exact_time(at, current_time), format_decimal(value, 3))
         for curve, pairs in series
         for at, value in pairs
     ]
@@ -135,25 +135,25 @@ def save_rule(session: Session, options: Namespace) -> Exit:
     if options.action == "add" and options.above is None and options.below is None and not exists:
         raise InvalidInput(_("Specify a threshold with --above or --below."), field="limit")
     _require_nodes(session, spec.nodes)
-    return plan_and_run(session, options, plans.plan_save_rule, state, spec)
+    return plan_and_run(session, options, rule_plans.plan_save_rule, state, spec)
 
 
 def preview_rule(session: Session, options: Namespace) -> Exit:
     spec = _rule_from_options(read_state(session), options)
     days = max(1, options.days)
-    plans.validate_rule(spec)
+    rule_plans.validate_rule(spec)
     result = run_query(
         session, _("Preview the rule"), lambda job: session.require_manager(MONITORING).preview_rule(spec, days, job)
     )
     if options.json:
-        print_json(to_plain(result.periods))
+        print_json(to_json_data(result.periods))
     else:
         print_line(preview_text(result, days))
     return Exit.OK
 
 
 def remove_rule(session: Session, options: Namespace) -> Exit:
-    return plan_and_run(session, options, plans.plan_delete_rule, read_state(session), options.name)
+    return plan_and_run(session, options, rule_plans.plan_delete_rule, read_state(session), options.name)
 
 
 # ---- Silences, acknowledgements and receivers
@@ -170,14 +170,14 @@ def add_silence(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("There is no rule named {name}.").format(name=unknown[0]), field="about", hint=hint)
     spec = Silence(
         id="",
-        key_prefixes=prefixes,
+        problem_key_prefixes=prefixes,
         nodes=tuple(options.nodes),
         starts_at=begins if options.later else 0.0,  # 0 stands for the time of the plan
         ends_at=begins + options.seconds,
         reason=options.reason,
         created_by=session.user,
     )
-    return plan_and_run(session, options, plans.plan_silence, state, spec)
+    return plan_and_run(session, options, silence_plans.plan_silence, state, spec)
 
 
 def acknowledge(session: Session, options: Namespace) -> Exit:
@@ -188,12 +188,12 @@ def acknowledge(session: Session, options: Namespace) -> Exit:
         )
     problem = Problem(options.problem, Severity.CRITICAL, options.problem)  # Acknowledge it at any severity
     return plan_and_run(
-        session, options, plans.plan_acknowledge, read_state(session), problem, session.user, options.note
+        session, options, silence_plans.plan_acknowledge, read_state(session), problem, session.user, options.note
     )
 
 
 def end_silence(session: Session, options: Namespace) -> Exit:
-    return plan_and_run(session, options, plans.plan_end_silence, read_state(session), options.id)
+    return plan_and_run(session, options, silence_plans.plan_end_silence, read_state(session), options.id)
 
 
 def _require_nodes(session: Session, names: Any) -> None:
@@ -203,7 +203,7 @@ def _require_nodes(session: Session, names: Any) -> None:
 
 
 def list_receivers(session: Session, options: Namespace) -> Exit:
-    current = webhooks.conceal_urls(read_state(session).receivers)
+    current = webhooks.with_secret_references(read_state(session).receivers)
     rows = [(*current.email_addresses, *((current.smtp_server,) if current.email_addresses else ())), current.webhooks]
     table = [(name, ", ".join(item) or DASH) for name, item in zip((_("Email"), _("Webhooks")), rows, strict=True)]
     for receiver in current.named:
@@ -211,7 +211,7 @@ def list_receivers(session: Session, options: Namespace) -> Exit:
         table.append(
             (receiver.name, f"{kind_title(receiver.kind)} · {severity_title(receiver.severity)} · {destination}")
         )
-    return print_result(options, to_plain(current), table)
+    return print_result(options, to_json_data(current), table)
 
 
 def set_receivers(session: Session, options: Namespace) -> Exit:
@@ -224,11 +224,18 @@ def set_receivers(session: Session, options: Namespace) -> Exit:
     if options.hook_file:
         overrides["webhooks"] = (*overrides.get("webhooks", ()), *map(read_password_file, options.hook_file))
     password = read_password_file(options.password_file) if options.password_file else None
-    return plan_and_run(session, options, plans.plan_receivers, state, state.receivers._replace(**overrides), password)
+    return plan_and_run(
+        session,
+        options,
+        notification_plans.plan_set_unnamed_receivers,
+        state,
+        state.receivers._replace(**overrides),
+        password,
+    )
 
 
 def send_test_notification(session: Session, options: Namespace) -> Exit:
-    return plan_and_run(session, options, plans.plan_test_notification, read_state(session))
+    return plan_and_run(session, options, notification_plans.plan_test_notification, read_state(session))
 
 
 # ---- Prometheus setup
@@ -244,7 +251,7 @@ def setup(session: Session, options: Namespace) -> Exit:
     retention_size = state.retention_size
     if options.retention_size is not None:
         retention_size = setup_plans.parse_retention_size(options.retention_size)
-    sources = None if options.allow is None else parse_sources(options.allow)
+    sources = None if options.allow is None else parse_allowed_sources(options.allow)
     return _run(
         session,
         setup_plans.plan_setup(
@@ -277,5 +284,5 @@ def _run(session: Session, plan: Plan, options: Namespace) -> Exit:
     if options.yes and not (options.dry_run or options.script):
         for consequence in plan.consequences:
             if consequence.severity >= Severity.WARN:
-                print_note(f"{consequence.title}. {consequence.text}".strip())
+                print_stderr(f"{consequence.title}. {consequence.text}".strip())
     return run_plan_command(session, plan, options)

@@ -38,7 +38,7 @@ class ChecklistStep(QWidget):
         super().__init__()
         self._title = title
         self._icon = state_icon(DisplayState.UNKNOWN, 20)
-        self.description = Label("", "body", "text_secondary", wrap=True, select=True)
+        self.description = Label("", "body", "text_secondary", wrap=True, selectable=True)
         self.button = button(button_text)
         texts = col(Label(title, "strong", wrap=True), self.description, gap=2)
         buttons = col(*(row(FLEXIBLE_SPACE, item) for item in (self.button, *more_buttons)), gap=6)
@@ -84,7 +84,7 @@ class NotificationSetupDialog(DialogFrame):
         self.activity = Label("", "body", "text_secondary", wrap=True)
         self.close_button = button(_("Close"), on_click=self.reject)
         footer = row(stretched(self.activity), self.close_button, margins=(24, 12, 24, 12))
-        self.compose(col(*items, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 16)), footer)
+        self.set_body_and_footer(col(*items, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 16)), footer)
 
     def show_findings(self, findings: Mapping[Requirement, Finding], activity: str) -> None:
         """Show a finding for each requirement. `activity` describes a running change, which disables the buttons."""

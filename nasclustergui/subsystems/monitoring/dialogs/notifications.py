@@ -10,9 +10,10 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import duration
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_receivers, plan_silence
-from nasclustergui.subsystems.monitoring.alerts.webhooks import conceal_urls
+from nasclustergui.core.units import format_duration
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_silence
+from nasclustergui.subsystems.monitoring.alerts.webhooks import with_secret_references
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext, parse_node_names
 from nasclustergui.subsystems.monitoring.model import Receivers, Silence
 from nasclustergui.ui.plans.form import PlanForm
@@ -46,7 +47,7 @@ class SilenceDialog(PlanForm):
         self.start_edit = QDateTimeEdit(now, displayFormat="yyyy-MM-dd HH:mm", calendarPopup=True)
         self.start_edit.setMinimumDateTime(now)
         self.start_edit.dateTimeChanged.connect(lambda _time: self.refresh())
-        self.duration_combo = combo((duration(seconds), seconds) for seconds in _DURATIONS)
+        self.duration_combo = combo((format_duration(seconds), seconds) for seconds in _DURATIONS)
         node_fields = () if problem else (self.add_field("nodes", _("Nodes"), self.nodes, _("Leave empty for all")),)
         times = (
             self.add_field("begins", _("From"), self.start_edit),
@@ -66,7 +67,7 @@ class SilenceDialog(PlanForm):
         reason = self.reason.text().strip()
         silence = Silence(
             id="",
-            key_prefixes=key_prefixes,
+            problem_key_prefixes=key_prefixes,
             nodes=nodes,
             starts_at=starts_at,
             ends_at=ends_at,
@@ -90,7 +91,7 @@ class ReceiversDialog(PlanForm):
             parent=context.parent,
         )
         self._state = context.state
-        receivers = conceal_urls(context.state.receivers)
+        receivers = with_secret_references(context.state.receivers)
         self.recipients = LinesEdit(3)
         self.webhook_urls = LinesEdit(2)
         self.recipients.set_lines(receivers.email_addresses)
@@ -131,4 +132,4 @@ class ReceiversDialog(PlanForm):
             webhooks=self.webhook_urls.lines(),
         )
         password = Secret(self.password.text()) if self.password.text() else None
-        return plan_receivers(self._state, receivers, password, self._cluster_name)
+        return plan_set_unnamed_receivers(self._state, receivers, password, self._cluster_name)

@@ -13,8 +13,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import duration
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_save_rule
+from nasclustergui.core.units import format_duration
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.alerts.rules import RulePreview
 from nasclustergui.subsystems.monitoring.alerts.status_text import preview_text
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext, parse_node_names
@@ -55,7 +55,7 @@ class RuleDialog(PlanForm):
         self.clear_threshold = QLineEdit(_format_threshold(rule.metric, rule.clear_threshold))
         durations = sorted({*_DURATIONS, rule.for_seconds})
         self.duration_combo = _combo_with_selection(
-            [(duration(item) if item else _("immediately"), item) for item in durations], rule.for_seconds
+            [(format_duration(item) if item else _("immediately"), item) for item in durations], rule.for_seconds
         )
         severities = [
             (_("Info"), int(Severity.INFO)),
@@ -143,7 +143,7 @@ class RuleDialog(PlanForm):
         self.preview.set_text(preview_text(result, PREVIEW_DAYS))
 
     def _on_failed(self, error: NasError) -> None:
-        self.preview.set_text(error.with_hint)
+        self.preview.set_text(error.message_with_hint)
 
 
 def _combo_with_selection(items: Iterable[tuple[str, object]], selected: object) -> QComboBox:

@@ -7,10 +7,10 @@ from PySide6.QtWidgets import QLineEdit, QSpinBox
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair, find_central_node
+from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby, find_central_node
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext
 from nasclustergui.subsystems.monitoring.plans import parse_retention_size, plan_setup
-from nasclustergui.subsystems.monitoring.scraping.access import current_sources, parse_sources
+from nasclustergui.subsystems.monitoring.scraping.access import current_allowed_sources, parse_allowed_sources
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
@@ -36,11 +36,13 @@ class PrometheusSetupDialog(PlanForm):
             max(0, self.central_node.findData(current.node if current else state.central_node))
         )
         self.standby_node = combo([(_("None"), ""), *((item.node, item.node) for item in state.nodes)])
-        peer = next((node for node in reversed(alerting_pair(state)) if node != self.central_node.currentData()), "")
+        peer = next(
+            (node for node in reversed(central_and_standby(state)) if node != self.central_node.currentData()), ""
+        )
         self.standby_node.setCurrentIndex(self.standby_node.findData(peer))
         self.days = QSpinBox(minimum=1, maximum=3650, value=state.retention_days_or_default)
         self.size_limit = QLineEdit(f"{state.retention_size / 2**30:.10g}G" if state.retention_size else "")
-        self.allowed_sources = QLineEdit(", ".join(current_sources(state)))
+        self.allowed_sources = QLineEdit(", ".join(current_allowed_sources(state)))
         self.build_form(
             side_by_side(
                 self.add_field("central_node", _("Central node"), self.central_node),
@@ -69,6 +71,6 @@ class PrometheusSetupDialog(PlanForm):
             self.days.value(),
             self._cluster_name,
             max_bytes,
-            allowed_sources=parse_sources(self.allowed_sources.text()),
+            allowed_sources=parse_allowed_sources(self.allowed_sources.text()),
             standby_node=self.standby_node.currentData(),
         )

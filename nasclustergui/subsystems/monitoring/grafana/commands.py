@@ -8,17 +8,17 @@ from nasclustergui.subsystems.monitoring.grafana.model import CONFIG_FOLDER, UNI
 
 _HOME = "/usr/share/grafana"
 _CLI = ("runuser", "-u", UNIT, "--", "env", "-C", _HOME, f"{_HOME}/bin/grafana", "cli", f"--homepath={_HOME}")
-SET_PASSWORD = Command(
+SET_PASSWORD_COMMAND = Command(
     (*_CLI, f"--config={CONFIG_FOLDER}/grafana.ini", "admin", "reset-admin-password", "--password-from-stdin"),
     timeout=300.0,
-    recorded=False,
+    include_in_recording=False,
 )
 _PUSH = ("nasclustergui", "monitoring", "grafana", "push", "--yes")
 
 
 def push_command(server: ServerProfile) -> Command:
     options = (f"--{name}={value}" for name, value in (("node", server.node), ("ca", server.ca)) if value)
-    return Command((*_PUSH, server.url, *options), root=False)
+    return Command((*_PUSH, server.url, *options), needs_root=False)
 
 
 def parse_push_command(command: Command) -> ServerProfile:

@@ -34,7 +34,9 @@ def _prometheus_url(state: GrafanaState, client: str) -> str:
     if central is None:
         if state.spec.prometheus_url:
             return state.spec.prometheus_url
-        raise InvalidInput(_("Grafana needs a central Prometheus server."), hint=_("Set one up on the Metrics page."))
+        raise InvalidInput(
+            _("Grafana needs a central Prometheus server."), hint=_("Set up Prometheus on the Metrics page.")
+        )
     if url := _listener_url(central, PORTS[PROMETHEUS_SERVER], client):
         return url
     text = _("Prometheus on {node} accepts only local connections.").format(node=central.node)

@@ -22,5 +22,5 @@ def grafana_drift(state: GrafanaState, profile: Profile) -> Iterator[Drift]:
             desired_value=_("as configured"),
             running_value=_("other dashboards or settings") if server.is_running else _("Stopped"),
             explanation=_("The setup writes the current dashboards and data sources, and restarts Grafana."),
-            enforce=lambda _cluster: plan_set_up_grafana(state, state.spec, profile),
+            enforce_plan_factory=lambda _cluster: plan_set_up_grafana(state, state.spec, profile),
         )

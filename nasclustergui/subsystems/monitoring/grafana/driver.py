@@ -18,7 +18,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import ServerProfile
-from nasclustergui.remote.http_server import HttpServer
+from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.monitoring.dashboards import all_dashboards, dashboard_json
 from nasclustergui.subsystems.monitoring.grafana.commands import parse_push_command
@@ -35,10 +35,10 @@ class GrafanaDriver:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
 
-    def check(self, step: Step) -> None:
+    def reset_login_prompt(self, step: Step) -> None:
         """Let the next prompt appear even if one was dismissed before, or if a new password is wanted."""
-        self._cluster.nodes.server_credentials.forget_dismissed()
-        if step.args.get("login") == "new":
+        self._cluster.nodes.server_credentials.reset_dismissed_prompts()
+        if step.driver_args.get("login") == "new":
             self._connect(_admin_login(step.node)).forget_secret()
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -63,7 +63,9 @@ class GrafanaDriver:
             for expected in map(dashboard_json, all_dashboards()):
                 stored = self._request(server, f"/api/dashboards/uid/{expected['uid']}", job)["dashboard"]
                 if _queries(stored) != _queries(expected):
-                    return _("The dashboard {title} has other queries.").format(title=expected["title"])
+                    return _("The queries of dashboard {title} differ from the expected ones.").format(
+                        title=expected["title"]
+                    )
         return ""
 
     def _set_password(self, node: str, command: Command, job: Job) -> Result:
@@ -73,16 +75,16 @@ class GrafanaDriver:
             server.forget_secret()
             text = _("Grafana's password must be a single line of at least {n} characters.")
             raise InvalidInput(text.format(n=MIN_PASSWORD_LENGTH))
-        result = self._cluster.nodes[node].run(replace(command, secret=Secret(password)), job)
+        result = self._cluster.nodes[node].run(replace(command, stdin_secret=Secret(password)), job)
         return check_result(node, command, result)
 
     def _request(self, server: ServerProfile, path: str, job: Job, data: object = None) -> Any:
         """Use a new client each time, so that a token that may read but not write counts as rejected."""
         body = json.dumps(data).encode() if data else b""
-        return json.loads(self._connect(server).request(path, job, seconds=REQUEST_TIMEOUT, body=body))
+        return json.loads(self._connect(server).request(path, job, timeout_seconds=REQUEST_TIMEOUT, body=body))
 
-    def _connect(self, server: ServerProfile) -> HttpServer:
-        return HttpServer(self._cluster.profile, "grafana", self._cluster.nodes, server)
+    def _connect(self, server: ServerProfile) -> ExternalServerClient:
+        return ExternalServerClient(self._cluster.profile, "grafana", self._cluster.nodes, server)
 
 
 def _admin_login(node: str) -> ServerProfile:

@@ -11,7 +11,7 @@ from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.monitoring.grafana.model import SETTINGS_FILE
 
-_FIND_SETTINGS = Command(("ls", SETTINGS_FILE), only_reads=True)
+_FIND_SETTINGS = Command(("ls", SETTINGS_FILE), read_only=True)
 
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
@@ -20,8 +20,8 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
         return LifecycleSteps()
     title = _("Grafana and its database stay on {node}").format(node=node)
     text = _(
-        "It loses access to the cluster's metrics and logs, and the application can no longer open or remove it. "
-        "Export your own dashboards and remove Grafana first."
+        "Grafana loses access to the cluster's metrics and logs, and the application can no longer open or remove "
+        "it. Export your own dashboards and remove Grafana first."
     )
     return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
 
@@ -31,5 +31,5 @@ def _has_grafana(cluster: Cluster, node: str, job: Job) -> bool:
     try:
         return node in cluster.nodes and SETTINGS_FILE in cluster.nodes[node].run(_FIND_SETTINGS, job).stdout
     except NasError:
-        job.check()
+        job.raise_if_cancelled()
         return False

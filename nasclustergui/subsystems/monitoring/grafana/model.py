@@ -45,20 +45,20 @@ class GrafanaNodeFacts:
     Attributes:
         addresses: Its permanent IP addresses, beginning with the one in the profile.
         listeners: Address and port of what listens on the ports of Grafana, Loki and Prometheus.
-        own_packages: Those of Grafana's packages that the application installed.
-        completed_version: The `config_version` of the last setup that ran to its end.
-        is_unmodified: Whether the files are as the setup wrote them.
+        packages_installed_by_app: Those of Grafana's packages that the application installed.
+        applied_config_version: The `config_version` of the last setup that ran to its end.
+        is_config_unmodified: Whether the files are as the setup wrote them.
     """
 
     node: str
     addresses: tuple[str, ...] = ()
     listeners: tuple[tuple[str, int], ...] = ()
-    spec: GrafanaSpec | None = None
-    own_packages: tuple[str, ...] = ()
-    completed_version: str = ""
+    stored_spec: GrafanaSpec | None = None
+    packages_installed_by_app: tuple[str, ...] = ()
+    applied_config_version: str = ""
     is_installed: bool = False
     is_running: bool = False
-    is_unmodified: bool = False
+    is_config_unmodified: bool = False
     has_apt: bool = True
     has_repository: bool = False
     repository_added_by_app: bool = False
@@ -73,18 +73,18 @@ class GrafanaState:
     """The setup of all nodes. `prometheus_node` has the metrics of the whole cluster."""
 
     nodes: tuple[GrafanaNodeFacts, ...] = ()
-    unreachable: tuple[tuple[str, NasError], ...] = ()
+    node_errors: tuple[tuple[str, NasError], ...] = ()
     prometheus_node: str = ""
 
     @property
     def server(self) -> GrafanaNodeFacts | None:
-        return next((facts for facts in self.nodes if facts.spec), None)
+        return next((facts for facts in self.nodes if facts.stored_spec), None)
 
     @property
     def spec(self) -> GrafanaSpec:
         """The stored settings, or the defaults."""
         default = GrafanaSpec(self.prometheus_node or next((facts.node for facts in self.nodes), ""))
-        return next((facts.spec for facts in self.nodes if facts.spec), default)
+        return next((facts.stored_spec for facts in self.nodes if facts.stored_spec), default)
 
     def node(self, name: str) -> GrafanaNodeFacts | None:
         return next((facts for facts in self.nodes if facts.node == name), None)

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -15,7 +15,7 @@ from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
 from nasclustergui.core.profile import Profile, ServerProfile
 from nasclustergui.core.profile_validation import server_errors
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines import grafana_packages
 from nasclustergui.machines.files import write_file_step, write_files_step
 from nasclustergui.machines.firewall.closing import close_port_steps
@@ -23,7 +23,7 @@ from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.postconditions import START_TIMEOUT, http_responds
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.monitoring.grafana.commands import SET_PASSWORD, push_command
+from nasclustergui.subsystems.monitoring.grafana.commands import SET_PASSWORD_COMMAND, push_command
 from nasclustergui.subsystems.monitoring.grafana.config_files import config_version, grafana_files
 from nasclustergui.subsystems.monitoring.grafana.data_sources import with_data_sources
 from nasclustergui.subsystems.monitoring.grafana.model import (
@@ -62,17 +62,17 @@ def plan_set_up_grafana(
     if not steps:
         raise AlreadyInEffect(_("Grafana on {node} is up to date.").format(node=spec.node))
     consequences = list(_setup_consequences(state, facts, spec, profile))
-    if reset_password or not facts.completed_version:
-        text = _("You are asked for it when the plan runs, and can keep it in the keyring.")
+    if reset_password or not facts.applied_config_version:
+        text = _("You are asked for the password when the plan runs, and can save it in the keyring.")
         consequences.append(Consequence(Severity.INFO, _("You choose the password of Grafana's user admin"), text))
     return Plan(
         title=_("Set up Grafana on {node}").format(node=spec.node),
         cluster=profile.name,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=_("Remove Grafana."),
-        touches=(SETUP_RESOURCE, resource_path("node", spec.node, "system")),
-        cancel_effect=_("Run the setup again to continue."),
+        undo_text=_("Remove Grafana."),
+        affected_resources=(SETUP_RESOURCE, resource_path("node", spec.node, "system")),
+        cancel_effect_text=_("Run the setup again to continue."),
         icon=ICON,
     )
 
@@ -81,7 +81,7 @@ def plan_remove_grafana(state: GrafanaState, cluster: str) -> Plan:
     """Plan to remove Grafana with its database, and the package and repository if they were added for it."""
     facts = require_server(state)
     steps = list(close_port_steps(facts.node, facts.firewall, PORT, state.spec.balancer_addresses))
-    if facts.repository_added_by_app and {*facts.own_packages} <= {PACKAGE}:
+    if facts.repository_added_by_app and {*facts.packages_installed_by_app} <= {PACKAGE}:
         steps.append(grafana_packages.remove_repository_step(facts.node))
     removal = grafana_packages.remove_step(facts.node, PACKAGE, config=CONFIG_FOLDER, data_directory=f"/var/lib/{UNIT}")
     steps.append(replace(removal, risk=Risk.DESTRUCTIVE, undo_text=_("Cannot be undone")))
@@ -91,7 +91,7 @@ def plan_remove_grafana(state: GrafanaState, cluster: str) -> Plan:
         cluster=cluster,
         steps=tuple(steps),
         consequences=(Consequence(Severity.WARN, title, _("Metrics and logs are kept.")),),
-        touches=("grafana", resource_path("node", facts.node, "system")),
+        affected_resources=("grafana", resource_path("node", facts.node, "system")),
         icon=ICON,
     )
 
@@ -103,7 +103,7 @@ def plan_push_dashboards(server: ServerProfile, profile: Profile) -> Plan:
     if server.node and profile.node(server.node) is None:
         raise NotFound(_("There is no node {node}.").format(node=server.node), field="node")
     title = _("Push the dashboards to {url}").format(url=server.url)
-    step = Step(title, node="", command=push_command(server), driver=DRIVER, risk=Risk.CAUTION, check="login")
+    step = Step(title, node="", command=push_command(server), driver=DRIVER, risk=Risk.CAUTION, precondition="login")
     replaced = _("The application's dashboards in the folder “{folder}” are replaced").format(folder=FOLDER_TITLE)
     text = _("You are asked for the token of a service account with the role Editor.")
     consequences = [Consequence(Severity.INFO, replaced, text)]
@@ -112,10 +112,10 @@ def plan_push_dashboards(server: ServerProfile, profile: Profile) -> Plan:
     return Plan(
         title=_("Push the dashboards"),
         cluster=profile.name,
-        steps=(step.verified_by(_has_dashboards()),),
+        steps=(step.with_postconditions(_has_dashboards()),),
         consequences=tuple(consequences),
-        undo=_("Restore the previous version of a dashboard in Grafana."),
-        touches=("grafana/dashboards",),
+        undo_text=_("Restore the previous version of a dashboard in Grafana."),
+        affected_resources=("grafana/dashboards",),
         icon=ICON,
     )
 
@@ -125,18 +125,18 @@ def require_server(state: GrafanaState) -> GrafanaNodeFacts:
     if state.server is not None:
         return state.server
     text = _("The application has not set up Grafana on any reachable node.")
-    if state.unreachable:
-        raise InvalidInput(text, hint=" ".join(str(error) for _node, error in state.unreachable))
+    if state.node_errors:
+        raise InvalidInput(text, hint=" ".join(str(error) for _node, error in state.node_errors))
     raise NotFound(text)
 
 
 def require_usable_node(state: GrafanaState, node: str) -> GrafanaNodeFacts:
     facts = state.node(node)
     if facts is None:
-        raise dict(state.unreachable).get(node) or NotFound(
+        raise dict(state.node_errors).get(node) or NotFound(
             _("There is no node {node}.").format(node=node), field="node"
         )
-    if state.server and not facts.spec:
+    if state.server and not facts.stored_spec:
         text = _("Grafana is already set up on {node}. To move it, remove it first.")
         raise InvalidInput(text.format(node=state.server.node), field="node")
     if facts.listen_addresses(PORT) and not facts.is_running:
@@ -146,17 +146,17 @@ def require_usable_node(state: GrafanaState, node: str) -> GrafanaNodeFacts:
 
 
 def is_up_to_date(facts: GrafanaNodeFacts, spec: GrafanaSpec) -> bool:
-    return facts.is_running and facts.is_unmodified and facts.completed_version == config_version(spec)
+    return facts.is_running and facts.is_config_unmodified and facts.applied_config_version == config_version(spec)
 
 
 def _settings_steps(facts: GrafanaNodeFacts, spec: GrafanaSpec) -> Iterator[Step]:
     """The settings come first, so that an interrupted setup is found and can be removed."""
-    if facts.spec:
-        obsolete = {*facts.spec.balancer_addresses} - {*spec.balancer_addresses}
+    if facts.stored_spec:
+        obsolete = {*facts.stored_spec.balancer_addresses} - {*spec.balancer_addresses}
         yield from close_port_steps(facts.node, facts.firewall, PORT, obsolete)
-    if facts.spec != spec:
-        text = json.dumps(to_plain(spec), indent=2) + "\n"
-        yield write_file_step(facts.node, _("Save Grafana's settings"), SETTINGS_FILE, text, replaces=True)
+    if facts.stored_spec != spec:
+        text = json.dumps(to_json_data(spec), indent=2) + "\n"
+        yield write_file_step(facts.node, _("Save Grafana's settings"), SETTINGS_FILE, text, replaces_existing=True)
 
 
 def _needs_repository(facts: GrafanaNodeFacts, spec: GrafanaSpec) -> bool:
@@ -182,27 +182,27 @@ def _service_steps(facts: GrafanaNodeFacts, spec: GrafanaSpec, *, reset_password
     version = config_version(spec)
     if not is_up_to_date(facts, spec):
         yield write_files_step(node, _("Write the configuration, data sources and dashboards"), grafana_files(spec))
-        command = shell(compact_script("grafana", "start.sh"), timeout=START_TIMEOUT)
+        command = shell(load_compact_script("grafana", "start.sh"), timeout=START_TIMEOUT)
         is_ready = http_responds(_("Grafana is ready"), LOOPBACK, PORT, "/api/health", containing='"ok"')
         step = grafana_packages.setup_step(_("Start {name}").format(name="Grafana"), node, command)
-        yield step.verified_by(unit_is_enabled(UNIT), replace(is_ready, timeout=FIRST_START_TIMEOUT))
-    if reset_password or not facts.completed_version:
+        yield step.with_postconditions(unit_is_enabled(UNIT), replace(is_ready, timeout=FIRST_START_TIMEOUT))
+    if reset_password or not facts.applied_config_version:
         checks = [_has_dashboards()]
         if spec.prometheus_url:
             checks.append(Postcondition(_("Grafana can query Prometheus"), GrafanaVerifier.DATA_SOURCE.value))
         yield Step(
             title=_("Set the password of admin"),
             node=node,
-            command=SET_PASSWORD,
+            command=SET_PASSWORD_COMMAND,
             driver=DRIVER,
             risk=Risk.CAUTION,
-            check="login",
-            args={"login": "new"} if reset_password else {},
+            precondition="login",
+            driver_args={"login": "new"} if reset_password else {},
             postconditions=tuple(checks),
         )
-    if facts.completed_version != version:
+    if facts.applied_config_version != version:
         path = f"{CONFIG_FOLDER}/completed"
-        yield write_file_step(node, _("Record the completed setup"), path, f"{version}\n", replaces=True)
+        yield write_file_step(node, _("Mark the setup as complete"), path, f"{version}\n", replaces_existing=True)
 
 
 def _has_dashboards() -> Postcondition:
@@ -218,8 +218,10 @@ def _port_rules(spec: GrafanaSpec) -> list[PortRule]:
 def _setup_consequences(
     state: GrafanaState, facts: GrafanaNodeFacts, spec: GrafanaSpec, profile: Profile
 ) -> Iterator[Consequence]:
-    if state.unreachable and not facts.spec:
-        title = _("Not read: {nodes}").format(nodes=summarize_names(node for node, _error in state.unreachable))
+    if state.node_errors and not facts.stored_spec:
+        title = _("Could not be queried: {nodes}").format(
+            nodes=summarize_names(node for node, _error in state.node_errors)
+        )
         yield Consequence(Severity.WARN, title, _("A Grafana or Loki on these nodes is not taken into account."))
     if _needs_repository(facts, spec):
         yield grafana_packages.repository_warning([facts.node])
@@ -227,7 +229,9 @@ def _setup_consequences(
     for server, url in ((profile.prometheus, spec.prometheus_url), (profile.loki, spec.loki_url)):
         if server.url and not url:
             title = _("Add the data source {url} in Grafana yourself").format(url=server.url)
-            yield Consequence(Severity.WARN, title, _("Its connection settings stay on this workstation."))
+            yield Consequence(
+                Severity.WARN, title, _("The data source's connection settings stay on this workstation.")
+            )
     if spec.balancer_addresses:
         title = _("Grafana listens on port 3000 of {node} without encryption").format(node=facts.node)
         yield Consequence(Severity.WARN, title, _("An active firewall is opened for the HAProxy nodes only."))

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.series import SeriesStore
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.machines.model import NodesState
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.session import Session
@@ -22,7 +22,7 @@ from nasclustergui.subsystems.monitoring.page.query import QuerySection
 from nasclustergui.subsystems.monitoring.page.receivers import ReceiversTable
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.section import Section
@@ -47,7 +47,7 @@ _TABLE_ACTIONS = {
 }
 
 
-def make(session: Session, jobs: Jobs) -> MonitoringPage:
+def make(session: Session, jobs: JobRunner) -> MonitoringPage:
     """Create the page for a cluster's window."""
     history_reader = BackgroundReader(jobs, lambda: session.require_manager(MONITORING).history)
     return MonitoringPage(
@@ -69,7 +69,7 @@ class MonitoringPage(ServicePage):
         profile: Profile,
         history_reader: BackgroundReader[Any],
         reader: BackgroundReader[Any],
-        jobs: Jobs,
+        jobs: JobRunner,
         user: str = "",
     ) -> None:
         super().__init__()
@@ -139,14 +139,14 @@ class MonitoringPage(ServicePage):
         table = self.tabs.content(tab_id)
         assert isinstance(table, ActionTable)
         if action_id in _RULE_ACTIONS:
-            self.tabs.filter.clear()
+            self.tabs.filter_field.clear()
             if not table.tree.select_key(subject):
                 return False
-        return not row_action or table.press(row_action)
+        return not row_action or table.trigger_action(row_action)
 
     def reload_data(self) -> None:
         for reader in self._readers:
-            reader.changed.emit()
+            reader.invalidated.emit()
 
 
 def summary_line(state: MonitoringState) -> str:
@@ -162,6 +162,6 @@ def summary_line(state: MonitoringState) -> str:
         ngettext("retention {n} day", "retention {n} days", round(state.retention_days)).format(
             n=round(state.retention_days)
         ),
-        _("using up to {size} per node").format(size=size(state.used_bytes)) if state.used_bytes else "",
+        _("using up to {size} per node").format(size=format_size(state.used_bytes)) if state.used_bytes else "",
     )
     return " · ".join(filter(None, parts))

@@ -9,11 +9,11 @@ from typing import NamedTuple, Protocol
 import numpy as np
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import SeriesStore, Times, Values
+from nasclustergui.core.series import SeriesStore, TimeArray, ValueArray
 from nasclustergui.ui.charts.rendering import SeriesByName
 
 POINTS = 2000  # Per request, which covers the visible range plus half of it on each side
-UPDATE_DIVISOR = 500  # The charts are updated once 1/N of the visible range has passed
+UPDATES_PER_VISIBLE_RANGE = 500  # The charts are updated once 1/N of the visible range has passed
 _MAX_ZOOM_FACTOR = 4.0  # Finer data is loaded when less than 1/N of the loaded range is visible
 # Reload after this many seconds and 1/N of the range, because the history is more accurate
 _MIN_RELOAD_INTERVAL = 60.0
@@ -94,7 +94,7 @@ def extend_with_live(
     result = {}
     for node in request.nodes:
         times, values = series.get(node, (np.empty(0), np.empty(0, np.float32)))
-        live_times, live_values = series_store.series(node, metric).since(
+        live_times, live_values = series_store.series(node, metric).points_since(
             times[-1] + step if len(times) else request.since - step
         )
         if is_contiguous and len(live_times):
@@ -106,7 +106,7 @@ def extend_with_live(
     return result
 
 
-def first_value_time(series: Iterable[tuple[Times, Values]]) -> float:
+def first_value_time(series: Iterable[tuple[TimeArray, ValueArray]]) -> float:
     """Return the Unix time of the oldest known value, or inf if there is none."""
     oldest = math.inf
     for times, values in series:
@@ -120,7 +120,7 @@ def counters_to_rates(series: SeriesByName) -> SeriesByName:
     """Convert counters to rates, with NaN where a counter was reset."""
     result = {}
     for name, (times, values) in series.items():
-        rates: Values = np.asarray(np.diff(values) / np.diff(times), np.float32)
+        rates: ValueArray = np.asarray(np.diff(values) / np.diff(times), np.float32)
         rates[rates < 0] = np.nan
         result[name] = times[1:], rates
     return result

@@ -18,17 +18,17 @@ from PySide6.QtWidgets import QComboBox
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event
-from nasclustergui.core.forecast import Forecast, forecast
+from nasclustergui.core.forecast import Forecast, forecast_time_until_full
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.series import SeriesStore
-from nasclustergui.core.units import duration, percent, size
+from nasclustergui.core.units import format_duration, format_percent, format_size
 from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Chart
 from nasclustergui.subsystems.monitoring.metrics import NodeMetric, is_subsystem_chart, node_metrics
 from nasclustergui.subsystems.monitoring.model import AlertRule
 from nasclustergui.subsystems.monitoring.page.chart_data import (
-    UPDATE_DIVISOR,
+    UPDATES_PER_VISIBLE_RANGE,
     ChartRequest,
     HistorySource,
     LoadedHistory,
@@ -45,30 +45,30 @@ from nasclustergui.subsystems.monitoring.page.totals import (
     Trends,
     compute_trends,
 )
-from nasclustergui.ui.charts.axis import ENTRIES, MILLISECONDS, PER_SECOND, PERCENT, RATE, Quantity
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, COUNT_QUANTITY, MILLISECONDS, PER_SECOND, PERCENT, Quantity
 from nasclustergui.ui.charts.chart_grid import ChartGrid
 from nasclustergui.ui.charts.rendering import SeriesByName
 from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
-from nasclustergui.ui.charts.time_view import TimeView
+from nasclustergui.ui.charts.time_view import TimeViewport
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.tables.cell import natural_sort_key
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo, stretched
+from nasclustergui.ui.widgets.parts import ContentStack, as_widget, button, col, combo, stretched
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 FULLEST_METRIC = "fullest_percent"
 # The axis of each unit. "%+" is a percentage whose axis scales with the values, and "" is a plain count.
 UNITS = {
     "%": PERCENT,
-    "%+": Quantity(percent, min_top=10.0),
-    "B/s": RATE,
+    "%+": Quantity(format_percent, smallest_axis_max=10.0),
+    "B/s": BYTE_RATE_QUANTITY,
     "/s": PER_SECOND,
     "ms": MILLISECONDS,
-    "MiB": Quantity(size, factor=2**20, base=1024),
-    "": ENTRIES,
+    "MiB": Quantity(format_size, factor=2**20, base=1024),
+    "": COUNT_QUANTITY,
 }
 NO_CHARTS: Mapping[str, Sequence[Chart]] = MappingProxyType({})
 _NODE_GROUP = 0  # The index of the group with the node metrics
@@ -89,13 +89,13 @@ class ChartsSection(Section):
     def __init__(
         self,
         reader: BackgroundReader[Any],
-        jobs: Jobs,
+        jobs: JobRunner,
         shown: Iterable[NodeMetric] | None = None,
         subsystem_charts: Mapping[str, Sequence[Chart]] = NO_CHARTS,
     ) -> None:
         """`shown` restricts the node metrics (default: all); `subsystem_charts` comes from `Subsystem.charts`."""
         super().__init__(reader)
-        self.time_view = TimeView(self)
+        self.time_view = TimeViewport(self)
         self.totals = TotalsRow()
         self.renderer = ChartRenderer(jobs)
         groups: dict[str, Sequence[NodeMetric | Chart]] = {
@@ -119,15 +119,19 @@ class ChartsSection(Section):
         self._loaded: dict[str, LoadedHistory] = {}
         self._shown_at = 0.0
         self.grid = ChartGrid(self.charts.values())
-        self.scroll_area = PlainScrollArea(box(col(self.totals, stretched(self.grid), gap=12, margins=(12, 12, 12, 4))))
+        self.scroll_area = PlainScrollArea(
+            as_widget(col(self.totals, stretched(self.grid), gap=12, margins=(12, 12, 12, 4)))
+        )
         self._stack = ContentStack(self.scroll_area, _("Loading metrics…"))
         self._stack.show_content()
         self.action_bar = self._build_toolbar()
         self.setLayout(col(self.action_bar, stretched(self._stack), gap=0))
         self.setFocusProxy(self.group_combo)
-        self._history_query = self.add_query(self._read_history, self._on_history, self._stack, _REFRESH_INTERVAL_MS)
-        self._trends_query = self.add_query(self._read_trends, self._on_trends)
-        self._forecast_query = self.add_query(
+        self._history_query = self.add_polled_query(
+            self._read_history, self._on_history, self._stack, _REFRESH_INTERVAL_MS
+        )
+        self._trends_query = self.add_polled_query(self._read_trends, self._on_trends)
+        self._forecast_query = self.add_polled_query(
             self._read_forecasts, self._on_forecasts, interval_ms=_FORECAST_INTERVAL_MS
         )
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self._request_visible_data)
@@ -138,10 +142,10 @@ class ChartsSection(Section):
 
     def _build_toolbar(self) -> ActionBar:
         view = self.time_view
-        tip = _("Show the time that has data, up to one hour")
+        tip = _("Fit the time range to the available data, up to one hour")
         self.fit_button = button(_("Auto"), "quiet", small=True, tip=tip, on_click=self._fit_to_data)
         self.range_buttons = {
-            seconds: button(duration(seconds), "quiet", small=True, on_click=partial(self._show_last, seconds))
+            seconds: button(format_duration(seconds), "quiet", small=True, on_click=partial(self._show_last, seconds))
             for seconds in _TIME_RANGES
         }
         choices = (self.fit_button, *self.range_buttons.values())
@@ -151,7 +155,7 @@ class ChartsSection(Section):
         self._update_range_buttons()
         zoom_in = button("", "quiet", "zoom-in", small=True, tip=_("Zoom in (+)"), on_click=partial(view.zoom, 0.5))
         zoom_out = button("", "quiet", "zoom-out", small=True, tip=_("Zoom out (−)"), on_click=partial(view.zoom, 2.0))
-        return ActionBar([*choices, zoom_in, zoom_out], leading=[self.group_combo])
+        return ActionBar([*choices, zoom_in, zoom_out], left_widgets=[self.group_combo])
 
     def _update_visible_charts(self) -> None:
         """Offer the groups that have data, and show those charts of the selected group that have data."""
@@ -195,7 +199,7 @@ class ChartsSection(Section):
         view = self.time_view
         self.fit_button.setChecked(view.fits_data)
         for seconds, range_button in self.range_buttons.items():
-            range_button.setChecked(not view.fits_data and view.follows_newest and abs(view.seconds - seconds) < 1)
+            range_button.setChecked(not view.fits_data and view.follows_newest and abs(view.span_seconds - seconds) < 1)
 
     # ---- Called by the page
 
@@ -227,7 +231,7 @@ class ChartsSection(Section):
         self.time_view.set_events(tuple(sorted(self._events, key=lambda event: event.at)))
         self.totals.show_nodes(self._nodes)
         if self.time_view.follows_newest and abs(wall_time() - self._shown_at) > max(
-            1.0, self.time_view.seconds / UPDATE_DIVISOR
+            1.0, self.time_view.span_seconds / UPDATES_PER_VISIBLE_RANGE
         ):
             self._update_charts(self._request.metrics)
 
@@ -290,7 +294,7 @@ class ChartsSection(Section):
             newest = max(newest, *(float(times[-1]) for times, _values in series.values() if len(times)), 0.0)
         if newest:
             self._shown_at = now
-            is_fresh = now - newest < max(_STALE_AFTER, self.time_view.seconds / UPDATE_DIVISOR)
+            is_fresh = now - newest < max(_STALE_AFTER, self.time_view.span_seconds / UPDATES_PER_VISIBLE_RANGE)
             self.time_view.set_data_span(self._data_start(), newest if is_fresh else now)
 
     def _data_start(self) -> float:
@@ -303,7 +307,7 @@ class ChartsSection(Section):
         live = (self._series_store.series(name, metric) for metric in metrics for name in self._request.nodes)
         first = first_value_time(chain(charted, ((series.times, series.values) for series in live)))
         loaded_since = max((history.since for history in loaded), default=-math.inf)
-        return first if loaded_since + _EDGE_FRACTION * self.time_view.seconds < first < math.inf else -math.inf
+        return first if loaded_since + _EDGE_FRACTION * self.time_view.span_seconds < first < math.inf else -math.inf
 
     def _read_trends(self, history: HistorySource, job: Job) -> Trends | None:
         """Load the last hour, or at a finer resolution the part of it that has data."""
@@ -334,14 +338,18 @@ class ChartsSection(Section):
         names = [node.name for node in self._nodes.nodes]
         now = wall_time()
         series = (
-            history.load(FULLEST_METRIC, names, now - _FORECAST_HISTORY_SECONDS, now, _FORECAST_POINTS, job)
+            history.load(
+                FULLEST_METRIC, names, now - _FORECAST_HISTORY_SECONDS, until=now, points=_FORECAST_POINTS, job=job
+            )
             if names
             else {}
         )
         results = [
-            (name, prediction) for name, values in series.items() if (prediction := forecast(*values)) is not None
+            (name, prediction)
+            for name, values in series.items()
+            if (prediction := forecast_time_until_full(*values)) is not None
         ]
-        return sorted(results, key=lambda item: item[1].likely)
+        return sorted(results, key=lambda item: item[1].likely_seconds)
 
     def _on_forecasts(self) -> None:
         lines = [
@@ -352,4 +360,4 @@ class ChartsSection(Section):
 
 
 def _sampled_count(nodes: NodesState) -> int:
-    return sum(node.sample is not None for node in nodes.nodes)
+    return sum(node.last_sample is not None for node in nodes.nodes)

@@ -17,13 +17,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.plans import (
-    plan_acknowledge,
-    plan_enable_rules,
-    plan_end_silence,
-    plan_test_notification,
-)
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_test_notification
 from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_enable_rules
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_acknowledge, plan_end_silence
 from nasclustergui.subsystems.monitoring.alerts.suppression import find_suppression
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
@@ -36,7 +33,7 @@ from nasclustergui.subsystems.monitoring.page.notification_setup import Notifica
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.theme.states import DisplayState
@@ -49,7 +46,7 @@ class AlertsFlow(Flow):
     checklist for notifications, whose steps are actions of this flow too.
     """
 
-    def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
+    def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
         self._session = session
         self._window = window
@@ -62,7 +59,7 @@ class AlertsFlow(Flow):
 
     def set_state(self, state: ClusterState) -> None:
         self._state = state.state_of(MONITORING)
-        self.notification_setup.set_state(self._state, state.errors.get(MONITORING.id))
+        self.notification_setup.set_state(self._state, state.read_errors.get(MONITORING.id))
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         self.notification_setup.on_plan_ended(job, plan, error)
@@ -88,13 +85,13 @@ class AlertsFlow(Flow):
             "monitoring.node": lambda context: SilenceDialog(context, user, nodes=argument),
             "monitoring.unsilence": lambda context: _plan_unsilence(context, _parse_problem(argument)),
             "monitoring.acknowledge": lambda context: plan_acknowledge(
-                context.state, _parse_problem(argument), user, "", context.profile.name
+                context.state, _parse_problem(argument), user, note="", cluster=context.profile.name
             ),
         }
         if name not in handlers:
             return False
         if self._state is None:
-            self.notice.emit(DisplayState.WARNING, _("The alerts have not been loaded yet."))
+            self.toast_requested.emit(DisplayState.WARNING, _("The alerts have not been loaded yet."))
             return True
         context = MonitoringDialogContext(self._state, self._session.profile, self._window, self._reader)
         try:
@@ -105,13 +102,13 @@ class AlertsFlow(Flow):
             if isinstance(result, Plan):
                 self.plan_ready.emit(result)
             else:
-                self._open(result)
+                self._open_plan_dialog(result)
         return True
 
-    def _open(self, dialog: PlanForm) -> None:
+    def _open_plan_dialog(self, dialog: PlanForm) -> None:
         super().close()  # the previous form, but not the checklist
         dialog.refused.connect(lambda error: show_error(dialog, error))
-        super()._open(dialog)
+        super()._open_plan_dialog(dialog)
 
 
 def _plan_unsilence(context: MonitoringDialogContext, problem: Problem) -> Plan:

@@ -14,11 +14,12 @@ from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.monitoring.alerts.plans import TOUCHES, plan_test_notification
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_test_notification
+from nasclustergui.subsystems.monitoring.alerts.plan_building import AFFECTED_RESOURCES
 from nasclustergui.subsystems.monitoring.alerts.readiness import Finding, Readiness, Requirement, check_requirements
 from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
 from nasclustergui.subsystems.monitoring.model import MonitoringState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 _ACTIONS = {
     Requirement.SERVERS: "notifications.servers",
@@ -37,7 +38,7 @@ class NotificationSetup(QObject):
 
     action_requested = Signal(str)
 
-    def __init__(self, jobs: Jobs, window: QWidget, parent: QObject) -> None:
+    def __init__(self, jobs: JobRunner, window: QWidget, parent: QObject) -> None:
         super().__init__(parent)
         self._jobs = jobs
         self._window = window
@@ -71,10 +72,14 @@ class NotificationSetup(QObject):
         self._refresh()
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
-        if plan.touches != TOUCHES:  # it does not lock the monitoring resource, so it is not a monitoring plan
+        if (
+            plan.affected_resources != AFFECTED_RESOURCES
+        ):  # it does not lock the monitoring resource, so it is not a monitoring plan
             return
         # the recipe records which function built the plan
-        is_test = plan.recipe is not None and plan.recipe.function is inspect.unwrap(plan_test_notification)
+        is_test = plan.rebuild_recipe is not None and plan.rebuild_recipe.plan_function is inspect.unwrap(
+            plan_test_notification
+        )
         # a change may have broken what an earlier test confirmed
         self._test_result = _test_finding(error) if is_test and job.state is not JobState.CANCELLED else None
         self._changed_at = 0.0 if is_test else wall_time()
@@ -98,7 +103,7 @@ class NotificationSetup(QObject):
         self.dialog.show_findings(findings, self._activity(self._state))
 
     def _activity(self, state: MonitoringState) -> str:
-        job = next((job for job in self._jobs.running() if job.touches == TOUCHES), None)
+        job = next((job for job in self._jobs.running() if job.affected_resources == AFFECTED_RESOURCES), None)
         if job is not None and job.step_count:
             text = _("{title}: step {step} of {steps}")
             return text.format(title=job.title, step=job.step_number, steps=job.step_count)

@@ -12,18 +12,18 @@ from PySide6.QtWidgets import QCompleter, QLineEdit
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, duration
+from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.subsystems.monitoring.alerts.status_text import format_number
 from nasclustergui.subsystems.monitoring.history import to_grid
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
-from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
+from nasclustergui.subsystems.monitoring.query_results import POINTS_PER_SERIES, PromqlResult
 from nasclustergui.ui.charts.axis import Quantity
 from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
-from nasclustergui.ui.charts.time_view import TimeView
+from nasclustergui.ui.charts.time_view import TimeViewport
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.section import Section, build_table
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import (
@@ -31,7 +31,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     combo,
@@ -90,29 +90,29 @@ class QueryField(QLineEdit):
 class QuerySection(Section):
     """Shows a query's result as a chart and as a table of the latest value of each series."""
 
-    def __init__(self, reader: BackgroundReader[MonitoringManager], jobs: Jobs) -> None:
+    def __init__(self, reader: BackgroundReader[MonitoringManager], jobs: JobRunner) -> None:
         super().__init__(reader)
         self.query_field = QueryField()
         self.recorded_combo = combo(())
         self.recorded_combo.setAccessibleName(_("Recorded queries"))
         self.recorded_combo.hide()
         self.recorded_combo.activated.connect(lambda _index: self._run_recorded())
-        self.range_combo = combo((duration(item), item) for item in TIME_RANGES)
+        self.range_combo = combo((format_duration(item), item) for item in TIME_RANGES)
         self.range_combo.setCurrentIndex(1)
         self.range_combo.setAccessibleName(_("Time range"))
         self.run_button = button(_("Run query"), "primary", "search", on_click=self.run)
         self.setup_button = button(
-            _("Set up Prometheus…"), "primary", on_click=lambda: self.command.emit("monitoring.setup")
+            _("Set up Prometheus…"), "primary", on_click=lambda: self.command_requested.emit("monitoring.setup")
         )
         self.rule_button = button(_("Create rule…"), icon="bell", on_click=self._on_rule)
         self.query_field.returnPressed.connect(self.run)
         self.range_combo.activated.connect(lambda _index: self.run())
-        self.tree = build_table(_("Latest values"), _columns(), flat=True, severity_first=False)
-        self.time_view = TimeView(self)
+        self.tree = build_table(_("Latest values"), _columns(), flat=True, sort_by_severity=False)
+        self.time_view = TimeViewport(self)
         self._job = Job("read")
         self.chart = TimeChart(_("Result"), Quantity(format_number), self.time_view, ChartRenderer(jobs))
         self._status_label = ElidedLabel("", "caption", "text_secondary")
-        chart = PlainScrollArea(box(col(self.chart, gap=0)))
+        chart = PlainScrollArea(as_widget(col(self.chart, gap=0)))
         result_panel = Panel(
             col(
                 stretched(self.tree),
@@ -123,7 +123,8 @@ class QuerySection(Section):
             )
         )
         self._stack = ContentStack(
-            box(col(stretched(chart, factor=3), stretched(result_panel, factor=2), gap=8)), _("Querying Prometheus…")
+            as_widget(col(stretched(chart, factor=3), stretched(result_panel, factor=2), gap=8)),
+            _("Querying Prometheus…"),
         )
         self._has_prometheus: bool | None = None
         self.setLayout(
@@ -142,8 +143,10 @@ class QuerySection(Section):
             )
         )
         self.setFocusProxy(self.query_field)
-        self._metric_names_query = self.add_query(lambda manager, job: manager.metric_names(job), self._on_names)
-        self._recorded_queries = self.add_query(lambda manager, _job: manager.recorded_queries(), self._on_recorded)
+        self._metric_names_query = self.add_polled_query(lambda manager, job: manager.metric_names(job), self._on_names)
+        self._recorded_queries = self.add_polled_query(
+            lambda manager, _job: manager.recorded_queries(), self._on_recorded
+        )
         self.show_state(MonitoringState(), None)
 
     def show_state(self, state: MonitoringState | None, _error: NasError | None) -> None:
@@ -200,7 +203,7 @@ class QuerySection(Section):
         )
 
     def _on_rule(self) -> None:
-        self.command.emit(f"monitoring.rule:{self.query_field.text().strip()}")
+        self.command_requested.emit(f"monitoring.rule:{self.query_field.text().strip()}")
 
     def _show_error(self, error: NasError) -> None:
         """Show the error in place of the previous result."""
@@ -208,16 +211,16 @@ class QuerySection(Section):
         self._stack.show_empty("octagon-x", str(error), error.hint)
 
     def _show_result(self, result: PromqlResult) -> None:
-        summary = ngettext("{n} series", "{n} series", result.series_count).format(n=count(result.series_count))
+        summary = ngettext("{n} series", "{n} series", result.series_count).format(n=format_count(result.series_count))
         series = dict(zip(series_names(result.series), result.series, strict=True))
         is_truncated = result.series_count > len(result.series)
-        more = _("Showing the first {n}.").format(n=count(len(result.series))) if is_truncated else ""
+        more = _("Showing the first {n}.").format(n=format_count(len(result.series))) if is_truncated else ""
         self._status_label.set_text(join_sentences(summary, more))
         self.tree.update_rows(build_rows(_columns(), tuple(series.items()), lambda entry: entry[0]))
         self.time_view.set_newest(result.queried_at)
-        self.time_view.show_newest(result.seconds)
+        self.time_view.show_newest(result.range_seconds)
         self.rule_button.show()
-        step = result.seconds / POINTS
+        step = result.range_seconds / POINTS_PER_SERIES
         self.chart.set_series({name: to_grid(item, step) for name, item in series.items()})
         self._stack.show_content()
 

@@ -8,11 +8,11 @@ from typing import Any
 
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.monitoring.alerts.delivery import missing_webhooks, running_alerting_nodes
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_test_notification, require_alertmanagers
+from nasclustergui.subsystems.monitoring.alerts.delivery import receivers_missing_secrets, running_alerting_nodes
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_test_notification, require_alertmanagers
 from nasclustergui.subsystems.monitoring.alerts.receiver_kinds import kind_title, severity_title
 from nasclustergui.subsystems.monitoring.alerts.receiver_plans import plan_remove_receiver
-from nasclustergui.subsystems.monitoring.alerts.webhooks import conceal_urls, mask_url
+from nasclustergui.subsystems.monitoring.alerts.webhooks import mask_url, with_secret_references
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog
 from nasclustergui.subsystems.monitoring.dialogs.receiver import NamedReceiverDialog
 from nasclustergui.subsystems.monitoring.model import MonitoringState, NamedReceiver
@@ -28,50 +28,58 @@ from nasclustergui.ui.widgets.parts import Button, button
 class ReceiversTable(ActionTable):
     """The named receivers, and the email addresses and webhooks that receive all alerts."""
 
-    filter_hint = N_("Filter receivers")
+    filter_placeholder = N_("Filter receivers")
     checks_menu_actions_lazily = True
+
+    state: MonitoringState  # None until the first poll
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (
-            RowAction("new", _("New receiver…"), "plus", NamedReceiverDialog, kind="primary", table_wide=True),
+            RowAction(
+                "new", _("New receiver…"), "plus", NamedReceiverDialog, button_kind="primary", needs_no_selection=True
+            ),
             RowAction("edit", _("Edit…"), "pencil", NamedReceiverDialog),
-            RowAction("test", _("Send test…"), "bell", plan_test_notification, table_wide=True),
-            RowAction("email", _("Email and webhooks…"), "send", ReceiversDialog, table_wide=True),
-            RowAction("remove", _("Remove…"), "trash-2", plan_remove_receiver, kind="danger-quiet"),
+            RowAction("test", _("Send test…"), "bell", plan_test_notification, needs_no_selection=True),
+            RowAction("email", _("Email and webhooks…"), "send", ReceiversDialog, needs_no_selection=True),
+            RowAction("remove", _("Remove…"), "trash-2", plan_remove_receiver, button_kind="danger-quiet"),
         )
-        tree = build_table(_("Receivers"), _columns(MonitoringState()), flat=True, severity_first=False)
-        super().__init__(reader, profile, _("Loading the receivers…"), tree, self._build_rows, actions)
+        tree = build_table(_("Receivers"), _columns(MonitoringState()), flat=True, sort_by_severity=False)
+        super().__init__(
+            reader, profile, _("Loading the receivers…"), tree=tree, rows_factory=self._build_rows, actions=actions
+        )
         self._empty_buttons = [
             button(_("New receiver…"), "primary", "plus", on_click=self.create_new),
-            button(_("Set up notifications…"), on_click=partial(self.command.emit, "notifications.setup")),
+            button(_("Set up notifications…"), on_click=partial(self.command_requested.emit, "notifications.setup")),
         ]
 
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
-        return build_rows(_columns(state), conceal_urls(state.receivers).entries, lambda item: item.name, stale)
+        return build_rows(
+            _columns(state), with_secret_references(state.receivers).entries, lambda item: item.name, stale
+        )
 
-    def check(self) -> None:
+    def require_dialogs_available(self) -> None:
         require_alertmanagers(self.state)
 
-    def start_action(self, make: Callable[..., Any], *arguments: object) -> None:
+    def start_action(self, plan_or_dialog_factory: Callable[..., Any], *arguments: object) -> None:
         """Start the action. A receiver without a name is edited in the dialog for email and webhooks."""
         names = {receiver.name for receiver in self.state.receivers.named}
-        if make is NamedReceiverDialog and not names.issuperset(arguments):
+        if plan_or_dialog_factory is NamedReceiverDialog and not names.issuperset(arguments):
             super().start_action(ReceiversDialog)
         else:
-            super().start_action(make, *arguments)
+            super().start_action(plan_or_dialog_factory, *arguments)
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("Receivers get alerts by email, webhook, Slack, Teams, Discord, Telegram or ntfy.")
         return "send", _("No receivers"), text, self._empty_buttons
 
     def create_new(self) -> None:
-        self.press("new")
+        self.trigger_action("new")
 
 
 def _columns(state: MonitoringState) -> Sequence[Column[NamedReceiver]]:
     missing_by_running_node = {
-        node_state.node: missing_webhooks(state, node_state) for node_state in running_alerting_nodes(state)
+        node_state.node: receivers_missing_secrets(state, node_state) for node_state in running_alerting_nodes(state)
     }
 
     def problem(receiver: NamedReceiver) -> tuple[str, str] | None:

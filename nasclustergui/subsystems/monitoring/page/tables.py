@@ -16,12 +16,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.monitoring import columns
-from nasclustergui.subsystems.monitoring.alerts.plans import (
-    plan_delete_rule,
-    plan_end_silence,
-    plan_receivers,
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import (
+    plan_set_unnamed_receivers,
     plan_test_notification,
 )
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_delete_rule
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_end_silence
 from nasclustergui.subsystems.monitoring.alerts.status_text import format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import current_silences
 from nasclustergui.subsystems.monitoring.dashboards import export_dashboards
@@ -41,37 +41,51 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, button, col
 
-table_action = partial(RowAction, table_wide=True)  # An action that needs no selected row
-danger_action = partial(RowAction, kind="danger-quiet")
+table_action = partial(RowAction, needs_no_selection=True)  # An action that needs no selected row
+danger_action = partial(RowAction, button_kind="danger-quiet")
 
 
 class ComponentsTable(ActionTable):
     """The monitoring components on each node."""
 
-    filter_hint = N_("Filter nodes")
+    filter_placeholder = N_("Filter nodes")
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (
             table_action(
-                "setup", _("Set up Prometheus…"), "activity", PrometheusSetupDialog, kind="primary", button=True
+                "setup",
+                _("Set up Prometheus…"),
+                "activity",
+                PrometheusSetupDialog,
+                button_kind="primary",
+                has_button=True,
             ),
             table_action("sync-targets", _("Sync targets…"), "refresh-cw", plan_sync_targets),
-            table_action("grafana.open", _("Open in Grafana"), "layout-dashboard", group="grafana", button=True),
-            table_action("grafana.setup", _("Set up Grafana…"), "plus", group="grafana", button=True),
-            table_action("grafana.push", _("Push dashboards…"), "upload", group="grafana"),
-            table_action("dashboards", _("Grafana dashboards…"), "download", group="grafana"),
-            danger_action("grafana.remove", _("Remove Grafana…"), "trash-2", table_wide=True),
-            danger_action("uninstall", _("Remove…"), "trash-2", plan_remove_prometheus, table_wide=True),
+            table_action(
+                "grafana.open", _("Open in Grafana"), "layout-dashboard", menu_group="grafana", has_button=True
+            ),
+            table_action("grafana.setup", _("Set up Grafana…"), "plus", menu_group="grafana", has_button=True),
+            table_action("grafana.push", _("Push dashboards…"), "upload", menu_group="grafana"),
+            table_action("dashboards", _("Grafana dashboards…"), "download", menu_group="grafana"),
+            danger_action("grafana.remove", _("Remove Grafana…"), "trash-2", needs_no_selection=True),
+            danger_action("uninstall", _("Remove…"), "trash-2", plan_remove_prometheus, needs_no_selection=True),
         )
-        tree = build_table(_("Monitoring components"), columns.node_columns(), flat=True, severity_first=False)
-        super().__init__(reader, profile, _("Loading the monitoring components…"), tree, self._build_rows, actions)
+        tree = build_table(_("Monitoring components"), columns.node_columns(), flat=True, sort_by_severity=False)
+        super().__init__(
+            reader,
+            profile,
+            _("Loading the monitoring components…"),
+            tree=tree,
+            rows_factory=self._build_rows,
+            actions=actions,
+        )
         self.action_requested.connect(self._run_action)
 
     def _run_action(self, action_id: str, _row: Row | None) -> None:
         if action_id == "dashboards":
             self._export()
         else:
-            self.command.emit(action_id)
+            self.command_requested.emit(action_id)
 
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
@@ -87,20 +101,24 @@ class ComponentsTable(ActionTable):
                 message = ngettext(
                     "Exported {n} Grafana dashboard to {folder}", "Exported {n} Grafana dashboards to {folder}", n
                 )
-                self.notice.emit(DisplayState.OK, message.format(n=n, folder=folder))
+                self.toast_requested.emit(DisplayState.OK, message.format(n=n, folder=folder))
 
 
 class TargetsTable(ActionTable):
     """What Prometheus scrapes."""
 
-    filter_hint = N_("Filter targets")
+    filter_placeholder = N_("Filter targets")
+
+    state: MonitoringState  # None until the first poll
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (table_action("sync-targets", _("Sync targets…"), "refresh-cw", plan_sync_targets),)
         tree = build_table(_("Targets"), columns.target_columns(), flat=True)
-        super().__init__(reader, profile, _("Loading the scrape targets…"), tree, self._build_rows, actions)
+        super().__init__(
+            reader, profile, _("Loading the scrape targets…"), tree=tree, rows_factory=self._build_rows, actions=actions
+        )
         self._setup_button = button(
-            _("Set up Prometheus…"), "primary", on_click=partial(self.command.emit, "monitoring.setup")
+            _("Set up Prometheus…"), "primary", on_click=partial(self.command_requested.emit, "monitoring.setup")
         )
 
     @staticmethod
@@ -134,28 +152,30 @@ def _target_key() -> Callable[[ScrapeTarget], str]:
 class AlertRulesTable(ActionTable):
     """The alert rules and their current alerts."""
 
-    filter_hint = N_("Filter rules")
+    filter_placeholder = N_("Filter rules")
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (
-            table_action("new", _("New rule…"), "plus", RuleDialog, kind="primary", button=True),
-            RowAction("edit", _("Edit…"), "pencil", RuleDialog, button=True),
-            table_action("notifications", _("Set up notifications…"), "bell", group="notify", button=True),
-            table_action("receivers", _("Email and webhooks…"), "send", ReceiversDialog, group="notify"),
-            table_action("test", _("Send test…"), "bell", plan_test_notification, group="notify"),
+            table_action("new", _("New rule…"), "plus", RuleDialog, button_kind="primary", has_button=True),
+            RowAction("edit", _("Edit…"), "pencil", RuleDialog, has_button=True),
+            table_action("notifications", _("Set up notifications…"), "bell", menu_group="notify", has_button=True),
+            table_action("receivers", _("Email and webhooks…"), "send", ReceiversDialog, menu_group="notify"),
+            table_action("test", _("Send test…"), "bell", plan_test_notification, menu_group="notify"),
             danger_action("remove", _("Delete…"), "trash-2", plan_delete_rule),
         )
-        tree = build_table(_("Rules"), _rule_columns(MonitoringState()), flat=True, severity_first=False)
-        super().__init__(reader, profile, _("Loading the rules…"), tree, self._build_rows, actions)
+        tree = build_table(_("Rules"), _rule_columns(MonitoringState()), flat=True, sort_by_severity=False)
+        super().__init__(
+            reader, profile, _("Loading the rules…"), tree=tree, rows_factory=self._build_rows, actions=actions
+        )
         self._new_button = button(_("New rule…"), "primary", "plus", on_click=self.create_new)
-        self.action_requested.connect(lambda _action_id, _row: self.command.emit("notifications.setup"))
+        self.action_requested.connect(lambda _action_id, _row: self.command_requested.emit("notifications.setup"))
         self.facts = FactGrid()
         self._details = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
         self._details.setParent(self)  # Until the page places it
         self._details.hide()
         self.details_pane = self._details
         self.details_stay_below = True
-        tree.row_changed.connect(lambda _key: self._show_details())
+        tree.current_row_changed.connect(lambda _key: self._show_details())
 
     def show_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
         super().show_state(state, error)
@@ -181,14 +201,16 @@ class AlertRulesTable(ActionTable):
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
         return build_rows(_rule_columns(state), state.rules, lambda item: item.name, stale)
 
-    def disabled_reason(self, make: Callable[..., Any] | None, *args: object) -> str:
+    def disabled_reason(self, plan_or_dialog_factory: Callable[..., Any] | None, *args: object) -> str:
         """Explain why an action is disabled. Receivers can only be edited while a managed Alertmanager is running."""
-        if make is ReceiversDialog:
-            return super().disabled_reason(lambda state, cluster: plan_receivers(state, state.receivers, None, cluster))
-        return super().disabled_reason(make, *args)
+        if plan_or_dialog_factory is ReceiversDialog:
+            return super().disabled_reason(
+                lambda state, cluster: plan_set_unnamed_receivers(state, state.receivers, None, cluster)
+            )
+        return super().disabled_reason(plan_or_dialog_factory, *args)
 
     def create_new(self) -> None:
-        self.press("new")
+        self.trigger_action("new")
 
 
 def _rule_facts(rule: AlertRule) -> list[Fact]:
@@ -223,7 +245,7 @@ def _rule_columns(state: MonitoringState) -> Sequence[Column[AlertRule]]:
 class SilencesTable(ActionTable):
     """The current silences. New ones are created in the name of `user`."""
 
-    filter_hint = N_("Filter silences")
+    filter_placeholder = N_("Filter silences")
     default_action = "remove"
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile, user: str) -> None:
@@ -232,8 +254,10 @@ class SilencesTable(ActionTable):
             RowAction("remove", _("End silence…"), "bell", plan_end_silence),
         )
         self._columns = columns.silence_columns()[:-1]  # The ID is only needed on the command line
-        tree = build_table(_("Silences"), self._columns, flat=True, severity_first=False)
-        super().__init__(reader, profile, _("Loading the silences…"), tree, self._build_rows, actions)
+        tree = build_table(_("Silences"), self._columns, flat=True, sort_by_severity=False)
+        super().__init__(
+            reader, profile, _("Loading the silences…"), tree=tree, rows_factory=self._build_rows, actions=actions
+        )
         self._new_button = button(_("Silence nodes…"), icon="bell-off", on_click=self.create_new)
 
     def _build_rows(self, state: MonitoringState, stale: bool) -> list[Row]:
@@ -244,4 +268,4 @@ class SilencesTable(ActionTable):
         return "bell-off", _("Nothing is silenced"), text, [self._new_button]
 
     def create_new(self) -> None:
-        self.press("silence")
+        self.trigger_action("silence")

@@ -10,9 +10,16 @@ import numpy as np
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.metrics import Sample
-from nasclustergui.core.series import Series, Values, min_max
-from nasclustergui.core.units import DASH, count, duration, percent, rate, size_parts
+from nasclustergui.core.metrics import NodeMetricsSample
+from nasclustergui.core.series import Series, ValueArray, min_max_per_bucket
+from nasclustergui.core.units import (
+    DASH,
+    format_byte_rate,
+    format_count,
+    format_duration,
+    format_percent,
+    format_size_pair,
+)
 from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.ui.charts.rendering import SeriesByName, bucket_maxima
 from nasclustergui.ui.charts.sparkline import Sparkline
@@ -39,7 +46,7 @@ class Trends(NamedTuple):
 
     since: float
     until: float
-    values: Mapping[str, Values]
+    values: Mapping[str, ValueArray]
 
 
 class ClusterTotal(NamedTuple):
@@ -60,24 +67,27 @@ class ClusterTotal(NamedTuple):
     can_fill_up: bool = False
 
 
-def _cpu_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
+def _cpu_total(nodes: list[tuple[NodeState, NodeMetricsSample]]) -> ClusterTotal:
     usage_and_cores = [
         (sample.cpu_percent, node.cores or 1) for node, sample in nodes if not math.isnan(sample.cpu_percent)
     ]
     cores = sum(node_cores for _usage, node_cores in usage_and_cores)
     cpu_percent = sum(usage * node_cores for usage, node_cores in usage_and_cores) / cores if cores else math.nan
     return ClusterTotal(
-        percent(cpu_percent), cpu_percent, cpu_percent / 100, _("of {n} cores").format(n=count(cores)) if cores else ""
+        format_percent(cpu_percent),
+        cpu_percent,
+        cpu_percent / 100,
+        _("of {n} cores").format(n=format_count(cores)) if cores else "",
     )
 
 
 def _usage_total(used: float, capacity: float) -> ClusterTotal:
     if not capacity:
         return ClusterTotal(DASH)
-    number, capacity_text = size_parts(used, capacity)
+    number, capacity_text = format_size_pair(used, capacity)
     fraction = used / capacity
     return ClusterTotal(
-        value=percent(100 * fraction),
+        value=format_percent(100 * fraction),
         number=100 * fraction,
         fraction=fraction,
         detail=_("{used} of {size}").format(used=number, size=capacity_text),
@@ -85,18 +95,18 @@ def _usage_total(used: float, capacity: float) -> ClusterTotal:
     )
 
 
-def _memory_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
+def _memory_total(nodes: list[tuple[NodeState, NodeMetricsSample]]) -> ClusterTotal:
     capacity = sum(sample.memory_total for _node, sample in nodes)
     return _usage_total(capacity - sum(sample.memory_available for _node, sample in nodes), capacity)
 
 
-def _disk_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
+def _disk_total(nodes: list[tuple[NodeState, NodeMetricsSample]]) -> ClusterTotal:
     filesystems = [item for _node, sample in nodes for item in sample.filesystems]
     capacity = sum(item.size for item in filesystems)
     return _usage_total(capacity - sum(item.free for item in filesystems), capacity)
 
 
-def _network_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
+def _network_total(nodes: list[tuple[NodeState, NodeMetricsSample]]) -> ClusterTotal:
     """Sum up the network traffic. It has no bar, since the samples do not include the speed of the links."""
     if not nodes:
         return ClusterTotal(DASH)
@@ -104,13 +114,13 @@ def _network_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
     received = sum(receive_rate for receive_rate, _send_rate in rates)
     sent = sum(send_rate for _receive_rate, send_rate in rates)
     total = received + sent
-    detail = _("in {received}, out {sent}").format(received=rate(received), sent=rate(sent))
-    return ClusterTotal(rate(total), number=total, detail=detail)
+    detail = _("in {received}, out {sent}").format(received=format_byte_rate(received), sent=format_byte_rate(sent))
+    return ClusterTotal(format_byte_rate(total), number=total, detail=detail)
 
 
 def _weight(card: str, node: NodeState) -> float:
     """Return the weight of a node's percentage in the cluster average."""
-    sample = node.sample
+    sample = node.last_sample
     if sample is None:
         return 0.0
     sizes = {
@@ -133,7 +143,7 @@ def compute_trends(history: Mapping[str, SeriesByName], nodes: NodesState, since
     return Trends(since, until, {**mean, NETWORK: network})
 
 
-def _weighted_mean(series: SeriesByName, weights: Mapping[str, float], since: float, until: float) -> Values:
+def _weighted_mean(series: SeriesByName, weights: Mapping[str, float], since: float, until: float) -> ValueArray:
     """Return the weighted mean of the nodes that have a value."""
     table = bucket_maxima(series, since, until, TREND_POINTS)
     weight = ~np.isnan(table) * np.array([weights.get(name, 0.0) for name in series]).reshape(-1, 1)
@@ -142,19 +152,19 @@ def _weighted_mean(series: SeriesByName, weights: Mapping[str, float], since: fl
     return np.asarray(mean, np.float32)
 
 
-def _sum(parts: Sequence[SeriesByName], since: float, until: float) -> Values:
+def _sum(parts: Sequence[SeriesByName], since: float, until: float) -> ValueArray:
     """Sum the series. The result is NaN wherever a series with other values has a gap, since it would be too low."""
     table = np.concatenate([bucket_maxima(series, since, until, TREND_POINTS) for series in parts])
     known = table[~np.isnan(table).all(axis=1)]
-    total: Values = known.sum(axis=0) if len(known) else np.full(TREND_POINTS, np.nan, np.float32)
+    total: ValueArray = known.sum(axis=0) if len(known) else np.full(TREND_POINTS, np.nan, np.float32)
     return total
 
 
-def _resample(series: Series, since: float, until: float) -> Values:
+def _resample(series: Series, since: float, until: float) -> ValueArray:
     """Return `TREND_POINTS` evenly spaced values that preserve the peaks. A sample holds until the next one."""
     times = series.times
     values = series.values
-    _lows, highs = min_max(times, values, since, until, TREND_POINTS)
+    _lows, highs = min_max_per_bucket(times, values, since, until, TREND_POINTS)
     latest = np.searchsorted(times, np.linspace(since, until, TREND_POINTS + 1)[1:], side="right") - 1
     return np.where(np.isnan(highs), values[np.maximum(latest, 0)], highs)
 
@@ -163,7 +173,7 @@ class TotalCard(Panel):
     """A card with title, bar, value, sparkline, detail line and remark."""
 
     def __init__(self, title: str, format_value: Callable[[float], str], min_top: float) -> None:
-        """`min_top` is the lowest top of the sparkline's scale."""
+        """`smallest_axis_max` is the lowest top of the sparkline's scale."""
         self._title = title
         self._format_value = format_value
         self.value = Label("", "heading")
@@ -179,14 +189,14 @@ class TotalCard(Panel):
 
     def show_trend(self, series: Series, until: float) -> None:
         """Show the part of the last hour that has data in the sparkline."""
-        times, values = series.since(until - TREND_SECONDS)
+        times, values = series.points_since(until - TREND_SECONDS)
         known = ~np.isnan(values)
         since = float(times[known][0]) if known.any() else until
         if since >= until:
             self.sparkline.show_values((), _("No values yet"))
             return
         description = _("Last {time}: {low} to {high}").format(
-            time=duration(round(until - since)),
+            time=format_duration(round(until - since)),
             low=self._format_value(float(values[known].min())),
             high=self._format_value(float(values[known].max())),
         )
@@ -194,13 +204,13 @@ class TotalCard(Panel):
 
     def show_total(self, total: ClusterTotal, missing_nodes: int, remark: str = "") -> None:
         missing = (
-            ngettext("{n} node missing", "{n} nodes missing", missing_nodes).format(n=missing_nodes)
+            ngettext("excluding {n} node", "excluding {n} nodes", missing_nodes).format(n=missing_nodes)
             if missing_nodes
             else ""
         )
         fraction = 0.0 if math.isnan(total.fraction) else total.fraction
         self.value.set_text(total.value)
-        self.value.set_role("text_muted" if total.value == DASH else "text")
+        self.value.set_color_role("text_muted" if total.value == DASH else "text")
         self.meter.setVisible(not math.isnan(total.fraction))
         self.meter.set_value(fraction, "warn" if total.can_fill_up and fraction >= _NEARLY_FULL else "accent")
         self.detail.set_text(" · ".join(part for part in (missing, total.detail) if part))
@@ -214,10 +224,10 @@ class TotalsRow(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self.cards = {
-            "cpu": TotalCard(_("CPU"), percent, _MIN_TOP_PERCENT),
-            "memory": TotalCard(_("Memory"), percent, _FULL_PERCENT),
-            "disk": TotalCard(_("Disk"), percent, _FULL_PERCENT),
-            NETWORK: TotalCard(_("Network"), rate, _MIN_TOP_RATE),
+            "cpu": TotalCard(_("CPU"), format_percent, _MIN_TOP_PERCENT),
+            "memory": TotalCard(_("Memory"), format_percent, _FULL_PERCENT),
+            "disk": TotalCard(_("Disk"), format_percent, _FULL_PERCENT),
+            NETWORK: TotalCard(_("Network"), format_byte_rate, _MIN_TOP_RATE),
         }
         self._trend_series = {card: Series() for card in CARD_METRICS}
         self._nodes = NodesState()
@@ -228,11 +238,11 @@ class TotalsRow(QWidget):
     def show_nodes(self, nodes: NodesState) -> None:
         """Show the totals of the latest samples. Unreachable nodes are left out, and the cards say how many."""
         self._nodes = nodes
-        sampled = [(node, node.sample) for node in nodes.nodes if node.online and node.sample is not None]
-        _times, traffic = self._trend_series[NETWORK].since(nodes.read_at - TREND_SECONDS)
+        sampled = [(node, node.last_sample) for node in nodes.nodes if node.online and node.last_sample is not None]
+        _times, traffic = self._trend_series[NETWORK].points_since(nodes.read_at - TREND_SECONDS)
         peak = float(np.fmax.reduce(traffic, initial=math.nan))
         if not math.isnan(peak):
-            self._remarks[NETWORK] = _("peak of {rate}").format(rate=rate(peak))
+            self._remarks[NETWORK] = _("peak of {rate}").format(rate=format_byte_rate(peak))
         totals = {
             "cpu": _cpu_total(sampled),
             "memory": _memory_total(sampled),

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, MonitoringState
@@ -19,44 +19,56 @@ from nasclustergui.subsystems.monitoring.scraping.read import ACCESS_FILE
 _IS_LOADED = "systemctl show -p IPAddressDeny prometheus | grep -qF 0.0.0.0/0"
 
 
-def parse_sources(text: str) -> tuple[str, ...]:
+def parse_allowed_sources(text: str) -> tuple[str, ...]:
     """Parse IP addresses and networks that are separated by commas or spaces. Raises InvalidInput."""
     try:
-        openings = PortRule(sources=tuple(text.replace(",", " ").split())).openings()
+        openings = PortRule(sources=tuple(text.replace(",", " ").split())).traffic_per_source()
     except InvalidInput as error:
         raise InvalidInput(str(error), field="allow") from error
     return tuple(sorted({opening.source_text for opening in openings if opening.source}))
 
 
-def current_sources(state: MonitoringState) -> tuple[str, ...]:
+def current_allowed_sources(state: MonitoringState) -> tuple[str, ...]:
     """Return what is allowed besides the nodes. The central node decides, since no setup runs without it."""
-    nodes = sorted(state.nodes, key=lambda node: (not node.is_central, not node.component(ALERTMANAGER).managed))
-    return next((node.scraping.allowed_sources for node in nodes if node.scraping and node.scraping.allowed_nodes), ())
+    nodes = sorted(
+        state.nodes, key=lambda node: (not node.is_central, not node.component(ALERTMANAGER).is_managed_by_app)
+    )
+    return next(
+        (
+            node.scraping_facts.allowed_sources
+            for node in nodes
+            if node.scraping_facts and node.scraping_facts.allowed_node_addresses
+        ),
+        (),
+    )
 
 
-def access_steps(
-    state: MonitoringState, servers: Collection[str], sources: Sequence[str], *, leaving: str = ""
+def allowlist_steps(
+    state: MonitoringState, servers: Collection[str], sources: Sequence[str], *, leaving_node: str = ""
 ) -> Iterator[Step]:
     """Yield a step for each reachable node of `servers` whose allowlist differs."""
-    addresses = _node_addresses(state, leaving)
+    addresses = _node_addresses(state, leaving_node)
     for node in state.nodes:
-        if node.node not in servers or node.node == leaving or node.unreachable or node.scraping is None:
+        if node.node not in servers or node.node == leaving_node or node.unreachable or node.scraping_facts is None:
             continue
-        if (node.scraping.allowed_nodes, node.scraping.allowed_sources) != (addresses, tuple(sources)):
+        if (node.scraping_facts.allowed_node_addresses, node.scraping_facts.allowed_sources) != (
+            addresses,
+            tuple(sources),
+        ):
             yield _restrict_step(node.node, addresses, sources)
 
 
-def access_consequence(sources: Sequence[str]) -> Consequence:
+def allowlist_consequence(sources: Sequence[str]) -> Consequence:
     if sources:
         title = _("Port 9090 is open to the nodes and to {sources}").format(sources=", ".join(sources))
-        return Consequence(Severity.WARN, title, _("They can read all metrics without a login."))
+        return Consequence(Severity.WARN, title, _("These hosts can read all metrics without a login."))
     text = _("Prometheus can neither be queried from other addresses nor scrape them, unless you allow them.")
     return Consequence(Severity.INFO, _("Port 9090 is restricted to the cluster's nodes"), text)
 
 
-def access_drift(state: MonitoringState) -> Iterator[Drift]:
+def allowlist_drift(state: MonitoringState) -> Iterator[Drift]:
     for node in state.nodes:
-        if node.scraping and not node.scraping.can_filter:
+        if node.scraping_facts and not node.scraping_facts.supports_ip_filter:
             yield Drift(
                 key=f"monitoring/access/{node.node}",
                 setting=_("Access to Prometheus"),
@@ -69,10 +81,10 @@ def access_drift(state: MonitoringState) -> Iterator[Drift]:
 
 def _node_addresses(state: MonitoringState, leaving: str) -> tuple[str, ...]:
     """Return the nodes' addresses. While those of one node are unknown, no address loses its access."""
-    staying = [node.scraping for node in state.nodes if node.node != leaving]
+    staying = [node.scraping_facts for node in state.nodes if node.node != leaving]
     addresses = {address for facts in staying if facts for address in facts.addresses}
     if None in staying:
-        addresses.update(address for facts in staying if facts for address in facts.allowed_nodes)
+        addresses.update(address for facts in staying if facts for address in facts.allowed_node_addresses)
     return tuple(sorted(addresses))
 
 
@@ -81,6 +93,6 @@ def _restrict_step(node: str, addresses: Sequence[str], sources: Sequence[str]) 
         f"# Nodes: {' '.join(addresses)}\n# Others: {' '.join(sources)}\n"
         f"[Service]\nIPAddressDeny=any\nIPAddressAllow=localhost {' '.join((*addresses, *sources))}\n"
     )
-    command = shell(compact_script("monitoring", "restrict.sh"), ACCESS_FILE, stdin=text.encode(), timeout=120.0)
-    step = Step(_("Restrict the access to Prometheus"), node, command, "nodes", args=SHOW_STDIN)
-    return step.verified_by(command_succeeds(_("systemd has loaded the IP filter"), shell(_IS_LOADED)))
+    command = shell(load_compact_script("monitoring", "restrict.sh"), ACCESS_FILE, stdin=text.encode(), timeout=120.0)
+    step = Step(_("Restrict the access to Prometheus"), node, command, driver="nodes", driver_args=SHOW_STDIN)
+    return step.with_postconditions(command_succeeds(_("systemd has loaded the IP filter"), shell(_IS_LOADED)))

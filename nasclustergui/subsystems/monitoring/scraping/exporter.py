@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import unit_is_enabled
-from nasclustergui.core.resources import compact_script, resource_text
+from nasclustergui.core.resources import load_compact_script, resource_text
 from nasclustergui.machines.files import files_checksum, write_files_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_listens
@@ -31,7 +31,9 @@ _EQUIVALENT_CHECKSUMS = {
 
 def exporter_files() -> dict[str, str]:
     endpoints = [endpoint._asdict() for subsystem in subsystems() for endpoint in subsystem.metrics_endpoints()]
-    read_haproxy = compact_script("balancer", "service.pl", "haproxy.pl") + 'print send_command "show stat -1 3 -1";\n'
+    read_haproxy = (
+        load_compact_script("balancer", "service.pl", "haproxy.pl") + 'print send_command "show stat -1 3 -1";\n'
+    )
     return {
         f"{EXPORTER_FOLDER}/exporter.py": resource_text("monitoring", "exporter.py"),
         f"{EXPORTER_FOLDER}/haproxy.pl": read_haproxy,
@@ -46,12 +48,12 @@ def exporter_steps(node_state: MonitoringNode) -> Iterator[Step]:
     files = exporter_files()
     checksum = files_checksum(files)
     up_to_date_checksums = (checksum, _EQUIVALENT_CHECKSUMS.get(checksum))
-    if node_state.scraping is None or node_state.scraping.exporter_checksum in up_to_date_checksums:
+    if node_state.scraping_facts is None or node_state.scraping_facts.exporter_checksum in up_to_date_checksums:
         return
-    if not node_state.scraping.has_python:
+    if not node_state.scraping_facts.has_python:
         yield install_step(node, ["python3"])
     yield write_files_step(node, _("Install the service exporter"), files)
     command = shell(_START, UNIT, checksum, EXPORTER_FOLDER, timeout=120.0)
-    yield Step(_("Start the service exporter"), node, command, "nodes").verified_by(
+    yield Step(_("Start the service exporter"), node, command, driver="nodes").with_postconditions(
         unit_is_enabled(UNIT), unit_listens(UNIT, EXPORTER_PORT)
     )

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from nasclustergui.core.command import Result
-from nasclustergui.machines.addresses import LIST_INTERFACES, permanent_addresses
+from nasclustergui.machines.addresses import TAGGED_INTERFACES_SCRIPT, permanent_addresses
 from nasclustergui.machines.scripts import parse_tagged_lines
 from nasclustergui.subsystems.monitoring.model import ScrapingFacts
 
 EXPORTER_PORT = 19100
 EXPORTER_FOLDER = "/usr/local/lib/nascluster-exporter"
 ACCESS_FILE = "/etc/systemd/system/prometheus.service.d/nascluster-access.conf"
-SCRAPING_SCRIPT = f"""{LIST_INTERFACES}[ ! -x /usr/bin/python3 ] || echo @python
+SCRAPING_FACTS_SCRIPT = f"""{TAGGED_INTERFACES_SCRIPT}[ ! -x /usr/bin/python3 ] || echo @python
 read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [0:]+ 0A' /proc/net/tcp &&
   echo "@exporter $checksum"
 [ ! -e {ACCESS_FILE} ] ||
@@ -18,7 +18,7 @@ read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [
 echo @end"""
 
 
-def parse_scraping(result: Result) -> ScrapingFacts | None:
+def parse_scraping_facts(result: Result) -> ScrapingFacts | None:
     """Return None if the output is incomplete."""
     tags = parse_tagged_lines(result)
     if not tags:
@@ -27,7 +27,7 @@ def parse_scraping(result: Result) -> ScrapingFacts | None:
         addresses=permanent_addresses(tags.get("interface", ())),
         has_python="python" in tags,
         exporter_checksum="".join(tags.get("exporter", ())),
-        allowed_nodes=tuple(" ".join(tags.get("nodes", ())).split()),
+        allowed_node_addresses=tuple(" ".join(tags.get("nodes", ())).split()),
         allowed_sources=tuple(" ".join(tags.get("others", ())).split()),
-        can_filter="unfiltered" not in tags,
+        supports_ip_filter="unfiltered" not in tags,
     )

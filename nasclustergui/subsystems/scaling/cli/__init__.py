@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count, non_negative_number, seconds
+from nasclustergui.console.commands import (
+    CommandGroup,
+    add_common_options,
+    non_negative_int,
+    non_negative_number,
+    non_negative_seconds,
+)
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.scaling.schedule import SCHEDULE_EXAMPLE
 
 
 def add(parser: argparse.ArgumentParser) -> None:
-    """Add the commands. "run:NAME" names a handler in the `run` module; `change` marks those that run a plan."""
+    """Add the commands. "run:NAME" names a handler in the `run` module."""
     commands = CommandGroup(
         parser.add_subparsers(dest="kind", required=True, metavar="COMMAND"), __name__, add_common_options
     )
@@ -19,7 +25,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_command("decisions", _("list the scaling decisions and their reasons"), "run:show_list")
     commands.add_command("engines", _("list the scaling engines and show the leader"), "run:show_list")
     text = _("create or change a policy; a new one starts in observe mode")
-    _add_policy_options(commands.add_command("set", text, "run:save_policy", service, change=True))
+    _add_policy_options(commands.add_command("set", text, "run:save_policy", service, runs_plan=True))
     preview = commands.add_command(
         "preview",
         _("show what a policy would have done in the last days"),
@@ -32,15 +38,15 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     _add_policy_options(preview)
     commands.add_command(
-        "delete", _("delete a policy; the service keeps its replicas"), "run:delete_policy", service, change=True
+        "delete", _("delete a policy; the service keeps its replicas"), "run:delete_policy", service, runs_plan=True
     )
-    commands.add_command("pause", _("pause all scaling"), "run:pause", change=True, aliases=("stop",))
-    commands.add_command("resume", _("resume scaling after a pause"), "run:resume", change=True, aliases=("go-on",))
+    commands.add_command("pause", _("pause all scaling"), "run:pause", runs_plan=True, aliases=("stop",))
+    commands.add_command("resume", _("resume scaling after a pause"), "run:resume", runs_plan=True, aliases=("go-on",))
     for name, text in {
         "install": _("install or update the scaling engine on the given nodes (default: all swarm nodes)"),
         "remove": _("remove the scaling engine from the given nodes (default: all)"),
     }.items():
-        nodes = commands.add_command(name, text, "run:install_or_remove_engine", change=True)
+        nodes = commands.add_command(name, text, "run:install_or_remove_engine", runs_plan=True)
         nodes.add_argument("nodes", nargs="*", metavar="NODE", help=_("node names from the profile"))
 
 
@@ -61,13 +67,13 @@ def _add_policy_options(parser: argparse.ArgumentParser) -> None:
         "seconds": _("how long a threshold must be crossed"),
         "cooldown": _("minimum time between two changes"),
     }.items():
-        group.add_argument(f"--{name}", type=seconds, metavar="SECONDS", help=text)
+        group.add_argument(f"--{name}", type=non_negative_seconds, metavar="SECONDS", help=text)
     for name, text in {
         "minimum": _("minimum number of replicas"),
         "maximum": _("maximum number of replicas"),
         "step": _("replicas to add or remove at a time"),
     }.items():
-        group.add_argument(f"--{name}", type=entry_count, metavar="N", help=text)
+        group.add_argument(f"--{name}", type=non_negative_int, metavar="N", help=text)
     text = _("scheduled replica limits, such as “{example}”; can be repeated").format(example=SCHEDULE_EXAMPLE)
     group.add_argument("--hours", action="append", metavar="TEXT", help=text)
     group.add_argument("--mode", choices=("observe", "scale", "off"), help=_("the mode of the policy"))

@@ -10,7 +10,7 @@ from nasclustergui.console.job_runner import run_query, run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
@@ -32,15 +32,17 @@ def show_list(session: Session, options: Namespace) -> Exit:
     if options.kind == "decisions":
         return print_result(
             options,
-            to_plain(state.decisions),
+            to_json_data(state.decisions),
             build_text_rows(columns.decision_columns(), state.decisions),
             _("No entries."),
         )
     if options.kind == "engines":
-        return print_result(options, to_plain(state.engines), build_text_rows(columns.engine_columns(), state.engines))
+        return print_result(
+            options, to_json_data(state.engines), build_text_rows(columns.engine_columns(), state.engines)
+        )
     rows = columns.policy_rows(state)
     # The JSON key "said" holds the text of the Details column
-    data = [{**to_plain(row.policy), "tasks": row.task_count or None, "said": row.text} for row in rows]
+    data = [{**to_json_data(row.policy), "tasks": row.task_count or None, "said": row.explanation} for row in rows]
     if state.pause and not options.json:
         print_line(_("{person} paused all scaling.").format(person=state.pause.paused_by))
     return print_result(options, data, build_text_rows(columns.policy_columns(), rows), _("No entries."))
@@ -71,7 +73,7 @@ def preview_policy(session: Session, options: Namespace) -> Exit:
         _("Preview the policy"), lambda job: manager.preview_policy(policy, options.days, job)
     )
     if options.json:
-        print_json(to_plain(preview))
+        print_json(to_json_data(preview))
         return Exit.OK
     print_line(columns.preview_text(preview))
     if not preview.decisions:

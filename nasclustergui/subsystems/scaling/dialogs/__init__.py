@@ -45,7 +45,7 @@ class PolicyDialog(PlanForm):
         known = sorted({*choices, *(usage.service for usage in context.state.usage)})
         names = [service] if service else [name for name in known if context.state.policy(name) is None]
         self.service = combo((name, name) for name in names)
-        self.service.setPlaceholderText(_("No service without a policy"))
+        self.service.setPlaceholderText(_("No service left to add a policy to"))
         self.query = QLineEdit(current.query)
         self.service.setEnabled(not service)
         # The data of each entry is (enabled, observe_only)
@@ -145,7 +145,7 @@ class PolicyDialog(PlanForm):
     def _show_preview(self, result: PolicyPreview | NasError, policy: ScalingPolicy | None = None) -> None:
         self.preview_button.set_enabled(True)
         if isinstance(result, NasError):
-            self.preview_label.set_text(result.with_hint)
+            self.preview_label.set_text(result.message_with_hint)
         elif self.preview_label.text() and policy is not None:  # Otherwise the form has changed since
             self.preview_label.set_text(columns.preview_text(result))
 

@@ -20,17 +20,17 @@ from nasclustergui.subsystems.scaling.page import tables
 from nasclustergui.subsystems.scaling.page.service_tab import ServiceScalingTab
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.embedded_page import EmbeddedPage
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, Label, Panel, Separator, box, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, Label, Panel, Separator, as_widget, col, row, stretched
 
 _SIDE_BY_SIDE_WIDTH = 860
 
 
-def make(session: Session, jobs: Jobs) -> ScalingPage:
+def make(session: Session, jobs: JobRunner) -> ScalingPage:
     """Create the page for a cluster's window."""
     return ScalingPage(session.profile, session.user, BackgroundReader(jobs, lambda: session.require_manager(SCALING)))
 
@@ -52,7 +52,7 @@ class ScalingPage(EmbeddedPage):
     """The Scaling tab. It receives states and emits plans. `user` is recorded when scaling is paused."""
 
     page_id = "scaling"
-    filter_hint = N_("Filter policies")
+    filter_placeholder = N_("Filter policies")
     details_stay_below = True
 
     def __init__(
@@ -70,7 +70,7 @@ class ScalingPage(EmbeddedPage):
         self.connect_sections(self.policies, self.engines)
         resume = tool_button(_("Resume…"), "play", partial(self.policies.start_action, plans.plan_resume_scaling))
         self.banner = Banner(DisplayState.WARNING, title="", text="", buttons=[resume])
-        self._banner_row = box(col(self.banner, margins=(12, 12, 12, 0)))
+        self._banner_row = as_widget(col(self.banner, margins=(12, 12, 12, 0)))
         heading = row(Label(_("Decisions"), "heading"), margins=(12, 11, 12, 11))
         self._activity = _ActivityPane(
             decisions=Panel(col(heading, Separator(), stretched(self.decisions), gap=0, margins=(1, 1, 1, 8))),
@@ -122,12 +122,12 @@ class ScalingPage(EmbeddedPage):
         row_actions = {"policy": "", "edit": "edit", "delete": "remove"}
         if action_id in row_actions:
             return policies.tree.select_key(subject) and (
-                action_id == "policy" or policies.press(row_actions[action_id])
+                action_id == "policy" or policies.trigger_action(row_actions[action_id])
             )
         nodes = (subject,) if subject else ()
         handlers: dict[str, Callable[[], object]] = {
             "create": self.create_new,
-            "pause": partial(policies.press, "pause"),
+            "pause": partial(policies.trigger_action, "pause"),
             "resume": partial(policies.start_action, plans.plan_resume_scaling),
             "install": partial(policies.start_action, plans.plan_install_engine, nodes),
             "remove": partial(policies.start_action, plans.plan_remove_engine, nodes),
@@ -141,7 +141,7 @@ class ScalingPage(EmbeddedPage):
     def _show(self, state: ScalingState) -> None:
         self.decisions.update_rows(tables.decision_rows(state, stale=self._error is not None))
         self.engines.show_state(state)
-        is_in_use = bool(state.policies or state.decisions or any(engine.version for engine in state.engines))
+        is_in_use = bool(state.policies or state.decisions or any(engine.installed_version for engine in state.engines))
         self._activity.setVisible(is_in_use)
         self._banner_row.setVisible(state.pause is not None)
         if pause := state.pause:

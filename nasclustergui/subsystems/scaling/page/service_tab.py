@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import duration
+from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.scaling import columns, plans
 from nasclustergui.subsystems.scaling.columns import PolicyRow
 from nasclustergui.subsystems.scaling.dialogs import PolicyDialog
@@ -17,9 +17,9 @@ from nasclustergui.subsystems.scaling.schedule import format_schedule
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.embedded_page import ObjectTab
 from nasclustergui.ui.pages.section import tool_button
-from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, as_widget, button, col, row, stretched
 
 
 class ServiceScalingTab(ObjectTab):
@@ -41,10 +41,10 @@ class ServiceScalingTab(ObjectTab):
         self.decisions = decisions_tree(_("No decisions yet."))
         heading = row(Label(_("Decisions"), "strong"), margins=(15, 11, 15, 0))
         decisions_card = Panel(col(heading, stretched(self.decisions), margins=(1, 1, 1, 8)))
-        summary = Summary([self.policy_card, self.limits_card], below=[decisions_card])
-        content = box(col(ActionBar([self.edit_button, self.delete_button]), stretched(summary), gap=0))
+        summary = SummaryCardGrid([self.policy_card, self.limits_card], below=[decisions_card])
+        content = as_widget(col(ActionBar([self.edit_button, self.delete_button]), stretched(summary), gap=0))
         self.stack = ContentStack(content, _("Loading policies…"))
-        self.stack.retry.connect(policies.stack.retry)
+        self.stack.retry_requested.connect(policies.stack.retry_requested)
         self.setLayout(col(self.stack))
 
     def show_object(self, name: str) -> None:
@@ -78,8 +78,8 @@ class ServiceScalingTab(ObjectTab):
             self.create_button.set_enabled(can_scale, text)
             self.stack.show_empty("trending-up", _("No scaling policy"), text, [self.create_button])
 
-    def _start(self, make: Callable[..., Any]) -> None:
-        self._policies.start_action(make, self._service)
+    def _start(self, plan_or_dialog_factory: Callable[..., Any]) -> None:
+        self._policies.start_action(plan_or_dialog_factory, self._service)
 
 
 def _policy_facts(policy_row: PolicyRow) -> list[Fact]:
@@ -87,9 +87,9 @@ def _policy_facts(policy_row: PolicyRow) -> list[Fact]:
     state, status = policy_row.badge
     facts = [
         Fact(_("Status"), status, state),
-        Fact(_("Details"), policy_row.text),
+        Fact(_("Details"), policy_row.explanation),
         Fact(_("Target range"), columns.target_range_text(policy)),
-        Fact(_("Duration"), duration(round(policy.seconds))),
+        Fact(_("Duration"), format_duration(round(policy.seconds))),
     ]
     return [*facts, Fact(_("Query"), policy.query)] if policy.metric == "query" else facts
 
@@ -99,6 +99,6 @@ def _limit_facts(policy_row: PolicyRow) -> list[Fact]:
     return [
         Fact(_("Limits"), f"{policy.minimum}–{policy.maximum}"),
         Fact(_("Step"), str(policy.step)),
-        Fact(_("Cooldown"), duration(round(policy.cooldown))),
+        Fact(_("Cooldown"), format_duration(round(policy.cooldown))),
         Fact(_("Schedule"), "\n".join(map(format_schedule, policy.hours))),
     ]

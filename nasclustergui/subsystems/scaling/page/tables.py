@@ -18,7 +18,7 @@ from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import Button, Row, Tree, button
 
-_table_action = partial(RowAction, table_wide=True)
+_table_action = partial(RowAction, needs_no_selection=True)
 
 
 class PoliciesTable(ActionTable):
@@ -33,15 +33,25 @@ class PoliciesTable(ActionTable):
             _table_action("create", _("Create policy…"), "plus", PolicyDialog),
             RowAction("edit", _("Edit…"), "pencil", PolicyDialog),
             _table_action("pause", _("Pause all…"), "circle-stop", plans.plan_pause_scaling, extra_args=(user,)),
-            RowAction("remove", _("Delete…"), "trash-2", plans.plan_delete_policy, kind="danger-quiet"),
+            RowAction("remove", _("Delete…"), "trash-2", plans.plan_delete_policy, button_kind="danger-quiet"),
         )
-        tree = build_table(_("Policies"), columns.policy_columns(), flat=True, severity_first=False)
-        super().__init__(reader, profile, _("Loading policies…"), tree, self._build_rows, actions, title=_("Policies"))
+        tree = build_table(_("Policies"), columns.policy_columns(), flat=True, sort_by_severity=False)
+        super().__init__(
+            reader,
+            profile,
+            _("Loading policies…"),
+            tree=tree,
+            rows_factory=self._build_rows,
+            actions=actions,
+            title=_("Policies"),
+        )
         self.services: Sequence[str] = ()
         self._empty_buttons = (
             button(_("Create policy…"), "primary", "plus", on_click=self.create_new),
             button(
-                _("Install scaling engine…"), icon="download", on_click=partial(self.command.emit, "scaling.install")
+                _("Install scaling engine…"),
+                icon="download",
+                on_click=partial(self.command_requested.emit, "scaling.install"),
             ),
         )
 
@@ -54,17 +64,17 @@ class PoliciesTable(ActionTable):
         return "trending-up", _("No policies yet"), text, self._empty_buttons
 
     def create_new(self) -> None:
-        self.press("create")
+        self.trigger_action("create")
 
-    def start_action(self, make: Callable[..., Any], *arguments: object) -> None:
+    def start_action(self, plan_or_dialog_factory: Callable[..., Any], *arguments: object) -> None:
         """Open a dialog or propose a plan. The dialog for a new policy also gets the services to choose from."""
-        if make is PolicyDialog and not arguments:
+        if plan_or_dialog_factory is PolicyDialog and not arguments:
             arguments = ("", self.services)
-        super().start_action(make, *arguments)
+        super().start_action(plan_or_dialog_factory, *arguments)
 
 
 def decisions_tree(placeholder: str) -> Tree:
-    tree = build_table(_("Decisions"), columns.decision_columns(), flat=True, severity_first=False)
+    tree = build_table(_("Decisions"), columns.decision_columns(), flat=True, sort_by_severity=False)
     tree.set_placeholder(placeholder)
     return tree
 
@@ -88,11 +98,11 @@ def engines_table(
         reader=reader,
         profile=profile,
         loading_text=_("Loading policies…"),
-        tree=build_table(_("Scaling engines"), columns.engine_columns(), flat=True, severity_first=False),
-        rows=engine_rows,
+        tree=build_table(_("Scaling engines"), columns.engine_columns(), flat=True, sort_by_severity=False),
+        rows_factory=engine_rows,
         actions=(
             on_all_nodes("install", _("Install…"), "download", plans.plan_install_engine),
-            on_all_nodes("uninstall", _("Remove…"), "trash-2", plans.plan_remove_engine, kind="danger-quiet"),
+            on_all_nodes("uninstall", _("Remove…"), "trash-2", plans.plan_remove_engine, button_kind="danger-quiet"),
         ),
         title=_("Scaling engines"),
     )

@@ -10,23 +10,42 @@ from nasclustergui.core.i18n import _
 
 
 def add_commands(commands: CommandGroup) -> None:
-    add = partial(commands.add_nested_command, "nfs", group_text=_("manage NFS exports"))
+    add = partial(commands.add_nested_command, "nfs", group_help=_("manage NFS exports"))
     name = {"name": _("the export's name; clients mount ADDRESS:/NAME")}
     add("list", _("list the NFS exports"), "nfs.cli:list_exports")
-    add("setup", _("set up or repair NFS-Ganesha on the CTDB nodes"), "nfs.cli:set_up", change=True)
-    create = add("create", _("export a volume or one of its directories"), "nfs.cli:create", name, change=True)
+    add("setup", _("set up or repair NFS-Ganesha on the CTDB nodes"), "nfs.cli:set_up", runs_plan=True)
+    create = add("create", _("export a volume or one of its directories"), "nfs.cli:create", name, runs_plan=True)
     create.add_argument("--volume", required=True, help=_("the GlusterFS volume"))
     create.add_argument("--directory", default="", help=_("a directory in the volume (default: the whole volume)"))
     _add_settings(create)
-    _add_settings(add("edit", _("change the given settings of an export"), "nfs.cli:edit", name, change=True))
-    add("delete", _("delete an export and keep its files"), "nfs.cli:delete", name, change=True)
+    _add_settings(add("edit", _("change the given settings of an export"), "nfs.cli:edit", name, runs_plan=True))
+    add("delete", _("delete an export and keep its files"), "nfs.cli:delete", name, runs_plan=True)
 
 
 def _add_settings(parser: ArgumentParser) -> None:
     add = parser.add_argument
     add("--rw", action="append", metavar="NETWORKS", help=_("the clients that may write, separated by commas"))
     add("--ro", action="append", metavar="NETWORKS", help=_("the clients that may only read, separated by commas"))
-    add("--squash", choices=("root", "all", "none"), help=_("who acts as the anonymous user (initially root)"))
-    add("--anonymous-uid", type=whole_number, metavar="UID", help=_("the anonymous user (initially 65534)"))
-    add("--anonymous-gid", type=whole_number, metavar="GID", help=_("the anonymous group (initially 65534)"))
-    add("--versions", choices=("3", "4", "3,4"), metavar="LIST", help=_("NFS versions: 3, 4 or 3,4 (initially 4)"))
+    add(
+        "--squash",
+        choices=("root", "all", "none"),
+        help=_("which users are mapped to the anonymous user (default for a new export: root)"),
+    )
+    add(
+        "--anonymous-uid",
+        type=whole_number,
+        metavar="UID",
+        help=_("the anonymous UID (default for a new export: 65534)"),
+    )
+    add(
+        "--anonymous-gid",
+        type=whole_number,
+        metavar="GID",
+        help=_("the anonymous GID (default for a new export: 65534)"),
+    )
+    add(
+        "--versions",
+        choices=("3", "4", "3,4"),
+        metavar="LIST",
+        help=_("NFS versions: 3, 4 or 3,4 (default for a new export: 4)"),
+    )

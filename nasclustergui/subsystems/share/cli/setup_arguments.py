@@ -8,10 +8,10 @@ from nasclustergui.core.i18n import _
 
 def add_commands(commands: CommandGroup) -> None:
     setup = commands.add_command(
-        "setup", _("set up clustered SMB, or add nodes to it"), "setup.cli:set_up", change=True
+        "setup", _("set up clustered SMB, or add nodes to it"), "setup.cli:set_up", runs_plan=True
     )
     setup.add_argument("nodes", nargs="*", metavar="NODE", help=_("nodes that serve shares (default: the whole pool)"))
-    setup.add_argument("--volume", default="", help=_("GlusterFS volume for the cluster lock"))
+    setup.add_argument("--volume", default="", help=_("GlusterFS volume for CTDB's cluster lock"))
     setup.add_argument("--address", action="append", default=[], help=_("floating IPv4 address; can be repeated"))
     setup.add_argument("--netbios-name", metavar="NAME", default="", help=_("server name that all nodes share"))
     setup.add_argument("--workgroup", metavar="NAME", default="", help=_("Windows workgroup"))

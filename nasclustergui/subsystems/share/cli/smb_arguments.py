@@ -22,13 +22,13 @@ def _add_share_commands(commands: CommandGroup) -> None:
     commands.add_command("list", _("list the SMB shares"), "smb.cli:list_shares")
     commands.add_command("show", _("show an SMB share and how to connect to it"), "smb.cli:show", share)
     location = share | {"volume": _("the GlusterFS volume")}
-    create = commands.add_command("create", _("create an SMB share"), "smb.cli:create", location, change=True)
+    create = commands.add_command("create", _("create an SMB share"), "smb.cli:create", location, runs_plan=True)
     text = _("the directory in the volume, or / for all of it (default: the share's name)")
     create.add_argument("--directory", metavar="PATH", help=text)
     _add_share_settings(create)
     text = _("change the given settings of an SMB share")
-    _add_share_settings(commands.add_command("edit", text, "smb.cli:edit", share, change=True))
-    commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, change=True)
+    _add_share_settings(commands.add_command("edit", text, "smb.cli:edit", share, runs_plan=True))
+    commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, runs_plan=True)
 
 
 def _add_share_settings(parser: ArgumentParser) -> None:
@@ -73,7 +73,9 @@ def _add_share_settings(parser: ArgumentParser) -> None:
 def _add_session_commands(commands: CommandGroup) -> None:
     commands.add_command("sessions", _("list the SMB sessions"), "sessions.cli:list_sessions")
     commands.add_command("files", _("list the open files and their locks"), "sessions.cli:list_files")
-    add_change = partial(commands.add_command, positionals={"id": _("its ID in the list")}, change=True)
+    add_change = partial(
+        commands.add_command, positionals={"id": _("the ID from the list of sessions or open files")}, runs_plan=True
+    )
     add_change("close-session", _("close an SMB session"), "sessions.cli:close_session")
     add_change("close-file", _("close a file by disconnecting its client from the share"), "sessions.cli:close_file")
 
@@ -81,7 +83,7 @@ def _add_session_commands(commands: CommandGroup) -> None:
 def _add_node_commands(commands: CommandGroup) -> None:
     node = {"node": _("the node's name in the profile")}
     commands.add_command("nodes", _("show CTDB's health and who holds each address"), "ctdb.cli:list_nodes")
-    add_change = partial(commands.add_command, change=True)
+    add_change = partial(commands.add_command, runs_plan=True)
     target = {"address": _("the floating address")} | node
     add_change("move-address", _("move a floating address to another node"), "ctdb.cli:move_address", target)
     add_change(
@@ -91,12 +93,14 @@ def _add_node_commands(commands: CommandGroup) -> None:
 
 def _add_user_commands(commands: CommandGroup) -> None:
     commands.add_nested_command(
-        "user", "list", _("list the SMB users"), "users.cli:list_users", group_text=_("manage SMB users")
+        "user", "list", _("list the SMB users"), "users.cli:list_users", group_help=_("manage SMB users")
     )
-    add_change = partial(commands.add_nested_command, "user", change=True)
+    add_change = partial(commands.add_nested_command, "user", runs_plan=True)
     user = {"name": _("the user's name")}
     add = add_change("add", _("add an SMB user with the same ID on all nodes"), "users.cli:add_user", user)
-    add.add_argument("--group", action="append", default=[], metavar="NAME", help=_("add it to this group; repeatable"))
+    add.add_argument(
+        "--group", action="append", default=[], metavar="NAME", help=_("add the user to this group; repeatable")
+    )
     _add_id_option(add)
     passwd = add_change("passwd", _("change an SMB user's password"), "users.cli:change_password", user)
     for parser in (add, passwd):
@@ -110,9 +114,11 @@ def _add_user_commands(commands: CommandGroup) -> None:
 
 def _add_group_commands(commands: CommandGroup) -> None:
     commands.add_nested_command(
-        "group", "list", _("list the groups"), "users.cli:list_groups", group_text=_("manage groups of SMB users")
+        "group", "list", _("list the groups"), "users.cli:list_groups", group_help=_("manage groups of SMB users")
     )
-    add_change = partial(commands.add_nested_command, "group", positionals={"name": _("the group's name")}, change=True)
+    add_change = partial(
+        commands.add_nested_command, "group", positionals={"name": _("the group's name")}, runs_plan=True
+    )
     add = add_change("add", _("add a group with the same ID on all nodes"), "users.cli:add_group")
     _add_id_option(add)
     edit = add_change("edit", _("add and remove members of a group"), "users.cli:edit_group")
@@ -123,4 +129,6 @@ def _add_group_commands(commands: CommandGroup) -> None:
 
 
 def _add_id_option(parser: ArgumentParser) -> None:
-    parser.add_argument("--id", type=whole_number, metavar="N", help=_("its numeric ID (default: the next free one)"))
+    parser.add_argument(
+        "--id", type=whole_number, metavar="N", help=_("the numeric UID or GID (default: the next free one)")
+    )

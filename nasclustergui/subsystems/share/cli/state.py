@@ -6,10 +6,10 @@ from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.guards import configuration_error
+from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 
@@ -21,7 +21,7 @@ def read_state(session: Session) -> ShareState:
 def read_configured_state(session: Session) -> ShareState:
     """Like `read_state`, but fail if the shares and users are unknown, so that they are not listed as empty."""
     state = read_state(session)
-    if error := configuration_error(state):
+    if error := config_read_error(state):
         raise error
     return state
 
@@ -30,5 +30,5 @@ def print_problems(state: ShareState, options: Namespace) -> Exit:
     """Print the problems below a table."""
     if not options.json:
         for problem in SHARE.problems(state, unreachable=()):
-            print_note(join_sentences(problem.title, problem.text, *problem.todo))
+            print_stderr(join_sentences(problem.title, problem.text, *problem.advice))
     return Exit.OK

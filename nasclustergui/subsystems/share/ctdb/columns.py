@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import node_status
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
@@ -34,7 +34,7 @@ def node_columns(state: ShareState) -> list[Column[str]]:
 
 def node_json(state: ShareState, name: str) -> dict[str, Any]:
     node = _node(state, name)
-    member = state.member(name)
+    member = state.ctdb_member(name)
     return {
         "node": name,
         "healthy": node_status(state, name)[0] is DisplayState.OK,
@@ -42,7 +42,7 @@ def node_json(state: ShareState, name: str) -> dict[str, Any]:
         "leader": state.ctdb is not None and state.ctdb.leader == name,
         "addresses": state.addresses_on(name),
         "sessions": _session_count(state, name),
-        "failed_checks": to_plain(node.failed_checks),
+        "failed_checks": to_json_data(node.failed_checks),
         "version": node.samba_version,
         "domain": node.domain,
         "error": node.fault_text,
@@ -50,7 +50,7 @@ def node_json(state: ShareState, name: str) -> dict[str, Any]:
 
 
 def _node(state: ShareState, name: str) -> ShareNode:
-    return state.node(name) or ShareNode(name, error=_("It is not listed as a share node in the profile."))
+    return state.node(name) or ShareNode(name, error=_("The node is not listed as a share node in the profile."))
 
 
 def _session_count(state: ShareState, name: str) -> int | None:

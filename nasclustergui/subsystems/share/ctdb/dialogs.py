@@ -17,11 +17,11 @@ class MoveAddressDialog(FormDialog):
     """Suggests moving an address away from `node`, to the node that has the fewest."""
 
     def __init__(self, context: ShareDialogContext, node: str) -> None:
-        description = _("Its clients reconnect to the other node.")
+        description = _("Clients that use the address reconnect to the other node.")
         super().__init__(_("Move a floating address"), description, context.profile, QSize(600, 0), context.parent)
         state = context.state
         self._state = state
-        addresses = sorted(state.addresses, key=lambda address: address.node != node)
+        addresses = sorted(state.public_addresses, key=lambda address: address.node != node)
         self.address = combo((f"{entry.address} ({entry.node or _('none')})", entry.address) for entry in addresses)
         targets = [target.name for target in healthy_nodes(state)]
         targets.sort(key=lambda name: (name == addresses[0].node, len(state.addresses_on(name))))

@@ -10,7 +10,7 @@ from nasclustergui.subsystems.share.availability import healthy_nodes, node_name
 from nasclustergui.subsystems.share.model import Ctdb, ShareNode, ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
-OUTAGE_KEY = "share/ctdb/outage"
+OUTAGE_PROBLEM_KEY = "share/ctdb/outage"
 
 
 def show_nodes_action(node: str = "") -> Action:
@@ -37,13 +37,16 @@ def _outage_problem(state: ShareState) -> Problem:
     text = next((node.fault_text for node in state.clustered_nodes if node.fault_text), "")
     if state.ctdb and state.ctdb.in_recovery:
         title = _("CTDB is in recovery")
-        text = _("Clients wait until it has finished. If it lasts, check that the volume with the cluster lock works.")
+        text = _(
+            "Clients wait until the recovery has finished. "
+            "If it does not finish, check the volume that holds CTDB's cluster lock."
+        )
     return Problem(
-        OUTAGE_KEY,
+        OUTAGE_PROBLEM_KEY,
         Severity.CRITICAL,
         title,
         text,
-        todo=(_diagnosis_advice(),),
+        advice=(_diagnosis_advice(),),
         action=show_nodes_action(),
         urgency=Urgency.SERVICE_OUTAGE,
     )
@@ -57,7 +60,7 @@ def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             severity=Severity.CRITICAL,
             title=_("CTDB has several leaders: {nodes}").format(nodes=summarize_names(leaders)),
             text=_("Clients on different nodes can change the same file at once, which corrupts it."),
-            todo=(_("Check the network between the nodes, and that their nodes files are identical."),),
+            advice=(_("Check the network between the nodes, and that their nodes files are identical."),),
             action=show_nodes_action(),
         )
     if unassigned := [address.address for address in ctdb.addresses if not address.node]:
@@ -67,7 +70,7 @@ def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             title=_("No node holds {addresses}").format(addresses=summarize_names(unassigned)),
             text=_("The node must be healthy and have the address in its public_addresses file."),
             action=show_nodes_action(),
-            caused_by_problems=(OUTAGE_KEY,),
+            caused_by_problems=(OUTAGE_PROBLEM_KEY,),
         )
     if not ctdb.cluster_lock and len(ctdb.members) > 1:
         yield Problem(
@@ -75,7 +78,7 @@ def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=_("CTDB has no cluster lock"),
             text=_("If the network splits, both sides keep serving the same files and addresses."),
-            todo=(_("Set “cluster lock” in ctdb.conf to a file on a replicated volume."),),
+            advice=(_("Set “cluster lock” in ctdb.conf to a file on a replicated volume."),),
             action=show_nodes_action(),
         )
 
@@ -86,12 +89,14 @@ def _takeover_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             key="share/ctdb/takeover",
             severity=Severity.WARN,
             title=_("CTDB does not move the addresses of a failed node"),
-            todo=(_("Run “ctdb setvar NoIPTakeover 0” on all nodes, and check ctdb.tunables."),),
+            advice=(_("Run “ctdb setvar NoIPTakeover 0” on all nodes, and check ctdb.tunables."),),
             action=show_nodes_action(),
         )
     for node in state.nodes:
         refused = [
-            entry for entry in ctdb.addresses if node.name in entry.candidates and not node.listens_on(entry.address)
+            entry
+            for entry in ctdb.addresses
+            if node.name in entry.configured_nodes and not node.listens_on(entry.address)
         ]
         if refused and node.is_clustered:
             yield Problem(
@@ -100,19 +105,19 @@ def _takeover_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
                 title=_("Samba on {node} does not listen on {addresses}").format(
                     node=node.name, addresses=summarize_names(entry.address for entry in refused)
                 ),
-                todo=(_("Remove “bind interfaces only” from smb.conf, and restart Samba."),),
+                advice=(_("Remove “bind interfaces only” from smb.conf, and restart Samba."),),
                 action=show_nodes_action(node.name),
                 subject=node.name,
-                nodes=(node.name,),
+                responsible_nodes=(node.name,),
             )
-        if node.floating_host:
+        if node.floating_profile_host:
             yield Problem(
                 key=f"share/nodes/{node.name}/host",
                 severity=Severity.WARN,
                 title=_("The profile reaches {node} through the floating address {address}").format(
-                    node=node.name, address=node.floating_host
+                    node=node.name, address=node.floating_profile_host
                 ),
-                todo=(_("Enter the node's own address in the cluster settings."),),
+                advice=(_("Enter the node's own address in the cluster settings."),),
                 action=show_nodes_action(node.name),
                 subject=node.name,
             )
@@ -128,7 +133,7 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
     elif node.failed_checks:
         title = _("A CTDB check fails on {node}").format(node=node.name)
     elif node.fault_text and display_state is not DisplayState.WAITING:
-        title = _("Samba cannot be read on {node}").format(node=node.name)
+        title = _("Samba's status cannot be read on {node}").format(node=node.name)
     else:
         return
     yield Problem(
@@ -136,10 +141,10 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         severity=Severity.WARN,
         title=title,
         text=node.fault_text,
-        todo=(_diagnosis_advice(),) if node.is_clustered or state.member(node.name) else (),
+        advice=(_diagnosis_advice(),) if node.is_clustered or state.ctdb_member(node.name) else (),
         action=action,
         subject=node.name,
-        hidden_if_unreachable=node.name,
-        nodes=(node.name,),
-        caused_by_problems=(OUTAGE_KEY,),
+        hidden_by_outage_of=node.name,
+        responsible_nodes=(node.name,),
+        caused_by_problems=(OUTAGE_PROBLEM_KEY,),
     )

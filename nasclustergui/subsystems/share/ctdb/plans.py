@@ -9,27 +9,27 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.availability import takeover_candidates
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, CtdbMember, ShareState
-from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 RESUME_COMMANDS = {CtdbFlag.STOPPED: "continue", CtdbFlag.DISABLED: "enable"}
-_TOUCHES = ("share/addresses",)
+_AFFECTED_RESOURCES = ("share/addresses",)
 
 
 @replannable
 def plan_move_address(state: ShareState, address: str, node: str, cluster: str) -> Plan:
     names = {"address": address, "node": node}
     target = _require_member(state, node)
-    current = next((entry for entry in state.addresses if entry.address == address), None)
+    current = next((entry for entry in state.public_addresses if entry.address == address), None)
     if current is None:
         raise NotFound(_("CTDB has no floating address {address}.").format(**names), field="address")
     is_held_text = _("{node} holds {address}").format(**names)
     if current.node == node:
         raise AlreadyInEffect(join_sentences(is_held_text), field="node")
-    if node not in possible_holders(state, current):
+    if node not in takeover_candidates(state, current):
         hint = _("The node must be healthy and have the address in its public_addresses file.")
-        hint = join_sentences(hint, _("Samba must listen on it, and NoIPTakeover must be 0."))
+        hint = join_sentences(hint, _("Samba must listen on the address, and NoIPTakeover must be 0."))
         raise InvalidInput(_("{node} cannot take over {address}.").format(**names), field="node", hint=hint)
     title = _("Move {address} to {node}").format(**names)
     step = Step(
@@ -37,17 +37,17 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
     )
     sessions = state.sessions_on(current.node)
     files = (file for session in sessions for file in session.files)
-    text = join_sentences(connected_text(sessions), unsaved_files_text(files)) if sessions else ""
+    text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files)) if sessions else ""
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(step.verified_by(Postcondition(is_held_text, "ctdb-holds-address", names, timeout=60.0)),),
+        steps=(step.with_postconditions(Postcondition(is_held_text, "ctdb-holds-address", names, timeout=60.0)),),
         consequences=(
             Consequence(Severity.WARN, _("Clients that use {address} must reconnect").format(**names), text),
-            Consequence(Severity.INFO, _("CTDB may move it again the next time it balances the addresses")),
+            Consequence(Severity.INFO, _("CTDB may move the address again the next time it rebalances addresses")),
         ),
-        undo=_("Move the address back."),
-        touches=_TOUCHES,
+        undo_text=_("Move the address back."),
+        affected_resources=_AFFECTED_RESOURCES,
         icon="arrow-left-right",
     )
 
@@ -71,15 +71,15 @@ def plan_enable_node(state: ShareState, node: str, cluster: str) -> Plan:
         consequences=(
             Consequence(Severity.WARN, _("Addresses may move to the node, and their clients must reconnect")),
         ),
-        undo=_("Run “ctdb disable” on the node."),
-        touches=_TOUCHES,
+        undo_text=_("Run “ctdb disable” on the node."),
+        affected_resources=_AFFECTED_RESOURCES,
         icon="play",
     )
-    return plan.verified_by(Postcondition(is_enabled_text, "ctdb-node-enabled", {"node": node}, timeout=60.0))
+    return plan.with_postconditions(Postcondition(is_enabled_text, "ctdb-node-enabled", {"node": node}, timeout=60.0))
 
 
 def _require_member(state: ShareState, node: str) -> CtdbMember:
-    member = state.member(node)
+    member = state.ctdb_member(node)
     if member is None or state.node(node) is None or CtdbFlag.DISCONNECTED in member.flags:
         raise InvalidInput(_("{node} is not a share node that is connected to CTDB.").format(node=node), field="node")
     return member

@@ -26,6 +26,6 @@ class ShareNodesTable(SambaTable[str]):
             RowAction("enable", _("Enable…"), "play", plan_enable_node),
         ]
 
-    def check(self) -> None:
-        if not self.state.addresses:
+    def require_dialogs_available(self) -> None:
+        if not self.state.public_addresses:
             raise InvalidInput(_("CTDB reports no floating addresses."))

@@ -10,7 +10,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
@@ -28,7 +28,7 @@ def list_exports(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     for server in state.nfs.servers:
         if server.error:
-            print_note(server.error)
+            print_stderr(server.error)
     rows = build_text_rows(export_columns(), export_rows(state))
     print_result(options, nfs_json(state), rows, empty_text=_("No NFS exports"))
     return Exit.OK

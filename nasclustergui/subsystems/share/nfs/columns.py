@@ -43,7 +43,7 @@ def export_rows(state: ShareState) -> list[ExportRow]:
             clients=", ".join(export.clients),
         )
         for server in state.nfs.servers
-        for export in server.foreign_exports
+        for export in server.unmanaged_exports
     ]
     return managed + foreign
 
@@ -83,9 +83,9 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
 
     All exports of a volume get the same address, because only clients of the same node see each other's locks.
     """
-    if not state.addresses:
+    if not state.public_addresses:
         return ""
-    address = state.addresses[crc32(export.volume.encode()) % len(state.addresses)].address
+    address = state.public_addresses[crc32(export.volume.encode()) % len(state.public_addresses)].address
     host = f"[{address}]" if ":" in address else address
     options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock"
     return f"mount -t nfs -o hard,{options} {host}:{export.path} /mnt"

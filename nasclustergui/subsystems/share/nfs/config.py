@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from ipaddress import ip_network
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.machines.files import parse_settings
@@ -49,7 +49,7 @@ NFSv4 {{
 }}
 """
     exports = "".join(map(_render_export, config.exports))
-    return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(to_plain(config))}\n"
+    return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(to_json_data(config))}\n"
 
 
 def parse_config(node: str, text: str) -> NfsConfig:

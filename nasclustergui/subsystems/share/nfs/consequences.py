@@ -35,7 +35,7 @@ def overwrite_warnings(servers: Iterable[NfsServer]) -> Iterator[Consequence]:
         if is_edited_by_hand(server):
             title = _("Manual changes to {file} on {node} are overwritten").format(file=CONFIG_FILE, node=server.node)
             yield Consequence(Severity.WARN, title)
-        if paths := [export.path for export in server.foreign_exports if not export.in_kernel]:
+        if paths := [export.path for export in server.unmanaged_exports if not export.in_kernel]:
             title = _("Exports that were added by hand on {node} are removed: {paths}")
             yield Consequence(Severity.WARN, title.format(node=server.node, paths=summarize_names(paths, 5)))
 
@@ -64,6 +64,6 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
 
 
-def listing_note() -> Consequence:
+def readdir_failure_note() -> Consequence:
     title = _("Listing a directory can fail while other clients change it")
     return Consequence(Severity.INFO, title, _("The error is “Invalid argument”. Backup jobs should try again."))

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, box, col, combo, side_by_side, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, as_widget, col, combo, side_by_side, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _SETUP_SIZE = QSize(680, 0)
@@ -37,8 +37,8 @@ class NfsSetupDialog(PlanForm):
         reading = context.reader.read(
             self,
             lambda manager, job: read_setup_facts(manager.cluster, context.state, job),
-            done=self.show_facts,
-            failed=self.show_facts,
+            on_done=self.show_facts,
+            on_failed=self.show_facts,
         )
         self.finished.connect(lambda _result: reading.cancel())
 
@@ -57,7 +57,7 @@ class NfsExportDialog(PlanForm):
 
     def __init__(self, context: ShareDialogContext, name: str = "") -> None:
         config = require_config(context.state)
-        export = config.export(name) if name else NfsExport(name="", volume="")
+        export = config.require_export(name) if name else NfsExport(name="", volume="")
         title = _("Change export {name}").format(name=export.name) if name else _("Create export")
         description = _("Only the listed clients have access. Squashed users act as the anonymous user.")
         super().__init__(title, description, profile=context.profile, size=_EXPORT_SIZE, parent=context.parent)
@@ -98,7 +98,7 @@ class NfsExportDialog(PlanForm):
                 self.add_field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
             ),
         )
-        form = box(col(*rows, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
+        form = as_widget(col(*rows, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
         self.build_layout(stretched(FormScrollArea(form)))
 
     def make_plan(self) -> Plan:

@@ -37,7 +37,7 @@ def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Jo
             desired_value="off",
             running_value="on",
             explanation=_("NFS clients can read files that are cut short or outdated."),
-            enforce=partial(plan_set_volume_options, volume, caching[volume]),
+            enforce_plan_factory=partial(plan_set_volume_options, volume, caching[volume]),
         )
     central = read_central_config(cluster, job)
     version = central.value(NFS_VERSION_KEY)
@@ -48,6 +48,6 @@ def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Jo
             desired_value=version,
             file_value=config.highest_version,
             explanation=_("Clients are offered other NFS versions than intended."),
-            enforce=partial(plan_set_nfs_version, state, version),
-            adopt=central.adopt_planner(NFS_VERSION_KEY, config.highest_version),
+            enforce_plan_factory=partial(plan_set_nfs_version, state, version),
+            adopt_plan_factory=central.write_plan_factory(NFS_VERSION_KEY, config.highest_version),
         )

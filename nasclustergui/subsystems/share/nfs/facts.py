@@ -26,7 +26,7 @@ from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 PACKAGES = ("nfs-ganesha", "nfs-ganesha-gluster")
 _UNIT_FILE = f"/etc/systemd/system/{UNIT}.service"
 # Their GlusterFS back end crashes whenever it releases the handle of a file.
-CRASHING_RELEASES = r"[56]\."
+CRASHING_RELEASE_PATTERN = r"[56]\."
 _READ_FACTS = """. /etc/os-release
 echo "@codename $VERSION_CODENAME"
 echo "@checksum $(cat -- "$@" | sha256sum | cut -c1-64)"
@@ -48,7 +48,7 @@ class NfsNodeFacts:
 
     @property
     def has_crashing_release(self) -> bool:
-        return bool(re.match(CRASHING_RELEASES, self.packages.installed.get("nfs-ganesha", "")))
+        return bool(re.match(CRASHING_RELEASE_PATTERN, self.packages.installed.get("nfs-ganesha", "")))
 
     @property
     def needs_packages(self) -> bool:
@@ -64,7 +64,7 @@ class NfsSetupFacts:
     """The facts of all CTDB nodes, and the NFS version in the central configuration ("" if it has none)."""
 
     nodes: tuple[NfsNodeFacts, ...]
-    central_version: str = ""
+    central_config_version: str = ""
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupF
     nodes = [cluster.nodes[server.node] for server in require_reachable_servers(state)]
     facts = gather_or_raise({node.name: partial(_read_node_facts, node) for node in nodes}, job)
     version = read_central_config(cluster, job).value(NFS_VERSION_KEY)
-    return NfsSetupFacts(tuple(facts.values()), central_version=version)
+    return NfsSetupFacts(tuple(facts.values()), central_config_version=version)
 
 
 def _read_node_facts(node: Node, job: Job) -> NfsNodeFacts:

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
 def nfs_problems(state: ShareState) -> Iterator[Problem]:
     for server in state.nfs.servers:
-        if server.has_failed_foreign_server:
+        if server.has_failed_unmanaged_server:
             yield Problem(
                 key=f"share/nfs/unmanaged/{server.node}",
                 severity=Severity.CRITICAL,
@@ -21,7 +21,7 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
                 text=_("See /var/log/ganesha/ganesha.log on the node."),
                 action=_show_action(),
                 subject=server.node,
-                nodes=(server.node,),
+                responsible_nodes=(server.node,),
             )
     for export in state.nfs.unavailable_exports:
         text = _("Check that volume {volume} is started and mounted, and that {directory} exists in it.")
@@ -50,7 +50,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
     repair = Action("share.nfs.setup", subject="", label=_("Set up NFS…"))
     action = _show_action()
     if server.error:
-        title = _("The NFS server of {node} cannot be read")
+        title = _("The status of the NFS server on {node} cannot be read")
         text = server.error
     elif server.config != state.nfs.config:
         title = _("{node} does not have the current NFS exports")
@@ -60,7 +60,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         title = _("NFS-Ganesha on {node} does not respond")
         text = log
         action = repair
-    elif server.replaced_ids:
+    elif server.replaced_dir_export_ids:
         title = _("{node} exports a directory that has been replaced")
         text = _("Run the setup again to restart NFS-Ganesha. Clients must then mount the export again.")
         action = repair
@@ -92,8 +92,8 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         text=text,
         action=action,
         subject=node,
-        hidden_if_unreachable=node,
-        nodes=(node,),
+        hidden_by_outage_of=node,
+        responsible_nodes=(node,),
     )
 
 

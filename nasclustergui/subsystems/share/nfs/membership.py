@@ -8,7 +8,7 @@ from functools import partial
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import LifecycleSteps
@@ -24,14 +24,14 @@ from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 
 def read_nfs_facts(facts: SmbSetupFacts, nodes: Nodes, job: Job) -> SmbSetupFacts:
     """Add the members' NFS servers to the facts and, if NFS is set up, what the other nodes need for it."""
-    if facts.state is None:
+    if facts.share_state is None:
         return facts
-    nfs = read_nfs((nodes[member.name] for member in facts.members), NfsState(), job, READ_TIMEOUT)
-    others = [name for name, node in facts.nodes.items() if nfs.config and not node.is_member]
-    results = gather({name: partial(read_candidate, nodes[name]) for name in others}, job)
+    nfs = read_nfs((nodes[member.name] for member in facts.ctdb_members), NfsState(), job, READ_TIMEOUT)
+    others = [name for name, node in facts.nodes.items() if nfs.config and not node.is_ctdb_member]
+    results = gather_outcomes({name: partial(read_candidate, nodes[name]) for name in others}, job)
     return replace(
         facts,
-        state=replace(facts.state, nfs=nfs),
+        share_state=replace(facts.share_state, nfs=nfs),
         nfs_candidates={name: result for name, result in results.items() if not isinstance(result, NasError)},
         errors={**facts.errors, **{name: str(error) for name, error in results.items() if isinstance(error, NasError)}},
     )
@@ -42,7 +42,7 @@ def nfs_join_steps(facts: SmbSetupFacts, joining: Iterable[str]) -> LifecycleSte
 
     Raises InvalidInput if a node cannot serve the exports.
     """
-    state = facts.state
+    state = facts.share_state
     if state is None:
         return LifecycleSteps()
     require_reachable_servers(state)

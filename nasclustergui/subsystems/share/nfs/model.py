@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.stored import stored_as
 
 UNIT = "nfs-ganesha"
 NFS_VERSIONS = ("3", "4.0", "4.1", "4.2")
@@ -60,14 +61,14 @@ class NfsConfig:
     def find_export(self, name: str) -> NfsExport | None:
         return next((export for export in self.exports if name in (export.name, export.path)), None)
 
-    def export(self, name: str) -> NfsExport:
+    def require_export(self, name: str) -> NfsExport:
         if export := self.find_export(name):
             return export
         raise NotFound(_("There is no export named {name}.").format(name=name))
 
 
 @dataclass(frozen=True)
-class ForeignExport:
+class UnmanagedExport:
     """An export that was configured by other means. `clients` is known only for the kernel's server."""
 
     path: str
@@ -75,6 +76,14 @@ class ForeignExport:
     clients: tuple[str, ...] = ()
 
 
+@stored_as(
+    replaced_dir_export_ids="replaced_ids",
+    unavailable_export_ids="unavailable_ids",
+    loaded_export_ids="served_ids",
+    has_failed_unmanaged_server="has_failed_foreign_server",
+    has_unmanaged_server="has_foreign_server",
+    unmanaged_exports="foreign_exports",
+)
 @dataclass(frozen=True)
 class NfsServer:
     """What one node reports.
@@ -85,12 +94,12 @@ class NfsServer:
         config_text: The configuration file as it is on the node.
         responds: Whether Ganesha answers NFS requests.
         restarts: How often systemd has restarted Ganesha after it ended unexpectedly.
-        served_ids: The exports that the running Ganesha has loaded.
-        unavailable_ids: The exports whose volume or directory CTDB's last check could not reach.
-        replaced_ids: The exports whose directory was replaced. Ganesha keeps the old one until it restarts.
+        loaded_export_ids: The exports that the running Ganesha has loaded.
+        unavailable_export_ids: The exports whose volume or directory CTDB's last check could not reach.
+        replaced_dir_export_ids: The exports whose directory was replaced. Ganesha keeps the old one until it restarts.
         has_mount_service: Whether rpcbind leads to the service with which NFS 3 clients mount.
         caching_volumes: The volumes that have write-behind or quick-read turned on.
-        has_foreign_server: Whether the kernel's server runs, or Ganesha has a configuration of its own.
+        has_unmanaged_server: Whether the kernel's server runs, or Ganesha has a configuration of its own.
         clients: The addresses that are connected to port 2049.
     """
 
@@ -102,14 +111,14 @@ class NfsServer:
     responds: bool = False
     in_grace: bool = False
     restarts: int = 0
-    served_ids: tuple[int, ...] = ()
-    unavailable_ids: tuple[int, ...] = ()
-    replaced_ids: tuple[int, ...] = ()
+    loaded_export_ids: tuple[int, ...] = ()
+    unavailable_export_ids: tuple[int, ...] = ()
+    replaced_dir_export_ids: tuple[int, ...] = ()
     has_mount_service: bool = True
     caching_volumes: tuple[str, ...] = ()
-    has_foreign_server: bool = False
-    has_failed_foreign_server: bool = False
-    foreign_exports: tuple[ForeignExport, ...] = ()
+    has_unmanaged_server: bool = False
+    has_failed_unmanaged_server: bool = False
+    unmanaged_exports: tuple[UnmanagedExport, ...] = ()
     clients: tuple[str, ...] = ()
 
     @property
@@ -119,11 +128,11 @@ class NfsServer:
 
     @property
     def needs_restart(self) -> bool:
-        return not self.responds or self.fails_nfs3_mounts or bool(self.replaced_ids)
+        return not self.responds or self.fails_nfs3_mounts or bool(self.replaced_dir_export_ids)
 
     def serves(self, export: NfsExport) -> bool:
-        is_loaded = self.responds and self.config is not None and export.id in self.served_ids
-        return is_loaded and export.id not in (*self.unavailable_ids, *self.replaced_ids)
+        is_loaded = self.responds and self.config is not None and export.id in self.loaded_export_ids
+        return is_loaded and export.id not in (*self.unavailable_export_ids, *self.replaced_dir_export_ids)
 
 
 @dataclass(frozen=True)
@@ -143,7 +152,7 @@ class NfsState:
     @property
     def unavailable_exports(self) -> tuple[NfsExport, ...]:
         """The exports that no node can serve because their volume or directory is gone."""
-        ids = {export_id for server in self.servers for export_id in server.unavailable_ids}
+        ids = {export_id for server in self.servers for export_id in server.unavailable_export_ids}
         return tuple(export for export in self.exports if export.id in ids and not self.serving_nodes(export))
 
     def server(self, node: str) -> NfsServer:

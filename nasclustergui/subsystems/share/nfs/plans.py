@@ -20,14 +20,14 @@ from nasclustergui.subsystems.share.nfs.consequences import (
     clients_text,
     export_warnings,
     failover_text,
-    listing_note,
     overwrite_warnings,
+    readdir_failure_note,
 )
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
-from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step, requires_restart
+from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
-from nasclustergui.subsystems.share.nfs.version import require_offered
+from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.volume_options import (
     no_quick_read_step,
     volume_options_consequence,
@@ -57,19 +57,23 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         (*config.exports, export),
         cluster,
         title=_("Create export {name}").format(name=export.name),
-        consequences=(*export_warnings(state, export), listing_note(), volume_options_consequence(export.volume)),
+        consequences=(
+            *export_warnings(state, export),
+            readdir_failure_note(),
+            volume_options_consequence(export.volume),
+        ),
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
     steps = (*_volume_steps(state, export, plan.nodes), *plan.steps)
-    return replace(plan, steps=steps, touches=(*TOUCHES, f"gluster/{export.volume}/settings"))
+    return replace(plan, steps=steps, affected_resources=(*AFFECTED_RESOURCES, f"gluster/{export.volume}/settings"))
 
 
 @replannable
 def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
     """Plan new values for some fields of `NfsExport`. Its name and location cannot change."""
     config = require_config(state)
-    before = config.export(name)
+    before = config.require_export(name)
     export = validate_export(replace(before, **changes))
     if export == before:
         raise AlreadyInEffect(_("The export already has these settings."))
@@ -88,8 +92,10 @@ def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any],
 @replannable
 def plan_delete_export(state: ShareState, name: str, cluster: str) -> Plan:
     config = require_config(state)
-    export = config.export(name)
-    stale = Consequence(Severity.WARN, _("Its mounts fail with “Stale file handle”"), clients_text(state.nfs))
+    export = config.require_export(name)
+    stale = Consequence(
+        Severity.WARN, _("Existing mounts of the export fail with “Stale file handle”"), clients_text(state.nfs)
+    )
     plan = _plan_exports(
         state,
         tuple(other for other in config.exports if other is not export),
@@ -109,9 +115,9 @@ def plan_set_volume_options(volume: str, node: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(volume_options_step(volume, node), no_quick_read_step(volume, node)),
         consequences=(volume_options_consequence(volume),),
-        undo=_("Change the volume's options again."),
-        touches=(f"gluster/{volume}/settings",),
-        seconds=5.0,
+        undo_text=_("Change the volume's options again."),
+        affected_resources=(f"gluster/{volume}/settings",),
+        estimated_seconds=5.0,
     )
 
 
@@ -126,22 +132,22 @@ def _plan_exports(
     risk: Risk,
 ) -> Plan:
     before = require_config(state)
-    require_offered(exports, before.highest_version)
+    require_versions_allowed(exports, before.highest_version)
     config = replace(before, exports=exports, revision=before.revision + 1)
     servers = clustered_servers(state)
     if requires_restart(before, config):
         restart = Consequence(Severity.WARN, _("NFS-Ganesha restarts on all nodes"), failover_text())
         consequences = (restart, *consequences)
-    steps = (config_step(server, config, optional=state.nfs.unavailable_exports) for server in servers)
+    steps = (config_step(server, config, exports_allowed_to_fail=state.nfs.unavailable_exports) for server in servers)
     return Plan(
         title=title,
         cluster=cluster,
         steps=in_parallel(title, (replace(step, risk=risk) for step in steps)),
         consequences=(*overwrite_warnings(servers), *consequences),
-        undo=undo,
-        touches=TOUCHES,
-        seconds=10.0,
-        rollback=True,
+        undo_text=undo,
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=10.0,
+        rollback_on_failure=True,
     )
 
 
@@ -158,4 +164,6 @@ def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) 
         path = f"{root}/{export.directory}"
         create = shell(_CREATE_DIRECTORY, root, export.directory, str(export.anonymous_uid), str(export.anonymous_gid))
         exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
-        yield Step(_("Create {path} if it is missing").format(path=path), nodes[0], create, "nodes").verified_by(exists)
+        yield Step(
+            _("Create {path} if it is missing").format(path=path), nodes[0], create, driver="nodes"
+        ).with_postconditions(exists)

@@ -12,12 +12,12 @@ from functools import partial
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, parse_config
-from nasclustergui.subsystems.share.nfs.model import ForeignExport, NfsServer, NfsState
+from nasclustergui.subsystems.share.nfs.model import NfsServer, NfsState, UnmanagedExport
 
 _QUERIES = 4  # That read.sh makes in a row
 _PSEUDO_ROOT_ID = 0
@@ -25,7 +25,7 @@ _PSEUDO_ROOT_ID = 0
 
 def read_nfs(nodes: Iterable[Node], previous: NfsState, job: Job, timeout: float) -> NfsState:
     """Read all nodes. One that fails keeps its configuration from `previous`."""
-    results = gather({node.name: partial(read_server, node, timeout=timeout) for node in nodes}, job)
+    results = gather_outcomes({node.name: partial(read_server, node, timeout=timeout) for node in nodes}, job)
     servers = (
         NfsServer(name, error=str(result), config=previous.server(name).config)
         if isinstance(result, NasError)
@@ -36,9 +36,9 @@ def read_nfs(nodes: Iterable[Node], previous: NfsState, job: Job, timeout: float
 
 
 def read_server(node: Node, job: Job, timeout: float = 15.0) -> NfsServer:
-    script = compact_script("share", "nfs/read.sh")
+    script = load_compact_script("share", "nfs/read.sh")
     command = shell(script, CONFIG_FILE, f"{timeout:g}", EVENT_SCRIPT, timeout=_QUERIES * timeout)
-    return parse_server(node.name, node.run(replace(command, recorded=False, only_reads=True), job))
+    return parse_server(node.name, node.run(replace(command, include_in_recording=False, read_only=True), job))
 
 
 def parse_server(node: str, result: Result) -> NfsServer:
@@ -55,7 +55,7 @@ def parse_server(node: str, result: Result) -> NfsServer:
         raise unexpected_output_error(node, result) from error
     config = parse_config(node, text) if text else None
     own_ids = {export.id for export in config.exports} if config else set()
-    foreign = [ForeignExport(path) for export_id, path in served.items() if export_id not in own_ids]
+    foreign = [UnmanagedExport(path) for export_id, path in served.items() if export_id not in own_ids]
     clients = {peer.rpartition(":")[0].strip("[]").removeprefix("::ffff:") for peer in tags.get("client", ())}
     return NfsServer(
         node=node,
@@ -65,23 +65,23 @@ def parse_server(node: str, result: Result) -> NfsServer:
         responds="responds" in tags,
         in_grace="grace" in tags,
         restarts=restarts,
-        served_ids=tuple(sorted(served)),
-        unavailable_ids=unavailable_ids,
-        replaced_ids=replaced_ids,
+        loaded_export_ids=tuple(sorted(served)),
+        unavailable_export_ids=unavailable_ids,
+        replaced_dir_export_ids=replaced_ids,
         has_mount_service="no_mount_service" not in tags,
         caching_volumes=tuple(tags.get("caching_volume", ())),
-        has_failed_foreign_server="foreign_config" in tags and tags.get("ActiveState") == ["failed"],
-        has_foreign_server="kernel_server" in tags or "foreign_config" in tags or bool(foreign and not config),
-        foreign_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
+        has_failed_unmanaged_server="foreign_config" in tags and tags.get("ActiveState") == ["failed"],
+        has_unmanaged_server="kernel_server" in tags or "foreign_config" in tags or bool(foreign and not config),
+        unmanaged_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
         clients=tuple(sorted(clients - {"127.0.0.1"})),
     )
 
 
-def _parse_kernel_exports(lines: Iterable[str]) -> list[ForeignExport]:
+def _parse_kernel_exports(lines: Iterable[str]) -> list[UnmanagedExport]:
     """Parse /var/lib/nfs/etab, which has a line "PATH<tab>CLIENT(OPTIONS)" for each client."""
     clients: dict[str, list[str]] = {}
     for line in lines:
         escaped_path, _tab, client = line.partition("\t")
         path = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), escaped_path)
         clients.setdefault(path, []).append(client.partition("(")[0])
-    return [ForeignExport(path, in_kernel=True, clients=tuple(names)) for path, names in clients.items()]
+    return [UnmanagedExport(path, in_kernel=True, clients=tuple(names)) for path, names in clients.items()]

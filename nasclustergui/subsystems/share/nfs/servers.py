@@ -10,7 +10,7 @@ from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer
 
 def clustered_servers(state: ShareState) -> list[NfsServer]:
     """Return the nodes that must serve the exports, because a floating address can move to them."""
-    return [server for server in state.nfs.servers if server.config or state.member(server.node)]
+    return [server for server in state.nfs.servers if server.config or state.ctdb_member(server.node)]
 
 
 def require_reachable_servers(state: ShareState) -> list[NfsServer]:

@@ -12,8 +12,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.files import files_are_deleted, write_files_step
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import install_step, package_command
@@ -21,9 +21,9 @@ from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, MOUNT_PORT, NFS_PORT, render_config
-from nasclustergui.subsystems.share.nfs.consequences import failover_note, listing_note, overwrite_warnings
+from nasclustergui.subsystems.share.nfs.consequences import failover_note, overwrite_warnings, readdir_failure_note
 from nasclustergui.subsystems.share.nfs.facts import (
-    CRASHING_RELEASES,
+    CRASHING_RELEASE_PATTERN,
     PACKAGES,
     NfsNodeFacts,
     NfsSetupFacts,
@@ -31,13 +31,13 @@ from nasclustergui.subsystems.share.nfs.facts import (
 )
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
-from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
+from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step
 from nasclustergui.subsystems.share.nfs.version import parse_version
 
 _RPCBIND_PORT = 111
 _PORTS = (PortRule(NFS_PORT), PortRule(_RPCBIND_PORT), PortRule(MOUNT_PORT))
 _IS_STABLE = f"""release=$(ganesha.nfsd -v | grep Release) || exit
-! echo "$release" | grep 'V{CRASHING_RELEASES}' >&2"""
+! echo "$release" | grep 'V{CRASHING_RELEASE_PATTERN}' >&2"""
 _ENABLE = """set -e
 mkdir -p /var/lib/nascluster
 ln -sfn "$1" /var/lib/nascluster/nfs-shared
@@ -54,7 +54,7 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
     """Plan the setup, or whatever is missing of it. Existing exports are kept."""
     _require_shared_directory(state)
     servers = require_reachable_servers(state)
-    config = state.nfs.config or NfsConfig(highest_version=parse_version(facts.central_version or "4"))
+    config = state.nfs.config or NfsConfig(highest_version=parse_version(facts.central_config_version or "4"))
     title = _("Set up NFS")
     steps = [step for node in facts.nodes for step in node_steps(state, state.nfs.server(node.node), node, config)]
     if not steps:
@@ -64,17 +64,17 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
         title=title,
         cluster=cluster,
         steps=tuple(steps) if config.exports else in_parallel(title, steps),
-        consequences=(*overwrite_warnings(servers), *warnings, failover_note(), listing_note()),
-        undo=_("Only exports give clients access to files. Delete them to end it."),
-        touches=TOUCHES,
-        seconds=60.0,
-        cancel_effect=_("Run the setup again to complete it."),
+        consequences=(*overwrite_warnings(servers), *warnings, failover_note(), readdir_failure_note()),
+        undo_text=_("To end NFS access to the files, delete the exports."),
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=60.0,
+        cancel_effect_text=_("Run the setup again to complete it."),
     )
 
 
 def _require_shared_directory(state: ShareState) -> str:
     """Return the directory of CTDB's cluster lock, in which the nodes also keep their lists of NFS clients."""
-    if state.ctdb is None or not state.addresses:
+    if state.ctdb is None or not state.public_addresses:
         raise InvalidInput(_("NFS needs CTDB and its floating addresses."), hint=_("Set up clustered SMB first."))
     if unknown := [member.node for member in state.ctdb.members if state.node(member.node) is None]:
         text = _("These CTDB nodes are not among the profile's share nodes: {nodes}.")
@@ -87,17 +87,17 @@ def _require_shared_directory(state: ShareState) -> str:
 
 def removal_step(node: str) -> Step:
     paths = (*service_files(), CONFIG_FILE)
-    step = Step(_("Stop NFS-Ganesha and remove its exports"), node, shell(_REMOVE, UNIT, *paths), "nodes")
-    return step.verified_by(unit_is_stopped(UNIT), files_are_deleted(*paths))
+    step = Step(_("Stop NFS-Ganesha and remove its exports"), node, shell(_REMOVE, UNIT, *paths), driver="nodes")
+    return step.with_postconditions(unit_is_stopped(UNIT), files_deleted_postcondition(*paths))
 
 
 def node_steps(state: ShareState, server: NfsServer, facts: NfsNodeFacts, config: NfsConfig) -> Iterator[Step]:
     """Yield the steps that the node still needs. Raises InvalidInput."""
     node = server.node
     directory = _require_shared_directory(state)
-    if server.has_foreign_server or facts.is_port_in_use:
+    if server.has_unmanaged_server or facts.is_port_in_use:
         text = _("{node} already has an NFS server, or another program uses port 2049.").format(node=node)
-        raise InvalidInput(text, hint=_("It is left unchanged. A node can run only one NFS server."))
+        raise InvalidInput(text, hint=_("The existing service is left unchanged. A node can run only one NFS server."))
     if facts.needs_packages:
         yield _install_step(facts)
     yield from firewall_steps(node, facts.firewall, _PORTS)
@@ -106,24 +106,28 @@ def node_steps(state: ShareState, server: NfsServer, facts: NfsNodeFacts, config
         write = write_files_step(node, _("Write the unit and CTDB's event script for NFS"), service_files())
         removal = removal_step(node)
         yield (
-            write if server.config else replace(write, undo=removal.command, undo_postconditions=removal.postconditions)
+            write
+            if server.config
+            else replace(write, undo_command=removal.command, undo_postconditions=removal.postconditions)
         )
-        enable = Step(_("Start NFS-Ganesha at boot"), node, shell(_ENABLE, directory, EVENT_SCRIPT, UNIT), "nodes")
-        yield enable.verified_by(unit_is_enabled(UNIT))
+        enable = Step(
+            _("Start NFS-Ganesha at boot"), node, shell(_ENABLE, directory, EVENT_SCRIPT, UNIT), driver="nodes"
+        )
+        yield enable.with_postconditions(unit_is_enabled(UNIT))
     if is_incomplete or server.needs_restart or server.config_text != render_config(config):
-        yield config_step(server, config, restart=True, optional=state.nfs.unavailable_exports)
+        yield config_step(server, config, restart=True, exports_allowed_to_fail=state.nfs.unavailable_exports)
 
 
 def _install_step(facts: NfsNodeFacts) -> Step:
     step = install_step(facts.node, PACKAGES)
     if facts.needs_backports:
-        script = compact_script("share", "nfs/backports.sh")
+        script = load_compact_script("share", "nfs/backports.sh")
         step = replace(step, command=package_command(script, "trixie-backports", *PACKAGES))
     elif facts.has_crashing_release:
         text = _("{node} has NFS-Ganesha 5 or 6, which crashes with GlusterFS.").format(node=facts.node)
         raise InvalidInput(text, hint=_("Install release 4 or 9."))
     description = _("NFS-Ganesha is not release 5 or 6, which crash with GlusterFS")
-    return step.verified_by(command_succeeds(description, shell(_IS_STABLE)))
+    return step.with_postconditions(command_succeeds(description, shell(_IS_STABLE)))
 
 
 def node_warnings(facts: NfsNodeFacts) -> Iterator[Consequence]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import mount_command
 
@@ -12,7 +12,7 @@ from nasclustergui.subsystems.share.nfs.columns import mount_command
 def nfs_json(state: ShareState) -> dict[str, Any]:
     nfs = state.nfs
     exports = [
-        to_plain(export) | {"served_by": nfs.serving_nodes(export), "mount_command": mount_command(state, export)}
+        to_json_data(export) | {"served_by": nfs.serving_nodes(export), "mount_command": mount_command(state, export)}
         for export in nfs.exports
     ]
     servers = [
@@ -23,7 +23,7 @@ def nfs_json(state: ShareState) -> dict[str, Any]:
             "in_grace": server.in_grace,
             "restarts": server.restarts,
             "clients": list(server.clients),
-            "unmanaged_exports": to_plain(server.foreign_exports),
+            "unmanaged_exports": to_json_data(server.unmanaged_exports),
         }
         for server in nfs.servers
     ]

@@ -8,13 +8,13 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, FileChange, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.machines.files import file_has_content
+from nasclustergui.machines.files import file_content_postcondition
 from nasclustergui.machines.postconditions import START_TIMEOUT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport, NfsServer
 
-TOUCHES = ("share/nfs",)
+AFFECTED_RESOURCES = ("share/nfs",)
 _APPLY_CONFIG = """set -e
 cat >"$1.new"
 [ "$(wc -c <"$1.new")" = "$2" ]
@@ -41,9 +41,9 @@ def requires_restart(before: NfsConfig, after: NfsConfig) -> bool:
 
 
 def config_step(
-    server: NfsServer, config: NfsConfig, *, restart: bool = False, optional: Collection[NfsExport] = ()
+    server: NfsServer, config: NfsConfig, *, restart: bool = False, exports_allowed_to_fail: Collection[NfsExport] = ()
 ) -> Step:
-    """Return the step that writes the configuration and makes Ganesha load it. `optional` exports may fail to load."""
+    """Return the step that writes the configuration and makes Ganesha load it."""
     before = server.config
     restart = restart or not server.responds or before is None or requires_restart(before, config)
     text = render_config(config)
@@ -55,11 +55,14 @@ def config_step(
         driver="nodes",
         risk=Risk.CAUTION if restart and server.responds and before else Risk.SAFE,
         undo_text=_("Undo: restore the previous file") if has_undo else "",
-        undo=_apply_command(server.config_text, restart=restart) if has_undo else None,
-        args=SHOW_STDIN,
+        undo_command=_apply_command(server.config_text, restart=restart) if has_undo else None,
+        driver_args=SHOW_STDIN,
         file_change=FileChange(CONFIG_FILE, server.config_text.encode(), text.encode()),
-        postconditions=(file_has_content(CONFIG_FILE, text), _exports_are_served(server, config, optional)),
-        undo_postconditions=(file_has_content(CONFIG_FILE, server.config_text),) if has_undo else (),
+        postconditions=(
+            file_content_postcondition(CONFIG_FILE, text),
+            _exports_are_served(server, config, exports_allowed_to_fail),
+        ),
+        undo_postconditions=(file_content_postcondition(CONFIG_FILE, server.config_text),) if has_undo else (),
     )
 
 
@@ -71,8 +74,8 @@ def _apply_command(text: str, *, restart: bool) -> Command:
 def _exports_are_served(server: NfsServer, config: NfsConfig, optional: Collection[NfsExport]) -> Postcondition:
     """Require all exports but those that already fail, so that a stopped volume does not block other changes."""
     earlier = server.config.exports if server.config and server.responds else ()
-    failing = [export for export in earlier if export.id not in server.served_ids]
+    failing = [export for export in earlier if export.id not in server.loaded_export_ids]
     required = [export.id for export in config.exports if export not in (*failing, *optional)]
-    removed = sorted(set(server.served_ids) - {export.id for export in config.exports})
+    removed = sorted(set(server.loaded_export_ids) - {export.id for export in config.exports})
     command = shell(_SERVES, " ".join(map(str, required)), " ".join(map(str, removed)))
     return command_succeeds(_("NFS-Ganesha responds and serves the exports"), command, timeout=START_TIMEOUT)

@@ -17,9 +17,9 @@ def nfs_row(state: ShareState) -> TopologyRow:
         Layer.CLIENT_ACCESS,
         "NFS-Ganesha",
         tuple(_member(state.nfs, server) for server in clustered_servers(state)),
-        kind=ngettext("{n} export", "{n} exports", count).format(n=count),
+        type_label=ngettext("{n} export", "{n} exports", count).format(n=count),
         icon="folder",
-        action="share.nfs",
+        open_action_id="share.nfs",
     )
 
 

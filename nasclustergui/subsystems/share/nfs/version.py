@@ -15,7 +15,7 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import clients_text, failover_text, overwrite_warnings
 from nasclustergui.subsystems.share.nfs.model import NFS_VERSIONS, NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
-from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
+from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step
 
 
 def normalize_version(text: str) -> str:
@@ -32,7 +32,7 @@ def parse_version(text: str) -> str:
     return version
 
 
-def require_offered(exports: Iterable[NfsExport], highest_version: str) -> None:
+def require_versions_allowed(exports: Iterable[NfsExport], highest_version: str) -> None:
     for export in exports:
         if highest_version == "3" and 4 in export.versions:
             text = _("Export {name} uses NFS 4, but {key} allows only NFS 3.")
@@ -45,7 +45,7 @@ def plan_set_nfs_version(state: ShareState, version: str, cluster: str) -> Plan:
     version = parse_version(version)
     if before.highest_version == version:
         raise AlreadyInEffect(_("The highest NFS version is already {version}.").format(version=version))
-    require_offered(before.exports, version)
+    require_versions_allowed(before.exports, version)
     config = replace(before, highest_version=version, revision=before.revision + 1)
     servers = clustered_servers(state)
     consequences = list(overwrite_warnings(servers))
@@ -56,10 +56,12 @@ def plan_set_nfs_version(state: ShareState, version: str, cluster: str) -> Plan:
     return Plan(
         title=_("Offer NFS up to version {version}").format(version=version),
         cluster=cluster,
-        steps=tuple(config_step(server, config, optional=state.nfs.unavailable_exports) for server in servers),
+        steps=tuple(
+            config_step(server, config, exports_allowed_to_fail=state.nfs.unavailable_exports) for server in servers
+        ),
         consequences=tuple(consequences),
-        undo=_("Restore the previous value and enforce it."),
-        touches=TOUCHES,
-        seconds=5.0 * len(servers),
-        rollback=True,
+        undo_text=_("Restore the previous value and enforce it."),
+        affected_resources=AFFECTED_RESOURCES,
+        estimated_seconds=5.0 * len(servers),
+        rollback_on_failure=True,
     )

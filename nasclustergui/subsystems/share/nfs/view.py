@@ -26,8 +26,8 @@ class ExportsTable(SambaTable[ExportRow]):
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
-        self._setup_button = button(_("Set up NFS…"), "primary", on_click=lambda: self.press("setup"))
-        self._create_button = button(_("Create export…"), "primary", on_click=lambda: self.press("create"))
+        self._setup_button = button(_("Set up NFS…"), "primary", on_click=lambda: self.trigger_action("setup"))
+        self._create_button = button(_("Create export…"), "primary", on_click=lambda: self.trigger_action("create"))
         self.action_requested.connect(lambda _id, _row: QApplication.clipboard().setText(self.status_text()))
 
     def columns(self, state: ShareState) -> list[Column[ExportRow]]:
@@ -45,11 +45,13 @@ class ExportsTable(SambaTable[ExportRow]):
 
     def build_actions(self) -> list[RowAction]:
         return [
-            RowAction("create", _("Create export…"), "plus", NfsExportDialog, table_wide=True),
+            RowAction("create", _("Create export…"), "plus", NfsExportDialog, needs_no_selection=True),
             RowAction("edit", _("Edit…"), "pencil", NfsExportDialog, applies_to=_is_managed),
-            RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, button=False),
-            RowAction("setup", _("Set up NFS…"), "wrench", NfsSetupDialog, table_wide=True, button=False),
-            RowAction("remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, kind="danger"),
+            RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, has_button=False),
+            RowAction("setup", _("Set up NFS…"), "wrench", NfsSetupDialog, needs_no_selection=True, has_button=False),
+            RowAction(
+                "remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, button_kind="danger"
+            ),
         ]
 
     def status_text(self) -> str:

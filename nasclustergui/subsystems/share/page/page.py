@@ -11,12 +11,12 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.share.guards import sessions_error
+from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.overview import health_summary, version
 from nasclustergui.subsystems.share.page.tabs import share_tabs
-from nasclustergui.subsystems.share.smb.plans import require_registry
+from nasclustergui.subsystems.share.smb.plans import require_registry_node
 from nasclustergui.subsystems.share.texts import session_count_text
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.layout import PageLayout
@@ -41,9 +41,9 @@ class SharesPage(ServicePage):
         self.connect_sections(*self.tables.values())
         tabs = [Tab(tab.id, tab.title, self.tables[tab.id]) for tab in share_tabs()]
         self.banner = ProblemBanner()
-        self.banner.action_requested.connect(self.command)
+        self.banner.action_requested.connect(self.command_requested)
         self.setup_button = button(
-            _("Set up clustered SMB…"), icon="wrench", on_click=lambda: self.command.emit("share.setup")
+            _("Set up clustered SMB…"), icon="wrench", on_click=lambda: self.command_requested.emit("share.setup")
         )
         self.create_button = button(
             _("Create share…"), "primary", "plus", on_click=lambda: self.run_action("share.smb.create")
@@ -57,7 +57,7 @@ class SharesPage(ServicePage):
         return [self.setup_button, self.create_button]
 
     def create_new(self) -> None:
-        if not self.tables[self.tabs.current_id].press("create"):
+        if not self.tables[self.tabs.current_id].trigger_action("create"):
             self.create_button.click()
 
     def set_problems(self, problems: Sequence[Problem]) -> None:
@@ -74,7 +74,7 @@ class SharesPage(ServicePage):
         self.update_when_shown(self._update_view)
 
     def reload_data(self) -> None:
-        self._reader.changed.emit()
+        self._reader.invalidated.emit()
 
     def run_action(self, action: str) -> bool:
         """Run "share.TAB[.ACTION][:KEY]": show the tab, select the row with the key, and press the action's button."""
@@ -83,28 +83,28 @@ class SharesPage(ServicePage):
         if not action.startswith("share.") or tab_id not in self.tables:
             return False
         self.tabs.show_tab(tab_id)
-        self.tabs.filter.clear()
+        self.tabs.filter_field.clear()
         self._update_view()
         table = self.tables[tab_id]
         if key and not table.tree.select_key(key):
-            self.notice.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=key))
+            self.toast_requested.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=key))
         elif action_id:
-            table.press(action_id)
+            table.trigger_action(action_id)
         return True
 
     def _update_view(self) -> None:
         state = self._state
         self.tables[self.tabs.current_id].show_state(state, self._error)
         if state is None or self._error:
-            reason = self._error.with_hint if self._error else _("Loading shares…")
+            reason = self._error.message_with_hint if self._error else _("Loading shares…")
             self.set_subtitle("")
         else:
-            reason = Section.planning_error(partial(require_registry, state))
+            reason = Section.planning_error(partial(require_registry_node, state))
             self.set_subtitle(_subtitle(state))
         self.create_button.set_enabled(not reason, reason)
 
 
 def _subtitle(state: ShareState) -> str:
-    sessions = "" if sessions_error(state) else session_count_text(len(state.sessions))
+    sessions = "" if sessions_read_error(state) else session_count_text(len(state.sessions))
     domain = _("member of the domain {domain}").format(domain=state.domain) if state.domain else ""
     return " · ".join(filter(None, (health_summary(state), sessions, domain, version(state))))

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.share.model import (
     SambaAccount,
     ShareDirectory,
     SmbShare,
-    is_enabled,
+    parse_smb_bool,
 )
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
@@ -47,12 +47,12 @@ class NodeConfig:
     volumes: tuple[PoolVolume, ...] = ()
     version: str = ""
     is_clustered: bool = False
-    settings: Mapping[str, str] = field(default_factory=dict)
+    global_parameters: Mapping[str, str] = field(default_factory=dict)
     shares: tuple[SmbShare, ...] = ()
-    accounts: tuple[SambaAccount, ...] = ()
+    samba_accounts: tuple[SambaAccount, ...] = ()
     directories: tuple[ShareDirectory, ...] = ()
     vfs_modules: tuple[str, ...] = ()
-    ignored_shares: tuple[str, ...] = ()
+    unloaded_registry_shares: tuple[str, ...] = ()
     error: str = ""
 
 
@@ -68,23 +68,23 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     version = re.search(r"\d+(\.\d+)+", results["version"].stdout)
     config = replace(previous, users=users, groups=groups, volumes=volumes, version=version[0] if version else "?")
     if error := failure_text(results["effective"], results["registry"], results["accounts"]):
-        in_file = any(is_enabled(match[1]) for match in map(_CLUSTERING.match, data["clustering"]) if match)
+        in_file = any(parse_smb_bool(match[1]) for match in map(_CLUSTERING.match, data["clustering"]) if match)
         return replace(config, error=error, is_clustered=in_file or previous.is_clustered)
     effective = parse_sections(results["effective"].stdout)
     settings = effective.pop("global", {})
     registry = parse_sections(results["registry"].stdout)
-    loads_registry = is_enabled(settings.get("registry shares", ""))
+    loads_registry = parse_smb_bool(settings.get("registry shares", ""))
     accounts = _ACCOUNT.findall(results["accounts"].stdout)
     return replace(
         config,
         error="",
-        is_clustered=is_enabled(settings.get("clustering", "")),
-        settings=settings,
+        is_clustered=parse_smb_bool(settings.get("clustering", "")),
+        global_parameters=settings,
         shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
-        ignored_shares=() if loads_registry else tuple(sorted(registry.keys() - {"global", *effective})),
+        unloaded_registry_shares=() if loads_registry else tuple(sorted(registry.keys() - {"global", *effective})),
         directories=tuple(_parse_directories(data.get("directories", {}))),
         vfs_modules=tuple(data.get("modules", ())),
-        accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
+        samba_accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
     )
 
 
@@ -93,14 +93,14 @@ def _parse_directories(outcomes: Mapping[str, str | None]) -> Iterator[ShareDire
         if outcome is None:
             yield ShareDirectory(path, is_hung=True)
         elif not outcome.startswith("stat: "):
-            yield ShareDirectory(path, is_local=outcome in _LOCAL_FILE_SYSTEMS)
+            yield ShareDirectory(path, is_on_local_disk=outcome in _LOCAL_FILE_SYSTEMS)
         elif not outcome.endswith("Permission denied"):  # With root squashing, the users may still have access.
             yield ShareDirectory(path, error=outcome.rpartition(": ")[2])
 
 
 def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
     values = dict(line.split("=", 1) for line in lines)
-    enabled = {option for option, value in values.items() if value == "enable" or is_enabled(value)}
+    enabled = {option for option, value in values.items() if value == "enable" or parse_smb_bool(value)}
     return PoolVolume(
         name,
         is_started=values.get("status") == "1",
@@ -126,8 +126,8 @@ def parse_sections(text: str) -> Sections:
 def _served_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
     """Yield the shares that Samba serves, without printers and their drivers."""
     for name, parameters in effective.items():
-        if not is_enabled(parameters.get("printable", "")) and name.lower() not in ("print$", "ipc$"):
+        if not parse_smb_bool(parameters.get("printable", "")) and name.lower() not in ("print$", "ipc$"):
             own = registry.get(name, parameters)
             defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
             inherited = {key: defaults[key] for key in _INHERITED if key in defaults}
-            yield SmbShare(name, own, in_registry=name in registry, inherited=inherited)
+            yield SmbShare(name, own, in_registry=name in registry, inherited_parameters=inherited)

@@ -29,7 +29,7 @@ def parse_sessions(text: str, node_names: Mapping[int, str], queried_node: str) 
         session = SmbSession(
             id=session_id,
             node=node_names.get(number, queried_node),
-            process=process,
+            pid=process,
             user=entry["username"],
             client=entry["remote_machine"],
             protocol=entry["session_dialect"],
@@ -60,7 +60,7 @@ def _files_by_process(data: Entry) -> dict[Process, list[OpenFile]]:
                 is_exclusive=not (handle["sharemode"]["READ"] or handle["sharemode"]["WRITE"]),
                 denies_writing=not handle["sharemode"]["WRITE"],
                 oplock=handle["caching"]["text"],
-                locks=locks[file["fileid"]["inode"], _process(handle)],
+                lock_count=locks[file["fileid"]["inode"], _process(handle)],
                 opened_at=_timestamp(handle.get("opened_at")),
             )
             files[_process(handle)].append(open_file)

@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress, VolumeMount
-from nasclustergui.subsystems.share.mounts import mount_point, mounted_volume
+from nasclustergui.subsystems.share.mounts import mount_point, volume_of_mount
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 _MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)
@@ -38,7 +38,7 @@ class NodeStatus:
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
     mount_names = (unit.partition("@")[2].removesuffix(".service") for unit in data["mount_units"])
     mounts = (
-        *(VolumeMount(mounted_volume(name), mount_point(name), is_mounted=False) for name in mount_names),
+        *(VolumeMount(volume_of_mount(name), mount_point(name), is_mounted=False) for name in mount_names),
         *_parse_mounts(data["fstab"], is_mounted=False),
         *_parse_mounts(data["mounts"], is_mounted=True),
     )

@@ -8,11 +8,11 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import print_problems, read_state
-from nasclustergui.subsystems.share.guards import sessions_error
+from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import file_handles
@@ -22,7 +22,7 @@ from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 def list_sessions(session: Session, options: Namespace) -> Exit:
     state = _read_sessions(session)
-    data = [to_plain(entry) | {"files": len(entry.files)} for entry in state.sessions]
+    data = [to_json_data(entry) | {"files": len(entry.files)} for entry in state.sessions]
     table = build_text_rows([_id_column(), *session_columns()], state.sessions)
     print_result(options, data, table, empty_text=_("No SMB sessions"))
     return print_problems(state, options)
@@ -32,7 +32,7 @@ def list_files(session: Session, options: Namespace) -> Exit:
     state = _read_sessions(session)
     handles = file_handles(state)
     data = [
-        to_plain(handle.file)
+        to_json_data(handle.file)
         | pick_fields(handle.session, "node user client")
         | {"id": handle.id, "shares": handle.shares}
         for handle in handles
@@ -53,7 +53,7 @@ def close_file(session: Session, options: Namespace) -> Exit:
 
 def _read_sessions(session: Session) -> ShareState:
     state = read_state(session)
-    if error := sessions_error(state):
+    if error := sessions_read_error(state):
         raise error
     return state
 

@@ -46,8 +46,8 @@ def _locks(handle: FileHandle) -> str | None:
         locks.append(_("exclusive"))
     elif file.denies_writing:
         locks.append(_("denies writing"))
-    if file.locks:
-        locks.append(ngettext("{n} byte range", "{n} byte ranges", file.locks).format(n=file.locks))
+    if file.lock_count:
+        locks.append(ngettext("{n} byte range", "{n} byte ranges", file.lock_count).format(n=file.lock_count))
     if file.oplock:
         locks.append(_("oplock {kind}").format(kind=file.oplock))
     return ", ".join(locks) or None

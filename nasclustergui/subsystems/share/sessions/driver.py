@@ -15,7 +15,7 @@ def _verify_closed(manager: ShareManager, condition: Postcondition, job: Job) ->
     sessions = read_sessions(manager.nodes[condition.args["node"]], job)
     handles = file_handles(ShareState(sessions=sessions))
     open_ids = {session.id for session in sessions} | {handle.id for handle in handles}
-    return _("Samba still lists it as open.") if condition.args["id"] in open_ids else ""
+    return _("Samba still lists the session or file as open.") if condition.args["id"] in open_ids else ""
 
 
 VERIFIERS = {"smb-closed": _verify_closed}

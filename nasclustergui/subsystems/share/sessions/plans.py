@@ -12,10 +12,10 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.guards import sessions_error
+from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbSession
 from nasclustergui.subsystems.share.sessions.model import file_handles
-from nasclustergui.subsystems.share.texts import client_text, connected_text, unsaved_files_text
+from nasclustergui.subsystems.share.texts import client_text, connected_clients_text, unsaved_files_text
 
 
 @replannable
@@ -24,11 +24,13 @@ def plan_close_session(state: ShareState, session_id: str, cluster: str) -> Plan
     if session is None:
         raise _not_open_error(state, session_id)
     title = _("Close the session of {client}").format(client=client_text(session))
-    ended = [other for other in state.sessions_on(session.node) if other.process == session.process]
-    text = join_sentences(connected_text(ended), unsaved_files_text(file for other in ended for file in other.files))
+    ended = [other for other in state.sessions_on(session.node) if other.pid == session.pid]
+    text = join_sentences(
+        connected_clients_text(ended), unsaved_files_text(file for other in ended for file in other.files)
+    )
     consequence = Consequence(Severity.WARN, _("The client's connection and all its files are closed"), text)
     plan = _closing_plan(title, cluster, [_message_step(state, session, title, "shutdown")], consequence)
-    return plan.verified_by(
+    return plan.with_postconditions(
         Postcondition(_("The session has ended"), "smb-closed", {"node": session.node, "id": session_id})
     )
 
@@ -56,22 +58,22 @@ def plan_close_file(state: ShareState, handle_id: str, cluster: str) -> Plan:
     plan = _closing_plan(
         _("Close the file {name}").format(name=printable(handle.file.name)), cluster, steps, consequence
     )
-    return plan.verified_by(
+    return plan.with_postconditions(
         Postcondition(_("The file is closed"), "smb-closed", {"node": session.node, "id": handle_id})
     )
 
 
 def _not_open_error(state: ShareState, item_id: str) -> NasError:
-    return sessions_error(state) or AlreadyInEffect(_("No open session or file has the ID {id}.").format(id=item_id))
+    return sessions_read_error(state) or AlreadyInEffect(
+        _("No open session or file has the ID {id}.").format(id=item_id)
+    )
 
 
 def _message_step(state: ShareState, session: SmbSession, title: str, *message: str) -> Step:
     node = state.node(session.node)
     if node is None or node.error:
-        raise InvalidInput(join_sentences(_("Samba cannot be read on {node}").format(node=session.node)))
-    return Step(
-        title, node.name, Command(("smbcontrol", "--", str(session.process), *message)), DRIVER, risk=Risk.CAUTION
-    )
+        raise InvalidInput(join_sentences(_("Samba's status cannot be read on {node}").format(node=session.node)))
+    return Step(title, node.name, Command(("smbcontrol", "--", str(session.pid), *message)), DRIVER, risk=Risk.CAUTION)
 
 
 def _closing_plan(title: str, cluster: str, steps: Sequence[Step], consequence: Consequence) -> Plan:
@@ -80,7 +82,7 @@ def _closing_plan(title: str, cluster: str, steps: Sequence[Step], consequence: 
         cluster=cluster,
         steps=tuple(steps),
         consequences=(consequence,),
-        undo=_("Most clients reconnect by themselves. To keep a user out, disable the user first."),
-        touches=("share/sessions",),
+        undo_text=_("Most clients reconnect by themselves. To keep a user out, disable the user first."),
+        affected_resources=("share/sessions",),
         icon="unplug",
     )

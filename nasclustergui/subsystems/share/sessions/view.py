@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _
-from nasclustergui.subsystems.share.guards import sessions_error
+from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.model import ShareState, SmbSession
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
@@ -18,7 +18,7 @@ from nasclustergui.ui.widgets.parts import Button
 
 class SessionsTable(SambaTable[SmbSession]):
     title = N_("Sessions")
-    read_error = staticmethod(sessions_error)
+    read_error = staticmethod(sessions_read_error)
 
     def columns(self, state: ShareState) -> list[Column[SmbSession]]:
         return session_columns()
@@ -38,7 +38,7 @@ class SessionsTable(SambaTable[SmbSession]):
 
 class OpenFilesTable(SambaTable[FileHandle]):
     title = N_("Open files")
-    read_error = staticmethod(sessions_error)
+    read_error = staticmethod(sessions_read_error)
     items = staticmethod(file_handles)
 
     def columns(self, state: ShareState) -> list[Column[FileHandle]]:

@@ -46,7 +46,7 @@ def lock_directory(volume: str) -> str:
     return f"{mount_point(volume)}/{LOCK_DIRECTORY}"
 
 
-def nodes_file(lines: Sequence[str]) -> str:
+def render_nodes_file(lines: Sequence[str]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
@@ -62,14 +62,14 @@ def ctdb_files(spec: SmbClusterSpec, node: SmbNodeFacts, node_lines: Sequence[st
         "/etc/ctdb/ctdb.tunables": _TUNABLES,
         "/etc/ctdb/events/legacy/50.samba.options": _SAMBA_OPTIONS,
         "/etc/ctdb/public_addresses": "".join(_public_address_lines(spec, node)),
-        NODES_FILE: nodes_file(node_lines),
+        NODES_FILE: render_nodes_file(node_lines),
     }
 
 
 def _public_address_lines(spec: SmbClusterSpec, node: SmbNodeFacts) -> Iterator[str]:
     for text in spec.addresses:
         address = IPv4Interface(text).ip
-        own = node.own_address_near(address)
+        own = node.address_in_same_subnet(address)
         assert own is not None
         yield f"{address}/{own.network.prefixlen} {node.interfaces[own]}\n"
 

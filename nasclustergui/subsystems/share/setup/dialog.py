@@ -16,7 +16,7 @@ from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
 from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, box, col, side_by_side, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, as_widget, col, side_by_side, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 _NODE_COLUMNS = 4
@@ -45,47 +45,47 @@ class SmbSetupDialog(PlanForm):
 
     def _build(self) -> None:
         names = side_by_side(
-            self.add_field("volume", _("Volume for the cluster lock"), self.volume),
+            self.add_field("volume", _("Volume for the CTDB lock"), self.volume),
             self.add_field("name", _("NetBIOS name"), self.name),
             self.add_field("workgroup", _("Windows workgroup"), self.workgroup),
         )
         hint = _("Unused addresses in the clients' network, separated by commas. One per node spreads the load.")
-        self._settings = box(
+        self._settings = as_widget(
             col(self.add_field("addresses", _("Floating addresses"), self.addresses, hint), names, gap=12)
         )
         grid = QGridLayout()
         for index, choice in enumerate(self.nodes.values()):
             grid.addWidget(choice, *divmod(index, _NODE_COLUMNS))
         self.revalidate_on_change(*self.nodes.values())
-        self._form = box(
+        self._form = as_widget(
             col(self._settings, Label(_("Nodes"), "strong"), grid, self.consequences_panel, FLEXIBLE_SPACE, gap=12)
         )
         self._form.setEnabled(False)
         self.build_layout(stretched(FormScrollArea(self._form)))
 
     def show_facts(self, facts: SmbSetupFacts) -> None:
-        defaults = facts.defaults
+        defaults = facts.default_spec
         started = [name for name, volume in facts.volumes.items() if volume.is_started]
         started.sort(key=lambda name: not facts.volumes[name].tolerates_failure)
-        if not started and not facts.members:
+        if not started and not facts.ctdb_members:
             self._on_failed(InvalidInput(next(iter(facts.errors.values()), _("Create and start a volume first."))))
             return
-        self.volume.addItems([defaults.volume] if facts.members else started)
+        self.volume.addItems([defaults.volume] if facts.ctdb_members else started)
         self.addresses.setText(", ".join(defaults.addresses))
         self.name.setText(defaults.name)
         self.workgroup.setText(defaults.workgroup)
         for name, choice in self.nodes.items():
             choice.setChecked(name in defaults.nodes)
-        for member in facts.members:
+        for member in facts.ctdb_members:
             self.nodes[member.name].setEnabled(False)
         self._form.setEnabled(True)
-        self._settings.setEnabled(not facts.members)
+        self._settings.setEnabled(not facts.ctdb_members)
         self.addresses.setFocus()
         self.facts = facts
         self.refresh()
 
     def _on_failed(self, error: NasError) -> None:
-        self._unavailable_reason = error.with_hint
+        self._unavailable_reason = error.message_with_hint
         self.refresh()
 
     def make_plan(self) -> Plan:

@@ -19,25 +19,25 @@ from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 def join_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
     """Return the steps that follow the node's entry into the pool. An obstacle does not prevent the join."""
     is_edge = any(entry.name == node and entry.role == NodeRole.EDGE for entry in facts.profile.nodes)
-    if is_edge or not facts.members or node not in facts.nodes or facts.nodes[node].is_member:
+    if is_edge or not facts.ctdb_members or node not in facts.nodes or facts.nodes[node].is_ctdb_member:
         return LifecycleSteps()
-    in_pool = replace(facts.nodes[node], volumes=facts.members[0].volumes)
+    in_pool = replace(facts.nodes[node], volumes=facts.ctdb_members[0].volumes)
     try:
         return smb_setup_steps(replace(facts, nodes={**facts.nodes, node: in_pool}), SmbClusterSpec(nodes=(node,)))
     except InvalidInput as error:
         title = _("{node} will not serve shares").format(node=node)
-        return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, error.with_hint),))
+        return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, error.message_with_hint),))
 
 
 def leave_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
     leaving = facts.nodes.get(node)
     own_steps = tuple(steps.leave_steps(leaving)) if leaving and leaving.ctdb.private_addresses else ()
-    remaining = [member for member in facts.members if member.name != node]
+    remaining = [member for member in facts.ctdb_members if member.name != node]
     if not remaining:
         warning = Consequence(Severity.CRITICAL, _("No reachable node is left to serve the shares"))
         return LifecycleSteps(own_steps, (warning,) if own_steps else ())
     ctdb = remaining[0].ctdb
-    absent = set(ctdb.private_addresses) - {member.address for member in remaining}
+    absent = set(ctdb.private_addresses) - {member.private_address for member in remaining}
     removed = _addresses_of(facts, node) & absent
     consequences = []
     if absent - removed and (removed or node in facts.profile.share.nodes):
@@ -48,12 +48,12 @@ def leave_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
         return LifecycleSteps(consequences=tuple(consequences))
     text = _("Its floating addresses move to the other nodes, and their clients reconnect. Its Samba stays stopped.")
     consequences.append(Consequence(Severity.INFO, _("{node} is removed from CTDB").format(node=node), text))
-    node_lines = [f"#{line}" if line in removed else line for line in ctdb.node_lines]
+    node_lines = [f"#{line}" if line in removed else line for line in ctdb.nodes_file_lines]
     return LifecycleSteps((*own_steps, *steps.node_list_steps(remaining, node_lines)), tuple(consequences))
 
 
 def _addresses_of(facts: SmbSetupFacts, node: str) -> set[str]:
     if node in facts.nodes:
-        return set(facts.nodes[node].held_addresses)
-    member = facts.state.member(node) if facts.state else None
+        return set(facts.nodes[node].all_addresses)
+    member = facts.share_state.ctdb_member(node) if facts.share_state else None
     return {member.address} if member else {entry.host for entry in facts.profile.nodes if entry.name == node}

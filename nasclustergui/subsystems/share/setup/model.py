@@ -16,8 +16,8 @@ from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 DEFAULT_NAME = "NAS"
 DEFAULT_WORKGROUP = "WORKGROUP"
 # A node's earlier configuration is in the first directory during the setup, and in the second one after it.
-UNFINISHED_BACKUP = "/var/lib/nascluster/samba-before-ctdb.unfinished"
-BACKUP = "/var/lib/nascluster/samba-before-ctdb"
+UNFINISHED_SETUP_BACKUP_DIR = "/var/lib/nascluster/samba-before-ctdb.unfinished"
+SAMBA_BACKUP_DIR = "/var/lib/nascluster/samba-before-ctdb"
 
 
 @dataclass(frozen=True)
@@ -48,11 +48,11 @@ class VolumeFacts:
 
 @dataclass(frozen=True)
 class SambaFacts:
-    """A node's Samba configuration. `settings` are the parameters of [global] that differ from the defaults."""
+    """A node's Samba configuration. `global_parameters` has only those that differ from the defaults."""
 
     is_configured: bool = False
     is_valid: bool = True
-    settings: Mapping[str, str] = field(default_factory=dict)
+    global_parameters: Mapping[str, str] = field(default_factory=dict)
     shares: tuple[str, ...] = ()
     users: tuple[str, ...] = ()
     has_share_acls: bool = False
@@ -63,20 +63,20 @@ class CtdbFacts:
     """A node's CTDB configuration.
 
     Attributes:
-        node_lines: The lines of the nodes file. A removed node stays as a comment, because lines are node numbers.
-        is_managed: Whether this application wrote it.
-        is_unfinished: Whether a setup was interrupted on the node.
+        nodes_file_lines: A removed node stays as a comment, because lines are node numbers.
+        is_managed_by_app: Whether this application wrote it.
+        is_setup_unfinished: Whether a setup was interrupted on the node.
     """
 
-    node_lines: tuple[str, ...] = ()
+    nodes_file_lines: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     cluster_lock: str = ""
-    is_managed: bool = False
-    is_unfinished: bool = False
+    is_managed_by_app: bool = False
+    is_setup_unfinished: bool = False
 
     @property
     def private_addresses(self) -> tuple[str, ...]:
-        return tuple(line for line in self.node_lines if not line.startswith("#"))
+        return tuple(line for line in self.nodes_file_lines if not line.startswith("#"))
 
 
 @dataclass(frozen=True)
@@ -84,28 +84,28 @@ class SmbNodeFacts:
     """What was found on one node.
 
     Attributes:
-        address: Its private address, at which the other CTDB nodes reach it.
+        private_address: Its private address, at which the other CTDB nodes reach it.
         interfaces: The network interface of each permanent IPv4 address.
-        held_addresses: All of its addresses, including floating ones.
+        all_addresses: All of its addresses, including floating ones.
         vfs_packages: What it must install for Samba's module glusterfs_fuse.
         smb_listeners: The programs that listen on port 445.
-        mounted_volumes: The names of the mounts that have an enabled service.
+        enabled_mount_names: The names of the mounts that have an enabled service.
         samba_group_options: The volume options that GlusterFS's group "samba" sets.
     """
 
     name: str
-    address: str
+    private_address: str
     interfaces: Mapping[IPv4Interface, str]
     packages: PackageFacts
     firewall: FirewallFacts = field(default_factory=FirewallFacts)
-    held_addresses: tuple[str, ...] = ()
+    all_addresses: tuple[str, ...] = ()
     vfs_packages: tuple[str, ...] = ()
     allows_realtime: bool = True
     smb_listeners: tuple[str, ...] = ()
     active_units: tuple[str, ...] = ()
     enabled_units: tuple[str, ...] = ()
     volumes: Mapping[str, VolumeFacts] = field(default_factory=dict)
-    mounted_volumes: tuple[str, ...] = ()
+    enabled_mount_names: tuple[str, ...] = ()
     samba_group_options: tuple[str, ...] = ()
     users: tuple[LocalUser, ...] = ()
     groups: tuple[LocalGroup, ...] = ()
@@ -113,18 +113,20 @@ class SmbNodeFacts:
     ctdb: CtdbFacts = field(default_factory=CtdbFacts)
 
     @property
-    def is_member(self) -> bool:
+    def is_ctdb_member(self) -> bool:
         """Whether it is a completely configured node of a CTDB cluster."""
-        return bool(self.ctdb.private_addresses) and not self.ctdb.is_unfinished
+        return bool(self.ctdb.private_addresses) and not self.ctdb.is_setup_unfinished
 
     @property
     def share_node(self) -> ShareNode:
-        return ShareNode(self.name, settings=self.samba.settings, users=self.users, groups=self.groups)
+        return ShareNode(
+            self.name, global_parameters=self.samba.global_parameters, users=self.users, groups=self.groups
+        )
 
     def user_id(self, name: str) -> int | None:
         return next((user.uid for user in self.users if user.name == name), None)
 
-    def own_address_near(self, address: IPv4Address) -> IPv4Interface | None:
+    def address_in_same_subnet(self, address: IPv4Address) -> IPv4Interface | None:
         """Return its permanent address in the same network."""
         return next((own for own in self.interfaces if address in own.network), None)
 
@@ -135,23 +137,23 @@ class SmbSetupFacts:
 
     Attributes:
         errors: Why each of the other nodes could not be read.
-        central_name: The NetBIOS name in the central configuration, like `central_workgroup`.
-        state: The shares and accounts of the existing CTDB cluster.
+        central_netbios_name: The NetBIOS name in the central configuration, like `central_workgroup`.
+        share_state: The shares and accounts of the existing CTDB cluster.
         nfs_candidates: The nodes outside that cluster, if it serves NFS.
     """
 
     profile: Profile
     nodes: Mapping[str, SmbNodeFacts]
     errors: Mapping[str, str] = field(default_factory=dict)
-    central_name: str = ""
+    central_netbios_name: str = ""
     central_workgroup: str = ""
-    state: ShareState | None = None
+    share_state: ShareState | None = None
     nfs_candidates: Mapping[str, NfsCandidate] = field(default_factory=dict)
 
     @property
-    def members(self) -> tuple[SmbNodeFacts, ...]:
+    def ctdb_members(self) -> tuple[SmbNodeFacts, ...]:
         """The nodes of the existing CTDB cluster, running ones first."""
-        members = (node for node in self.nodes.values() if node.is_member)
+        members = (node for node in self.nodes.values() if node.is_ctdb_member)
         return tuple(sorted(members, key=lambda node: "ctdb" not in node.active_units))
 
     @property
@@ -159,20 +161,22 @@ class SmbSetupFacts:
         return {name: volume for node in self.nodes.values() for name, volume in node.volumes.items()}
 
     @property
-    def defaults(self) -> SmbClusterSpec:
+    def default_spec(self) -> SmbClusterSpec:
         """The existing cluster, or else the suggestion for a new one."""
-        if self.members:
-            member = self.members[0]
+        if self.ctdb_members:
+            member = self.ctdb_members[0]
             return SmbClusterSpec(
-                volume=PurePosixPath(member.ctdb.cluster_lock).parent.parent.name if member.ctdb.is_managed else "",
+                volume=PurePosixPath(member.ctdb.cluster_lock).parent.parent.name
+                if member.ctdb.is_managed_by_app
+                else "",
                 addresses=member.ctdb.addresses,
-                nodes=tuple(node.name for node in self.members),
-                name=member.samba.settings.get("netbios name", member.name.upper()),
-                workgroup=member.samba.settings.get("workgroup", DEFAULT_WORKGROUP),
+                nodes=tuple(node.name for node in self.ctdb_members),
+                name=member.samba.global_parameters.get("netbios name", member.name.upper()),
+                workgroup=member.samba.global_parameters.get("workgroup", DEFAULT_WORKGROUP),
             )
-        workgroups = (node.samba.settings.get("workgroup") for node in self.nodes.values())
+        workgroups = (node.samba.global_parameters.get("workgroup") for node in self.nodes.values())
         return SmbClusterSpec(
             nodes=(*(node.name for node in self.nodes.values() if node.volumes), *self.errors),
-            name=self.central_name or DEFAULT_NAME,
+            name=self.central_netbios_name or DEFAULT_NAME,
             workgroup=self.central_workgroup or next(filter(None, workgroups), DEFAULT_WORKGROUP),
         )

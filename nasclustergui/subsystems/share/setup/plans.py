@@ -14,11 +14,11 @@ from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warni
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.mounts import mount_steps, mounted_volume, unmount_command
+from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command, volume_of_mount
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
-from nasclustergui.subsystems.share.setup.model import BACKUP, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
+from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
@@ -28,31 +28,33 @@ def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
     """Plan what is missing. Raises AlreadyInEffect, NameTaken or InvalidInput."""
     setup = smb_setup_steps(facts, spec)
     if not setup.steps:
-        nodes = summarize_names(facts.defaults.nodes)
+        nodes = summarize_names(facts.default_spec.nodes)
         raise AlreadyInEffect(_("{service} is already set up on {nodes}.").format(service=SAMBA.title, nodes=nodes))
     changed_nodes = dict.fromkeys(step.node for step in setup.steps if step.node)
-    volume_settings = () if facts.members else (f"gluster/{spec.volume}/settings",)
+    volume_settings = () if facts.ctdb_members else (f"gluster/{spec.volume}/settings",)
     return Plan(
-        title=_("Add nodes to clustered SMB") if facts.members else _("Set up clustered SMB"),
+        title=_("Add nodes to clustered SMB") if facts.ctdb_members else _("Set up clustered SMB"),
         cluster=facts.profile.name,
         steps=setup.steps,
         consequences=setup.consequences,
-        undo=_("Each node keeps its earlier configuration in {path}.").format(path=BACKUP),
-        cancel_effect=_("Samba's earlier configuration is restored. Packages and firewall rules stay."),
-        touches=("share", *volume_settings, *(f"node/{name}/system" for name in changed_nodes)),
+        undo_text=_("Each node has a backup of its earlier configuration in {path}.").format(path=SAMBA_BACKUP_DIR),
+        cancel_effect_text=_("Samba's earlier configuration is restored. Packages and firewall rules stay."),
+        affected_resources=("share", *volume_settings, *(f"node/{name}/system" for name in changed_nodes)),
         icon="plus",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
 def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> LifecycleSteps:
     """Return the steps that are still needed. Raises InvalidInput."""
-    spec = replace(facts.defaults, **{name: value for name, value in asdict(requested).items() if value})
-    joining = [node for node in _selected_nodes(facts, spec) if not node.is_member]
-    all_nodes = (*facts.members, *joining)
-    profile_steps = [steps.profile_step(node.name) for node in all_nodes if node.name not in facts.profile.share.nodes]
-    if facts.members:
-        validation.check_same_cluster(facts.defaults, spec)
+    spec = replace(facts.default_spec, **{name: value for name, value in asdict(requested).items() if value})
+    joining = [node for node in _selected_nodes(facts, spec) if not node.is_ctdb_member]
+    all_nodes = (*facts.ctdb_members, *joining)
+    profile_steps = [
+        steps.add_to_profile_step(node.name) for node in all_nodes if node.name not in facts.profile.share.nodes
+    ]
+    if facts.ctdb_members:
+        validation.check_same_cluster(facts.default_spec, spec)
         if not joining:
             return LifecycleSteps(tuple(profile_steps))
         validation.check_can_grow(facts, joining)
@@ -76,65 +78,65 @@ def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> Lifecycl
 
 def _selected_nodes(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Iterator[SmbNodeFacts]:
     # Without a member in sight, an unreachable share node may belong to a cluster that a new one would collide with.
-    required = spec.nodes if facts.members else (*spec.nodes, *facts.profile.share.nodes)
+    required = spec.nodes if facts.ctdb_members else (*spec.nodes, *facts.profile.share.nodes)
     for name in required:
         if name not in facts.nodes:
             unknown = _("The profile has no node “{node}”.").format(node=name)
             raise InvalidInput(facts.errors.get(name, unknown), field="nodes")
-    return (node for name, node in facts.nodes.items() if name in spec.nodes or node.ctdb.is_unfinished)
+    return (node for name, node in facts.nodes.items() if name in spec.nodes or node.ctdb.is_setup_unfinished)
 
 
 def _port_rules(node: SmbNodeFacts, all_nodes: Sequence[SmbNodeFacts]) -> tuple[PortRule, ...]:
-    if node.is_member:
-        return SAMBA.peer_rules([other.address for other in all_nodes if not other.is_member])
-    return SAMBA.port_rules([other.address for other in all_nodes])
+    if node.is_ctdb_member:
+        return SAMBA.peer_rules([other.private_address for other in all_nodes if not other.is_ctdb_member])
+    return SAMBA.port_rules([other.private_address for other in all_nodes])
 
 
 def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
     """Yield the steps that interrupt no client."""
     first = joining[0]
-    all_nodes = (*facts.members, *joining)
+    all_nodes = (*facts.ctdb_members, *joining)
     if not any(node.ctdb.private_addresses for node in all_nodes):
         yield steps.address_check_step(first.name, spec)
     installation: list[Step] = []
     for node in all_nodes:
-        if not node.is_member and (missing := (*node.packages.missing(SAMBA.packages), *node.vfs_packages)):
+        if not node.is_ctdb_member and (missing := (*node.packages.missing(SAMBA.packages), *node.vfs_packages)):
             installation.append(install_step(node.name, missing))
         installation += firewall_steps(node.name, node.firewall, _port_rules(node, all_nodes))
     yield from in_parallel(_("Prepare the nodes"), installation)
-    if not facts.members:
+    if not facts.ctdb_members:
         options = volume_options_step(spec.volume, first.name)
         yield with_options_undo(options, spec.volume, facts.volumes[spec.volume].options, first.samba_group_options)
-    if facts.state is not None:
-        yield from (step for node in joining for step in copy_accounts_steps(facts.state, node.share_node))
+    if facts.share_state is not None:
+        yield from (step for node in joining for step in copy_accounts_steps(facts.share_state, node.share_node))
     yield from _mount_steps(facts, spec, joining)
     yield steps.lock_directory_step(first.name, spec.volume)
 
 
 def _mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
     """Mount the volume of the cluster lock, and all volumes that the members mount."""
-    wanted = {spec.volume, *(volume for member in facts.members for volume in member.mounted_volumes)}
+    wanted = {spec.volume, *(volume for member in facts.ctdb_members for volume in member.enabled_mount_names)}
     for name in sorted(wanted):
-        volume = facts.volumes.get(mounted_volume(name))
+        volume = facts.volumes.get(volume_of_mount(name))
         if volume is None:
             continue
         for step in mount_steps(name, [node.name for node in joining]):
-            was_mounted = name in facts.nodes[step.node].mounted_volumes
+            was_mounted = name in facts.nodes[step.node].enabled_mount_names
             yield replace(
                 step,
-                undo=None if was_mounted else unmount_command(name),
+                undo_command=None if was_mounted else unmount_command(name),
                 postconditions=step.postconditions if volume.is_started else (),
             )
 
 
 def _cluster_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
-    node_lines = list(facts.members[0].ctdb.node_lines) if facts.members else []
-    node_lines += [node.address for node in joining if node.address not in node_lines]
+    node_lines = list(facts.ctdb_members[0].ctdb.nodes_file_lines) if facts.ctdb_members else []
+    node_lines += [node.private_address for node in joining if node.private_address not in node_lines]
     names = [node.name for node in joining]
-    conversion = (step for node in joining for step in steps.conversion_steps(node, spec, node_lines))
+    conversion = (step for node in joining for step in steps.convert_to_ctdb_steps(node, spec, node_lines))
     yield from in_parallel(_("Configure CTDB"), conversion)
-    yield from steps.node_list_steps(facts.members, node_lines)
+    yield from steps.node_list_steps(facts.ctdb_members, node_lines)
     yield from in_parallel(_("Start the services"), map(steps.start_step, names))
     yield from in_parallel(_("Wait until CTDB is healthy"), (steps.health_step(name, spec) for name in names))
-    yield from (steps.import_step(node.name) for node in joining if node.samba.is_configured)
+    yield from (steps.import_samba_data_step(node.name) for node in joining if node.samba.is_configured)
     yield from in_parallel(_("Record what has been set up"), map(steps.completion_step, names))

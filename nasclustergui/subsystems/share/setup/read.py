@@ -9,9 +9,9 @@ from ipaddress import IPv4Interface
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeService, with_service_nodes
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.keyvalue.central_config import NETBIOS_NAME_KEY, WORKGROUP_KEY, read_central_config
 from nasclustergui.machines.addresses import permanent_addresses
 from nasclustergui.machines.firewall.facts import read_firewall
@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.nfs.membership import read_nfs_facts
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.setup.model import (
-    UNFINISHED_BACKUP,
+    UNFINISHED_SETUP_BACKUP_DIR,
     CtdbFacts,
     SambaFacts,
     SmbNodeFacts,
@@ -34,41 +34,41 @@ from nasclustergui.subsystems.share.setup.model import (
 )
 
 Tags = Mapping[str, Sequence[str]]
-_SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), root=False)  # sudo would hide the variable
+_SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), needs_root=False)  # sudo would hide the variable
 _VFS_PACKAGE = "samba-vfs-glusterfs"
 _OLDER_VFS_PACKAGES = {"debian-12": "samba-vfs-modules", "ubuntu-24.04": "samba-vfs-modules-extra"}
 
 
 def read_facts_for_plan(session: Session, job: Job) -> SmbSetupFacts:
     """Read the nodes and the central configuration. The session reads them again before the plan runs."""
-    if session.profile.recording_notice:
-        raise InvalidInput(session.profile.recording_notice)
+    if session.profile.playback_mode_message:
+        raise InvalidInput(session.profile.playback_mode_message)
     session.plan_input_readers[SmbSetupFacts] = lambda _old, replanner: read_facts_for_plan(session, replanner.job)
     central = read_central_config(session, job)
     return replace(
         read_smb_facts(session, job),
-        central_name=central.value(NETBIOS_NAME_KEY).strip(),
+        central_netbios_name=central.value(NETBIOS_NAME_KEY).strip(),
         central_workgroup=central.value(WORKGROUP_KEY).strip(),
     )
 
 
 def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
-    results = gather({name: partial(_read_node, cluster.nodes[name]) for name in cluster.nodes}, job)
+    results = gather_outcomes({name: partial(_read_node, cluster.nodes[name]) for name in cluster.nodes}, job)
     facts = SmbSetupFacts(
         profile=cluster.profile,
         nodes={name: result for name, result in results.items() if not isinstance(result, NasError)},
         errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
     )
-    if not facts.members:
+    if not facts.ctdb_members:
         return facts
-    profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.members])
+    profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.ctdb_members])
     state = SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT)
-    return read_nfs_facts(replace(facts, state=state), cluster.nodes, job)
+    return read_nfs_facts(replace(facts, share_state=state), cluster.nodes, job)
 
 
 def _read_node(node: Node, job: Job) -> SmbNodeFacts:
-    command = shell(compact_script("share", "setup_facts.sh"), UNFINISHED_BACKUP, timeout=90.0)
-    tags = require_tagged_lines(node.name, node.run(replace(command, recorded=False), job))
+    command = shell(load_compact_script("share", "setup_facts.sh"), UNFINISHED_SETUP_BACKUP_DIR, timeout=90.0)
+    tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     lines = tags.get("interface", [])
     ctdb = _parse_ctdb(tags)
     held = tuple(line.split()[3].partition("/")[0] for line in lines)
@@ -82,7 +82,7 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
     )
     return SmbNodeFacts(
         name=node.name,
-        address=candidates[0],
+        private_address=candidates[0],
         interfaces={
             IPv4Interface(address): interface
             for _index, interface, family, address, *_flags in map(str.split, lines)
@@ -90,14 +90,14 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
         },
         packages=read_packages(node, SAMBA.packages, job),
         firewall=read_firewall(node, job),
-        held_addresses=held,
+        all_addresses=held,
         vfs_packages=() if "module" in tags else (_OLDER_VFS_PACKAGES.get(tags.get("system", [""])[0], _VFS_PACKAGE),),
         allows_realtime="realtime" in tags,
         smb_listeners=tuple(tags.get("listener", ())),
         active_units=tuple(tags.get("active", ())),
         enabled_units=tuple(tags.get("enabled", ())),
         volumes=_parse_volumes(tags.get("volume", ())),
-        mounted_volumes=tuple(sorted(tags.get("mount", ()))),
+        enabled_mount_names=tuple(sorted(tags.get("mount", ()))),
         samba_group_options=tuple(tags.get("group-option", ())),
         users=tuple(map(_parse_user, tags.get("user", ()))),
         groups=tuple(map(_parse_group, tags.get("group", ()))),
@@ -141,7 +141,7 @@ def _parse_samba(tags: Tags) -> SambaFacts:
     return SambaFacts(
         is_configured="configured" in tags,
         is_valid="invalid" not in tags,
-        settings=_parse_pairs(tags.get("setting", ())),
+        global_parameters=_parse_pairs(tags.get("setting", ())),
         shares=tuple(name for name in tags.get("section", ()) if name not in ("global", "printers", "print$")),
         users=tuple(sorted(tags.get("samba-user", ()))),
         has_share_acls="share-acl" in tags,
@@ -150,9 +150,9 @@ def _parse_samba(tags: Tags) -> SambaFacts:
 
 def _parse_ctdb(tags: Tags) -> CtdbFacts:
     return CtdbFacts(
-        node_lines=tuple(tags.get("ctdb-node", ())),
+        nodes_file_lines=tuple(tags.get("ctdb-node", ())),
         addresses=tuple(line.split()[0] for line in tags.get("public-address", ())),
         cluster_lock=tags.get("lock", [""])[0],
-        is_managed="managed" in tags,
-        is_unfinished="unfinished" in tags,
+        is_managed_by_app="managed" in tags,
+        is_setup_unfinished="unfinished" in tags,
     )

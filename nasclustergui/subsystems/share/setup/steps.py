@@ -9,14 +9,19 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
-from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.files import files_are_deleted, write_file_step, write_files_step
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.files import files_deleted_postcondition, write_file_step, write_files_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
-from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystems.share.mounts import mount_point, unmount_command
 from nasclustergui.subsystems.share.setup import config
-from nasclustergui.subsystems.share.setup.model import BACKUP, UNFINISHED_BACKUP, SmbClusterSpec, SmbNodeFacts
+from nasclustergui.subsystems.share.setup.model import (
+    SAMBA_BACKUP_DIR,
+    UNFINISHED_SETUP_BACKUP_DIR,
+    SmbClusterSpec,
+    SmbNodeFacts,
+)
 
 _TIMEOUT = 180.0
 # A machine answers ARP requests even if its firewall drops everything else.
@@ -37,7 +42,7 @@ _RENAME = 'mv -T --backup=numbered "$1" "$2" && sync -f /etc /usr "$2"'
 
 
 def _script(name: str, *args: str, stdin: str = "") -> Command:
-    return shell(compact_script("share", f"setup_{name}.sh"), *args, stdin=stdin.encode(), timeout=_TIMEOUT)
+    return shell(load_compact_script("share", f"setup_{name}.sh"), *args, stdin=stdin.encode(), timeout=_TIMEOUT)
 
 
 def _without_prefix(spec: SmbClusterSpec) -> list[str]:
@@ -46,96 +51,113 @@ def _without_prefix(spec: SmbClusterSpec) -> list[str]:
 
 def address_check_step(node: str, spec: SmbClusterSpec) -> Step:
     title = _("Check that the floating addresses are unused")
-    return Step(title, node, shell(_ARE_UNUSED, *_without_prefix(spec)), "nodes")
+    return Step(title, node, shell(_ARE_UNUSED, *_without_prefix(spec)), driver="nodes")
 
 
 def lock_directory_step(node: str, volume: str) -> Step:
     command = shell('mountpoint "$1" && install -d -m 700 "$2"', mount_point(volume), config.lock_directory(volume))
-    return Step(_("Create the directory of the cluster lock"), node, command, "nodes")
+    return Step(_("Create the directory for CTDB's cluster lock"), node, command, driver="nodes")
 
 
-def conversion_steps(node: SmbNodeFacts, spec: SmbClusterSpec, node_lines: Sequence[str]) -> Iterator[Step]:
+def convert_to_ctdb_steps(node: SmbNodeFacts, spec: SmbClusterSpec, node_lines: Sequence[str]) -> Iterator[Step]:
     """Yield the steps that configure the node. The undo of the first one reverses them all, even a failed one."""
     active = " ".join(unit for unit in node.active_units if unit != "ctdb")
     yield Step(
         title=_("Back up the configuration and users of Samba"),
         node=node.name,
-        command=_script("back_up", UNFINISHED_BACKUP, active, " ".join(node.enabled_units)),
+        command=_script("back_up", UNFINISHED_SETUP_BACKUP_DIR, active, " ".join(node.enabled_units)),
         driver="nodes",
-        undo=_script("restore", UNFINISHED_BACKUP),
+        undo_command=_script("restore", UNFINISHED_SETUP_BACKUP_DIR),
         undo_postconditions=(unit_is_stopped("ctdb"),),
     )
     mode = "keep" if node.samba.is_configured else "replace"
     yield Step(
         title=_("Stop Samba and configure it for CTDB"),
         node=node.name,
-        command=_script("convert", UNFINISHED_BACKUP, mode, stdin=config.samba_section(spec, node)),
+        command=_script("convert", UNFINISHED_SETUP_BACKUP_DIR, mode, stdin=config.samba_section(spec, node)),
         driver="nodes",
         risk=Risk.CAUTION if "smbd" in node.active_units else Risk.SAFE,
-        args=SHOW_STDIN,
+        driver_args=SHOW_STDIN,
     )
     files = config.ctdb_files(spec, node, node_lines)
-    yield replace(write_files_step(node.name, _("Configure CTDB"), files), args=SHOW_STDIN)
+    yield replace(write_files_step(node.name, _("Configure CTDB"), files), driver_args=SHOW_STDIN)
 
 
 def start_step(node: str) -> Step:
     title = _("Start and enable {unit}").format(unit="ctdb")
-    return Step(title, node, shell(_START, timeout=_TIMEOUT), "nodes").verified_by(unit_is_enabled("ctdb"))
+    return Step(title, node, shell(_START, timeout=_TIMEOUT), driver="nodes").with_postconditions(
+        unit_is_enabled("ctdb")
+    )
 
 
 def health_step(node: str, spec: SmbClusterSpec) -> Step:
     """Return the step that waits for CTDB, which needs about half a minute to start Samba."""
     wait = f"for try in $(seq 90); do ({_IS_HEALTHY}) >/dev/null 2>&1 && exit; sleep 2; done\n{_IS_HEALTHY}"
-    step = Step(_("Wait until CTDB is healthy"), node, shell(wait, timeout=2 * _TIMEOUT), "nodes")
+    step = Step(_("Wait until CTDB is healthy"), node, shell(wait, timeout=2 * _TIMEOUT), driver="nodes")
     accept = shell(_ALL_ACCEPT, *_without_prefix(spec))
     is_clustered = Command(("testparm", "-s", "--parameter-name=clustering"))
-    return step.verified_by(
-        command_succeeds(_("Samba shares its locks through CTDB"), is_clustered, output="Yes"),
+    return step.with_postconditions(
+        command_succeeds(_("Samba shares its locks through CTDB"), is_clustered, expected_output="Yes"),
         command_succeeds(_("All floating addresses accept SMB connections"), accept, timeout=_TIMEOUT),
     )
 
 
-def import_step(node: str) -> Step:
+def import_samba_data_step(node: str) -> Step:
     title = _("Copy the Samba users and registry shares of {node} to the cluster").format(node=node)
-    imported = command_succeeds(_("The cluster has the earlier Samba users"), shell(_ARE_IMPORTED, UNFINISHED_BACKUP))
-    return Step(title, node, _script("import", UNFINISHED_BACKUP), "nodes").verified_by(imported)
+    imported = command_succeeds(
+        _("The cluster has the earlier Samba users"), shell(_ARE_IMPORTED, UNFINISHED_SETUP_BACKUP_DIR)
+    )
+    return Step(title, node, _script("import", UNFINISHED_SETUP_BACKUP_DIR), driver="nodes").with_postconditions(
+        imported
+    )
 
 
 def completion_step(node: str) -> Step:
     return Step(
         title=_("Record what has been set up"),
         node=node,
-        command=shell(_RENAME, UNFINISHED_BACKUP, BACKUP, timeout=_TIMEOUT),
+        command=shell(_RENAME, UNFINISHED_SETUP_BACKUP_DIR, SAMBA_BACKUP_DIR, timeout=_TIMEOUT),
         driver="nodes",
-        undo=shell(_RENAME, BACKUP, UNFINISHED_BACKUP, timeout=_TIMEOUT),
-        postconditions=(files_are_deleted(UNFINISHED_BACKUP),),
-        bookkeeping=True,
+        undo_command=shell(_RENAME, SAMBA_BACKUP_DIR, UNFINISHED_SETUP_BACKUP_DIR, timeout=_TIMEOUT),
+        postconditions=(files_deleted_postcondition(UNFINISHED_SETUP_BACKUP_DIR),),
+        is_bookkeeping=True,
     )
 
 
-def profile_step(node: str) -> Step:
+def add_to_profile_step(node: str) -> Step:
     title = _("List {node} as a share node in the profile").format(node=node)
-    command = Command(("nasclustergui", "profile", "share", "add", node), root=False)
-    return verified_in_profile(Step(title, node="", command=command, driver="profile"))
+    command = Command(("nasclustergui", "profile", "share", "add", node), needs_root=False)
+    return with_profile_postconditions(Step(title, node="", command=command, driver="profile"))
 
 
 def node_list_steps(members: Sequence[SmbNodeFacts], node_lines: Sequence[str]) -> Iterator[Step]:
     """Yield the steps that give the members a new nodes file, and load it if CTDB runs on the first of them."""
-    text = config.nodes_file(node_lines)
+    text = config.render_nodes_file(node_lines)
     for member in members:
-        step = write_file_step(member.name, _("Update CTDB's list of nodes"), config.NODES_FILE, text, replaces=True)
+        step = write_file_step(
+            member.name, _("Update CTDB's list of nodes"), config.NODES_FILE, text, replaces_existing=True
+        )
         yield replace(step, undo_text="")
     if members and "ctdb" in members[0].active_units:
         expected = "\n".join(line for line in node_lines if not line.startswith("#"))
-        is_loaded = command_succeeds(_("CTDB uses the new list of nodes"), shell(_LOADED_NODES), output=expected)
+        is_loaded = command_succeeds(
+            _("CTDB uses the new list of nodes"), shell(_LOADED_NODES), expected_output=expected
+        )
         # CTDB refuses during the recovery that follows when a node stops.
         reload = shell("for try in $(seq 20); do ctdb reloadnodes && exit; sleep 2; done; exit 1", timeout=_TIMEOUT)
-        yield Step(_("Reload CTDB's list of nodes"), members[0].name, reload, "nodes").verified_by(is_loaded)
+        yield Step(_("Reload CTDB's list of nodes"), members[0].name, reload, driver="nodes").with_postconditions(
+            is_loaded
+        )
 
 
 def leave_steps(node: SmbNodeFacts) -> Iterator[Step]:
     title = _("Stop Samba and CTDB on {node}").format(node=node.name)
-    stop = Step(title, node.name, _script("leave", BACKUP), "nodes", risk=Risk.CAUTION)
-    yield stop.verified_by(unit_is_stopped("ctdb"), unit_is_stopped("smbd"))
-    if node.mounted_volumes:
-        yield Step(_("Unmount the volumes of the shares"), node.name, unmount_command(*node.mounted_volumes), "nodes")
+    stop = Step(title, node.name, _script("leave", SAMBA_BACKUP_DIR), driver="nodes", risk=Risk.CAUTION)
+    yield stop.with_postconditions(unit_is_stopped("ctdb"), unit_is_stopped("smbd"))
+    if node.enabled_mount_names:
+        yield Step(
+            _("Unmount the volumes of the shares"),
+            node.name,
+            unmount_command(*node.enabled_mount_names),
+            driver="nodes",
+        )

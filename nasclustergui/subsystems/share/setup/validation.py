@@ -8,7 +8,7 @@ from ipaddress import IPv4Address, IPv4Interface
 
 from nasclustergui.core.errors import InvalidInput, NameTaken
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import is_enabled
+from nasclustergui.subsystems.share.model import parse_smb_bool
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 
 MAX_ADDRESSES = 64
@@ -38,7 +38,7 @@ def parse_addresses(texts: Sequence[str]) -> tuple[IPv4Address, ...]:
 def check_spec(facts: SmbSetupFacts, spec: SmbClusterSpec) -> None:
     """Check what does not depend on a single node."""
     if not spec.volume:
-        raise InvalidInput(_("Select a volume for the cluster lock."), field="volume")
+        raise InvalidInput(_("Select a volume for CTDB's cluster lock."), field="volume")
     if spec.volume not in facts.volumes or not facts.volumes[spec.volume].is_started:
         raise InvalidInput(_("There is no started volume named {name}.").format(name=spec.volume), field="volume")
     for field, name in (("name", spec.name), ("workgroup", spec.workgroup)):
@@ -47,7 +47,7 @@ def check_spec(facts: SmbSetupFacts, spec: SmbClusterSpec) -> None:
             raise InvalidInput(_("“{name}” is not a NetBIOS name.").format(name=name), field=field, hint=hint)
     for address in parse_addresses(spec.addresses):
         for node in facts.nodes.values():
-            if str(address) in node.held_addresses and not _is_public_address(node, address):
+            if str(address) in node.all_addresses and not _is_public_address(node, address):
                 text = _("{address} is in use on {node}.").format(address=address, node=node.name)
                 raise InvalidInput(text, field="addresses", hint=_("Choose an unused address."))
 
@@ -68,17 +68,17 @@ def check_same_cluster(existing: SmbClusterSpec, spec: SmbClusterSpec) -> None:
 
 def check_can_grow(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) -> None:
     """Check that the nodes file can be changed on all members, which must agree on it."""
-    first = facts.members[0]
-    if not first.ctdb.is_managed:
+    first = facts.ctdb_members[0]
+    if not first.ctdb.is_managed_by_app:
         hint = _("Add nodes in the way that the others were set up.")
         raise InvalidInput(_("CTDB was not set up by this application."), field="nodes", hint=hint)
-    available = {node.address for node in (*facts.members, *joining)}
+    available = {node.private_address for node in (*facts.ctdb_members, *joining)}
     if missing := [address for address in first.ctdb.private_addresses if address not in available]:
         text = _("These CTDB nodes are unreachable or not set up: {nodes}.").format(nodes=", ".join(missing))
         raise InvalidInput(text, field="nodes")
     if "ctdb" not in first.active_units or not first.samba.is_valid:
         raise InvalidInput(_("CTDB must be running before nodes can be added."), field="nodes")
-    if any(member.address not in first.ctdb.private_addresses for member in facts.members):
+    if any(member.private_address not in first.ctdb.private_addresses for member in facts.ctdb_members):
         raise InvalidInput(_("The nodes belong to different CTDB clusters."), field="nodes")
 
 
@@ -94,14 +94,14 @@ def check_node(node: SmbNodeFacts, spec: SmbClusterSpec) -> None:
         raise InvalidInput(text, field="nodes", hint=_("Clustered SMB needs that port, and no load balancer."))
     if node.packages.manager != "apt":
         raise InvalidInput(_("{node} has no apt, which this setup needs.").format(node=node.name), field="nodes")
-    if not node.ctdb.is_unfinished and (reason := _samba_obstacle(node)):
-        text = _("Samba on {node} cannot be converted.").format(node=node.name)
+    if not node.ctdb.is_setup_unfinished and (reason := _samba_obstacle(node)):
+        text = _("Samba on {node} cannot be converted to clustered SMB.").format(node=node.name)
         raise InvalidInput(text, field="nodes", hint=reason)
 
 
 def _check_network(node: SmbNodeFacts, text: str) -> None:
     address = IPv4Interface(text)
-    own = node.own_address_near(address.ip)
+    own = node.address_in_same_subnet(address.ip)
     if (
         own is None
         or address.ip in (own.network.network_address, own.network.broadcast_address)
@@ -113,17 +113,17 @@ def _check_network(node: SmbNodeFacts, text: str) -> None:
 
 
 def _samba_obstacle(node: SmbNodeFacts) -> str:
-    settings = node.samba.settings
+    settings = node.samba.global_parameters
     if not node.samba.is_valid:
-        return _("“testparm” rejects its configuration.")
+        return _("“testparm” rejects Samba's configuration.")
     if domain := node.share_node.domain:
-        return _("It would lose its membership of the domain {domain}.").format(domain=domain)
-    if is_enabled(settings.get("bind interfaces only", "")):
-        return _("With “bind interfaces only”, it would not listen on the floating addresses.")
+        return _("Samba would lose its membership of the domain {domain}.").format(domain=domain)
+    if parse_smb_bool(settings.get("bind interfaces only", "")):
+        return _("With “bind interfaces only”, Samba would not listen on the floating addresses.")
     if settings.get("config backend") == "registry":
-        return _("With “config backend = registry”, it ignores smb.conf.")
+        return _("With “config backend = registry”, Samba ignores smb.conf.")
     if node.samba.has_share_acls:
-        return _("It would lose the share permissions that “sharesec --view-all” lists.")
+        return _("Samba would lose the share permissions that “sharesec --view-all” lists.")
     if node.smb_listeners and "smbd" not in node.active_units:
-        return _("It was not started by smbd.service.")
+        return _("Samba was not started by smbd.service.")
     return ""

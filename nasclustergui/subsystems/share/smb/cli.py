@@ -29,7 +29,7 @@ def list_shares(session: Session, options: Namespace) -> Exit:
 
 def show(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
-    share = state.share(options.name)
+    share = state.require_share(options.name)
     addresses = server_addresses(state, share, session.profile)
     texts = connection_texts(share, addresses[0])
     if options.json:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -20,14 +20,19 @@ def share_columns(state: ShareState) -> list[Column[SmbShare]]:
         Column(_("Directory"), _location_text, ColumnKind.ELIDED, width=190),
         Column(_("Access"), _access_text, width=150),
         Column(_("Users"), _users_text, width=STRETCH),
-        Column(_("Networks"), lambda share: share.value("hosts allow") or _("all"), width=130, hide_below_width=950),
+        Column(
+            _("Networks"),
+            lambda share: share.parameter_value("hosts allow") or _("all"),
+            width=130,
+            hide_below_width=950,
+        ),
         Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
     ]
 
 
 def share_json(state: ShareState, share: SmbShare) -> dict[str, Any]:
     return {
-        **to_plain(share_spec(share)),
+        **to_json_data(share_spec(share)),
         "path": share.path,
         "in_registry": share.in_registry,
         "nodes": list(share.nodes),
@@ -44,7 +49,7 @@ def _location_text(share: SmbShare) -> str | None:
 def _access_text(share: SmbShare) -> str:
     if not share_spec(share).read_only:
         return _("read and write")
-    return _("write list only") if share.value("write list") else _("read-only")
+    return _("write list only") if share.parameter_value("write list") else _("read-only")
 
 
 def _users_text(share: SmbShare) -> str:

@@ -13,8 +13,8 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 def server_addresses(state: ShareState, share: SmbShare, profile: Profile) -> list[str]:
     """Return the floating addresses if every clustered node has the share, or else those of its nodes."""
     clustered = {node.name for node in state.clustered_nodes}
-    if state.addresses and clustered and clustered.issubset(share.nodes):
-        return [address.address for address in state.addresses]
+    if state.public_addresses and clustered and clustered.issubset(share.nodes):
+        return [address.address for address in state.public_addresses]
     return [node.host if (node := profile.node(name)) else name for name in share.nodes]
 
 

@@ -20,7 +20,7 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
     if current.networks and not spec.networks:
         yield Consequence(Severity.WARN, _("Clients can connect from every network"))
     if spec.recycle_bin and not current.recycle_bin:
-        text = _("It is the hidden folder .recycle-USER in the share.")
+        text = _("The recycle bin is the hidden folder .recycle-USER in the share.")
         yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
     if spec.previous_versions and not current.previous_versions:
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
@@ -38,7 +38,7 @@ def _guest_consequence(spec: ShareSpec, node: ShareNode) -> Consequence:
     if spec.read_only:
         title = _("Anyone can read these files without a password")
     notes = [_("Allowed networks: {networks}.").format(networks=", ".join(spec.networks))] if spec.networks else []
-    if "map to guest" not in node.settings:
+    if "map to guest" not in node.global_parameters:
         notes.append(
             _("Clients that send a user name, as Windows does, also need “map to guest = Bad User” in smb.conf.")
         )

@@ -25,7 +25,7 @@ from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.fields import combo, side_by_side
 from nasclustergui.ui.widgets.list_fields import LinesEdit, SuggestionsField
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyLine, Field, Label, box, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyableLine, Field, Label, as_widget, button, col, row
 
 
 class _ShareForm(FormDialog):
@@ -54,9 +54,9 @@ class _ShareForm(FormDialog):
 
     def _account_list(self, name: str, title: str, hint: str) -> LinesEdit:
         field = SuggestionsField(title, rows=3, empty_reason=_("No SMB users"), hint=hint)
-        field.add_suggestions(*(account.key for account in (*smb_groups(self._state), *smb_users(self._state))))
+        field.add_suggestions(*(account.samba_name for account in (*smb_groups(self._state), *smb_users(self._state))))
         self.fields[name] = field
-        return field.lines
+        return field.lines_edit
 
     def _build_form(self, *leading: QWidget) -> None:
         self.revalidate_on_change(self.lists["users"], self.lists["readers"], *self.switches.values())
@@ -67,7 +67,7 @@ class _ShareForm(FormDialog):
             side_by_side(self.fields["users"], self.fields["readers"]),
             side_by_side(
                 self.add_field("networks", _("Allowed networks"), self.lists["networks"], hint),
-                box(col(*self.switches.values(), gap=6)),
+                as_widget(col(*self.switches.values(), gap=6)),
             ),
         )
 
@@ -81,7 +81,9 @@ class _ShareForm(FormDialog):
 
 class CreateShareDialog(_ShareForm):
     def __init__(self, context: ShareDialogContext) -> None:
-        super().__init__(context, _("Create share"), _("All CTDB nodes serve it."), ShareSpec(name="", volume=""))
+        super().__init__(
+            context, _("Create share"), _("All CTDB nodes serve the share."), ShareSpec(name="", volume="")
+        )
         self.name = QLineEdit()
         self.volume = combo((name, name) for name, volume in context.state.volumes.items() if volume.is_started)
         self.directory = QLineEdit()
@@ -91,7 +93,7 @@ class CreateShareDialog(_ShareForm):
             self.add_field("volume", _("Volume"), self.volume),
             self.add_field("directory", _("Directory"), self.directory, _("/ shares the whole volume.")),
         )
-        self._build_form(box(location))
+        self._build_form(as_widget(location))
         self.name.setFocus()
 
     def make_plan(self) -> Plan:
@@ -129,11 +131,17 @@ class ConnectDialog(DialogFrame):
             "macOS": _("macOS: in the Finder, under Go › Connect to Server"),
             "Linux": _("Linux: with the package cifs-utils"),
         }
-        self.lines = {system: CopyLine("") for system in instructions}
-        hint = _("To spread the clients, give all floating addresses one DNS name.") if len(state.addresses) > 1 else ""
+        self.lines = {system: CopyableLine("") for system in instructions}
+        hint = (
+            _("To spread the clients, give all floating addresses one DNS name.")
+            if len(state.public_addresses) > 1
+            else ""
+        )
         sections = (col(Label(text, "body"), self.lines[system], gap=4) for system, text in instructions.items())
         body = col(Field(_("Address"), self.address, hint), *sections, gap=14, margins=(24, 16, 24, 16))
-        self.compose(body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.accept), margins=(24, 12, 24, 12)))
+        self.set_body_and_footer(
+            body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.accept), margins=(24, 12, 24, 12))
+        )
         self.address.currentTextChanged.connect(self._show_address)
         self._show_address(self.address.currentText())
 

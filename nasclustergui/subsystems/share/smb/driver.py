@@ -18,7 +18,9 @@ def _verify_stored(manager: ShareManager, condition: Postcondition, job: Job) ->
         return ""
     if observed is None:
         return _("There is no share named {name}.").format(name=condition.args["name"])
-    return _("Samba has: {parameters}.").format(parameters="; ".join(map(" = ".join, observed.items())))
+    return _("Samba reports these parameters for the share: {parameters}.").format(
+        parameters="; ".join(map(" = ".join, observed.items()))
+    )
 
 
 VERIFIERS = {"share-stored": _verify_stored}

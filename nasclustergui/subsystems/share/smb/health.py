@@ -7,27 +7,27 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.share.availability import (
-    is_switched_off,
+    is_share_disabled,
     is_volume_stopped,
     lacks_mount,
     serving_nodes,
-    share_fault,
+    share_failure_reason,
 )
-from nasclustergui.subsystems.share.ctdb.health import OUTAGE_KEY, show_nodes_action
+from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, show_nodes_action
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount
+from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
-    shares = [share for share in state.shares if share.volume and not is_switched_off(share)]
+    shares = [share for share in state.shares if share.volume and not is_share_disabled(share)]
     for volume in sorted({share.volume for share in shares}):
         on_volume = [share for share in shares if share.volume == volume]
         yield from _availability_problems(state, volume, on_volume)
         yield from _consistency_problems(state, volume, on_volume)
     yield from _fault_problems(state)
     yield from _registry_problems(state)
-    clustered = {node.name for node in state.clustered_nodes if node.settings}
+    clustered = {node.name for node in state.clustered_nodes if node.global_parameters}
     for share in shares:
         differing = (clustered - set(share.nodes)) | clustered.intersection(share.differing_nodes)
         if differing and clustered.intersection(share.nodes):
@@ -38,7 +38,7 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
                     name=share.name, nodes=summarize_names(sorted(differing))
                 ),
                 text=_("After a failover, clients may see different files or permissions."),
-                todo=(_("Make smb.conf the same on all nodes."),),
+                advice=(_("Make smb.conf the same on all nodes."),),
                 action=_show_action(share),
                 subject=share.name,
             )
@@ -50,28 +50,30 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
     shares = [
         share
         for share in state.shares
-        if share.is_cluster_wide and not is_switched_off(share) and (not share.volume or serving_nodes(state, share))
+        if share.is_cluster_wide and not is_share_disabled(share) and (not share.volume or serving_nodes(state, share))
     ]
     for node in state.nodes:
-        if broken := [share for share in shares if node.name in share.nodes and share_fault(node, share)]:
+        if broken := [share for share in shares if node.name in share.nodes and share_failure_reason(node, share)]:
             yield Problem(
                 key=f"share/smb/faults/{node.name}",
                 severity=Severity.CRITICAL if state.addresses_on(node.name) else Severity.WARN,
                 title=_("{node} cannot serve these SMB shares: {shares}").format(
                     node=node.name, shares=summarize_names(share.name for share in broken)
                 ),
-                text=share_fault(node, broken[0]),
-                todo=(_("Check Samba, the volume and its mounts."),),
+                text=share_failure_reason(node, broken[0]),
+                advice=(_("Check Samba, the volume and its mounts."),),
                 action=_show_action(broken[0]),
                 subject=node.name,
-                nodes=(node.name,),
-                caused_by_problems=(OUTAGE_KEY,),
+                responsible_nodes=(node.name,),
+                caused_by_problems=(OUTAGE_PROBLEM_KEY,),
             )
 
 
 def _registry_problems(state: ShareState) -> Iterator[Problem]:
     served = {share.name.lower() for share in state.shares}
-    ignored = {name for node in state.clustered_nodes for name in node.ignored_shares if name.lower() not in served}
+    ignored = {
+        name for node in state.clustered_nodes for name in node.unloaded_registry_shares if name.lower() not in served
+    }
     if ignored:
         yield Problem(
             key="share/smb/registry",
@@ -79,13 +81,13 @@ def _registry_problems(state: ShareState) -> Iterator[Problem]:
             title=_("Samba does not load these shares from its registry: {shares}").format(
                 shares=summarize_names(sorted(ignored))
             ),
-            todo=(_("Add “registry shares = yes” to [global] in smb.conf on every node."),),
+            advice=(_("Add “registry shares = yes” to [global] in smb.conf on every node."),),
             action=show_nodes_action(),
         )
-    for share in state.shares if state.addresses else ():
+    for share in state.shares if state.public_addresses else ():
         if (
             share.in_registry
-            and share.is_local
+            and share.is_on_local_disk
             and not share_spec(share).read_only
             and len(serving_nodes(state, share)) > 1
         ):
@@ -94,7 +96,7 @@ def _registry_problems(state: ShareState) -> Iterator[Problem]:
                 severity=Severity.WARN,
                 title=_("Share {name} is on each node's own disk").format(name=share.name),
                 text=_("Clients get other files when their address moves to another node."),
-                todo=(_("Check whether a mount is missing, or move the share to a volume."),),
+                advice=(_("Check whether a mount is missing, or move the share to a volume."),),
                 action=_show_action(share),
                 subject=share.name,
             )
@@ -103,7 +105,9 @@ def _registry_problems(state: ShareState) -> Iterator[Problem]:
 def _unavailable_reason(state: ShareState, share: SmbShare) -> str:
     if is_volume_stopped(state, share):
         return _("Volume {volume} is stopped.").format(volume=share.volume)
-    return join_sentences(*dict.fromkeys(share_fault(node, share) for node in state.nodes if node.name in share.nodes))
+    return join_sentences(
+        *dict.fromkeys(share_failure_reason(node, share) for node in state.nodes if node.name in share.nodes)
+    )
 
 
 def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
@@ -115,10 +119,10 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 shares=summarize_names(share.name for share in unavailable)
             ),
             text=_unavailable_reason(state, unavailable[0]),
-            todo=(_("Check Samba, the volume and its mounts."),),
+            advice=(_("Check Samba, the volume and its mounts."),),
             action=_show_action(unavailable[0]),
             subject=volume,
-            caused_by_problems=(OUTAGE_KEY,),
+            caused_by_problems=(OUTAGE_PROBLEM_KEY,),
         )
     for node in state.nodes:
         if affected := [share for share in shares if node.name in share.nodes and lacks_mount(node, share)]:
@@ -131,7 +135,7 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 ),
                 action=_show_action(affected[0]),
                 subject=node.name,
-                nodes=(node.name,),
+                responsible_nodes=(node.name,),
                 caused_by_problems=(f"share/volumes/{volume}/unavailable",),
             )
         elif affected := [share for share in shares if _lacks_snapshot_mount(state, node, share)]:
@@ -139,10 +143,10 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 key=f"share/volumes/{volume}/versions/{node.name}",
                 severity=Severity.WARN,
                 title=_("{node} shows no previous versions of volume {volume}").format(node=node.name, volume=volume),
-                todo=(_("Check the service {unit}.").format(unit=mount_unit(snapshot_mount(volume))),),
+                advice=(_("Check the service {unit}.").format(unit=mount_unit(snapshot_mount_name(volume))),),
                 action=_show_action(affected[0]),
                 subject=node.name,
-                nodes=(node.name,),
+                responsible_nodes=(node.name,),
             )
 
 
@@ -152,7 +156,7 @@ def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]
             key=f"share/volumes/{volume}/lookup-cache",
             severity=Severity.WARN,
             title=_("Renamed files of volume {volume} can be missing or outdated on other nodes").format(volume=volume),
-            todo=(_("Set performance.nl-cache to off and performance.md-cache-timeout to 1."),),
+            advice=(_("Set performance.nl-cache to off and performance.md-cache-timeout to 1."),),
             action=_show_action(shares[0]),
             subject=volume,
         )
@@ -164,15 +168,15 @@ def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]
                 volume=volume, nodes=summarize_names(servers)
             ),
             text=_("Clients on different nodes can change the same file at once, which corrupts it."),
-            todo=(_("Set up clustered SMB, or stop Samba on all nodes but one."),),
+            advice=(_("Set up clustered SMB, or stop Samba on all nodes but one."),),
             action=Action("share.setup", subject="", label=_("Set up clustered SMB…")),
             subject=volume,
         )
 
 
 def _lacks_snapshot_mount(state: ShareState, node: ShareNode, share: SmbShare) -> bool:
-    path = mount_point(snapshot_mount(share.volume))
-    is_missing = share.value("shadow:snapdir").startswith(path) and not node.has_mounted(path)
+    path = mount_point(snapshot_mount_name(share.volume))
+    is_missing = share.parameter_value("shadow:snapdir").startswith(path) and not node.is_on_mounted_volume(path)
     return is_missing and node.name in serving_nodes(state, share)
 
 
@@ -182,7 +186,7 @@ def _uncoordinated_servers(state: ShareState, shares: list[SmbShare]) -> list[st
     standalone = running - {node.name for node in state.clustered_nodes}
     found: set[str] = set()
     for share in shares if standalone else ():
-        if not share_spec(share).read_only or share.value("write list") or share.differing_nodes:
+        if not share_spec(share).read_only or share.parameter_value("write list") or share.differing_nodes:
             servers = running.intersection(
                 name for other in shares if other.overlaps(share.directory) for name in other.nodes
             )

@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from nasclustergui.subsystems.share.model import SmbShare, is_enabled
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount
+from nasclustergui.subsystems.share.model import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
@@ -33,21 +33,21 @@ def _format_list(items: Iterable[str]) -> str:
 
 
 def share_spec(share: SmbShare) -> ShareSpec:
-    valid_users = parse_list(share.value("valid users"))
-    readers = parse_list(share.value("read list"))
+    valid_users = parse_list(share.parameter_value("valid users"))
+    readers = parse_list(share.parameter_value("read list"))
     return ShareSpec(
         name=share.name,
         volume=share.volume,
         directory=share.directory,
-        comment=share.value("comment"),
-        read_only=is_enabled(share.value("read only", "yes")),
+        comment=share.parameter_value("comment"),
+        read_only=parse_smb_bool(share.parameter_value("read only", "yes")),
         users=tuple(name for name in valid_users if name not in readers) or valid_users,
         readers=readers,
-        networks=parse_list(share.value("hosts allow")),
-        guest=is_enabled(share.value("guest ok")),
+        networks=parse_list(share.parameter_value("hosts allow")),
+        guest=parse_smb_bool(share.parameter_value("guest ok")),
         recycle_bin="recycle" in share.vfs_modules,
         previous_versions="shadow_copy2" in share.vfs_modules,
-        common_group=share.value("force group") == COMMON_GROUP,
+        common_group=share.parameter_value("force group") == COMMON_GROUP,
     )
 
 
@@ -72,11 +72,13 @@ def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}
     if "valid users" in changes and spec.users:
         # An existing read list may name users who have no access. That stays so.
-        excluded = set(current.readers) - set(parse_list(share.value("valid users"))) if current.users else set()
+        excluded = (
+            set(current.readers) - set(parse_list(share.parameter_value("valid users"))) if current.users else set()
+        )
         admitted = replace(spec, readers=tuple(name for name in spec.readers if name not in excluded))
         changes["valid users"] = _managed_parameters(share, admitted)["valid users"]
     # An empty value is needed only to override [global].
-    removed = {name for name, value in changes.items() if not value and name not in share.inherited}
+    removed = {name for name, value in changes.items() if not value and name not in share.inherited_parameters}
     return {name: value for name, value in {**share.parameters, **changes}.items() if name not in removed}
 
 
@@ -108,7 +110,7 @@ def _with_module(modules: list[str], module: str, *, enabled: bool) -> list[str]
 
 
 def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
-    mounted = posixpath.join(mount_point(snapshot_mount(share.volume)), share.directory, ".snaps")
+    mounted = posixpath.join(mount_point(snapshot_mount_name(share.volume)), share.directory, ".snaps")
     return {
         "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.
         "shadow:snapdir": ".snaps" if share.uses_libgfapi else mounted,

@@ -12,8 +12,8 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, is_enabled
-from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.consequences import directory_consequences, setting_consequences
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
@@ -23,26 +23,26 @@ from nasclustergui.subsystems.share.smb.steps import (
     registry_step,
 )
 from nasclustergui.subsystems.share.smb.validation import validate_changes, validate_directory, validate_name
-from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.volume_options import (
     serve_snapshots_step,
     volume_options_consequence,
     volume_options_step,
 )
 
-_TOUCHES = ("share/smb",)
+_AFFECTED_RESOURCES = ("share/smb",)
 
 
 @replannable
 def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
-    node = require_registry(state)
+    node = require_registry_node(state)
     spec = replace(spec, directory=spec.directory.strip("/"))
     blank = ShareSpec(spec.name, spec.volume)
     validate_name(spec.name)
     validate_directory(spec.directory)
     validate_changes(blank, spec, node)
     mount, mounting = _mount_volume(state, spec.volume, node)
-    parameters = new_parameters(spec, mount, node.settings)
+    parameters = new_parameters(spec, mount, node.global_parameters)
     _refuse_existing(state, spec.name, parameters)
     created = SmbShare(spec.name, parameters, volume=spec.volume)
     _require_modules(state, created.vfs_modules)
@@ -60,9 +60,9 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
         cluster=cluster,
         steps=steps,
         consequences=_by_severity(*consequences),
-        undo=_("Delete the share. Its files are kept."),
+        undo_text=_("Delete the share. Its files are kept."),
         confirmation_name=spec.name,
-        touches=_TOUCHES,
+        affected_resources=_AFFECTED_RESOURCES,
         icon="plus",
     )
 
@@ -87,12 +87,12 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
     added_modules = set(replace(share, parameters=parameters).vfs_modules) - set(share.vfs_modules)
     _require_modules(state, sorted(added_modules))
     consequences = list(setting_consequences(current, spec, node))
-    if (spec.read_only or spec.readers) and share.value("write list"):
-        title = _("The share's write list can still write: {users}").format(users=share.value("write list"))
+    if (spec.read_only or spec.readers) and share.parameter_value("write list"):
+        title = _("The share's write list can still write: {users}").format(users=share.parameter_value("write list"))
         consequences.append(Consequence(Severity.WARN, title))
     if sessions := state.sessions_of(share):
         title = _("Connected clients keep their access until they reconnect")
-        consequences.append(Consequence(Severity.INFO, title, connected_text(sessions)))
+        consequences.append(Consequence(Severity.INFO, title, connected_clients_text(sessions)))
     risk = Risk.CAUTION if spec.guest and not current.guest else Risk.SAFE
     steps = (
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
@@ -103,9 +103,9 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
         cluster=cluster,
         steps=steps,
         consequences=_by_severity(*consequences),
-        undo=_("Edit the share again."),
+        undo_text=_("Edit the share again."),
         confirmation_name=share.name,
-        touches=_TOUCHES,
+        affected_resources=_AFFECTED_RESOURCES,
         icon="pencil",
     )
 
@@ -118,7 +118,7 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
     consequences = [Consequence(Severity.INFO, _("The files in {path} are kept").format(path=share.path))]
     if sessions:
         files = (file for session in sessions for file in session.files if file.is_in(share))
-        text = join_sentences(connected_text(sessions), unsaved_files_text(files))
+        text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files))
         consequences.append(Consequence(Severity.WARN, _("Clients are disconnected from the share"), text))
     elif node.sessions_error:
         consequences.append(Consequence(Severity.WARN, _("The SMB sessions cannot be read"), node.sessions_error))
@@ -131,18 +131,20 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=steps,
         consequences=_by_severity(*consequences),
-        undo=_("Create the share again. Share permissions that were set from Windows are not restored."),
+        undo_text=_("Create the share again. Share permissions that were set from Windows are not restored."),
         confirmation_name=share.name,
-        touches=_TOUCHES,
+        affected_resources=_AFFECTED_RESOURCES,
         icon="trash-2",
     )
 
 
-def require_registry(state: ShareState) -> ShareNode:
+def require_registry_node(state: ShareState) -> ShareNode:
     """Return a node on which shares can be stored."""
     node = require_admin_node(state)
     for other in state.clustered_nodes:
-        if not (other.error or other.config_error or is_enabled(other.settings.get("registry shares", ""))):
+        if not (
+            other.error or other.config_error or parse_smb_bool(other.global_parameters.get("registry shares", ""))
+        ):
             text = _("Samba on {node} does not load shares from its registry.").format(node=other.name)
             raise InvalidInput(text, hint=_("Add “registry shares = yes” to [global] in smb.conf on every node."))
     return node
@@ -150,7 +152,7 @@ def require_registry(state: ShareState) -> ShareNode:
 
 def require_registry_share(state: ShareState, name: str) -> SmbShare:
     require_admin_node(state)  # Without one, a missing share may only be unreadable.
-    share = state.share(name)
+    share = state.require_share(name)
     if not share.in_registry or not any(node.name in share.nodes for node in state.clustered_nodes):
         text = _("{name} is defined in the nodes' own Samba configuration.").format(name=share.name)
         raise InvalidInput(text, hint=_("Change it there. Only shares in the clustered registry are changed here."))
@@ -193,9 +195,11 @@ def _require_modules(state: ShareState, modules: Sequence[str]) -> None:
 
 def _snapshot_steps(state: ShareState, share: SmbShare, node: ShareNode) -> list[Step]:
     """Return the steps that are still needed before the share can show previous versions."""
-    name = snapshot_mount(share.volume)
+    name = snapshot_mount_name(share.volume)
     serve_snapshots = serve_snapshots_step(share.volume, node.name)
-    if not share.uses_libgfapi and not all(other.has_mounted(mount_point(name)) for other in state.clustered_nodes):
+    if not share.uses_libgfapi and not all(
+        other.is_on_mounted_volume(mount_point(name)) for other in state.clustered_nodes
+    ):
         return [serve_snapshots, *mount_steps(name, (member.name for member in require_all_members(state)))]
     volume = state.volumes.get(share.volume)
     return [] if volume and volume.serves_snapshots else [serve_snapshots]

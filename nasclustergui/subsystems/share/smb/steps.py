@@ -42,7 +42,7 @@ ls -ld "$directory"
 def directory_step(node: str, mount_point: str, path: str, *, common_group: bool) -> Step:
     command = shell(_PREPARE_DIRECTORY, mount_point, path, COMMON_GROUP if common_group else "", timeout=90.0)
     exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
-    return Step(_("Prepare the directory {path}").format(path=path), node, command, DRIVER).verified_by(exists)
+    return Step(_("Prepare the directory {path}").format(path=path), node, command, DRIVER).with_postconditions(exists)
 
 
 def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, risk: Risk = Risk.SAFE) -> Step:
@@ -54,11 +54,11 @@ def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, ris
         _store_command(name, new),
         DRIVER,
         risk=risk,
-        undo=_store_command(name, old),
+        undo_command=_store_command(name, old),
         undo_text=_("Can be undone"),
         file_change=FileChange(f"[{name}]", old=_section_text(old), new=_section_text(new)),
     )
-    return step.verified_by(_is_stored(node, name, new), undo=[_is_stored(node, name, old)])
+    return step.with_postconditions(_is_stored(node, name, new), after_undo=[_is_stored(node, name, old)])
 
 
 def _lines(parameters: Parameters) -> list[str]:
@@ -86,4 +86,4 @@ def disconnect_steps(state: ShareState, name: str) -> tuple[Step, ...]:
     title = _("Disconnect the clients of {name}").format(name=name)
     nodes = [node.name for node in state.clustered_nodes if node.smbd_running and node.ctdb_leader]
     command = Command(("smbcontrol", "--", "smbd", "close-share", name))
-    return in_parallel(title, (Step(title, node, command, DRIVER, undo=command) for node in nodes))
+    return in_parallel(title, (Step(title, node, command, DRIVER, undo_command=command) for node in nodes))

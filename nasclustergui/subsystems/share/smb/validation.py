@@ -70,7 +70,7 @@ def _validate_user_or_group(entry: str, field: str, node: ShareNode) -> None:
     name = entry.lstrip(GROUP_PREFIXES)
     if node.domain and name and not name.endswith("\\"):  # The domain's accounts are not known here.
         return
-    if not (node.account(name) if name == entry else node.group(name)):
+    if not (node.samba_account(name) if name == entry else node.group(name)):
         text = _("There is no SMB user or group named “{name}”.").format(name=entry)
         raise InvalidInput(text, field=field, hint=_("Add it first. Write a group as @NAME."))
 

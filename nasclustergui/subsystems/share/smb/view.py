@@ -9,8 +9,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.availability import serving_nodes, share_fault
-from nasclustergui.subsystems.share.guards import configuration_error, require_admin_node
+from nasclustergui.subsystems.share.availability import serving_nodes, share_failure_reason
+from nasclustergui.subsystems.share.guards import config_read_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.columns import share_columns
@@ -28,18 +28,20 @@ class SharesTable(SambaTable[SmbShare]):
     title = N_("SMB shares")
     details_stay_below = True
     columns = staticmethod(share_columns)
-    read_error = staticmethod(configuration_error)
+    read_error = staticmethod(config_read_error)
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
         self.details = FactCard(title="")
         self.details_pane = self.details
-        self._create_button = button(_("Create share…"), "primary", "plus", on_click=partial(self.press, "create"))
+        self._create_button = button(
+            _("Create share…"), "primary", "plus", on_click=partial(self.trigger_action, "create")
+        )
         self._setup_button = button(
-            _("Set up clustered SMB…"), "primary", "wrench", on_click=lambda: self.command.emit("share.setup")
+            _("Set up clustered SMB…"), "primary", "wrench", on_click=lambda: self.command_requested.emit("share.setup")
         )
         self._is_stale = False
-        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.tree.current_row_changed.connect(lambda _key: self._show_details())
         self.action_requested.connect(self._show_how_to_connect)
 
     def items(self, state: ShareState) -> Sequence[SmbShare]:
@@ -50,13 +52,15 @@ class SharesTable(SambaTable[SmbShare]):
 
     def build_actions(self) -> list[RowAction]:
         return [
-            RowAction("edit", _("Edit…"), "pencil", EditShareDialog, button=True),
-            RowAction("connect", _("How to connect…"), "link", button=True),
-            RowAction("create", _("Create share…"), "plus", CreateShareDialog, table_wide=True, group="create"),
-            RowAction("remove", _("Delete…"), "trash-2", plan_delete_share, kind="danger", group="delete"),
+            RowAction("edit", _("Edit…"), "pencil", EditShareDialog, has_button=True),
+            RowAction("connect", _("How to connect…"), "link", has_button=True),
+            RowAction(
+                "create", _("Create share…"), "plus", CreateShareDialog, needs_no_selection=True, menu_group="create"
+            ),
+            RowAction("remove", _("Delete…"), "trash-2", plan_delete_share, button_kind="danger", menu_group="delete"),
         ]
 
-    def check(self) -> None:
+    def require_dialogs_available(self) -> None:
         require_admin_node(self.state)
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
@@ -83,7 +87,7 @@ class SharesTable(SambaTable[SmbShare]):
 
 def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
     spec = share_spec(share)
-    faults = {node.name: share_fault(node, share) for node in state.nodes if node.name in share.nodes}
+    faults = {node.name: share_failure_reason(node, share) for node in state.nodes if node.name in share.nodes}
     return [
         Fact(_("Comment"), printable(spec.comment)),
         Fact(_("Path"), printable(share.path)),

@@ -10,7 +10,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import ask_new_password, read_password_file
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
@@ -27,7 +27,7 @@ from nasclustergui.ui.tables.columns import build_text_rows
 def _list_accounts(select: Callable[[ShareState], list[ClusterAccount]], session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
     accounts = select(state)
-    return print_result(options, to_plain(accounts), build_text_rows(account_columns(state), accounts))
+    return print_result(options, to_json_data(accounts), build_text_rows(account_columns(state), accounts))
 
 
 def _set_user_state(wanted: AccountState, session: Session, options: Namespace) -> Exit:
@@ -90,4 +90,4 @@ def _read_password(options: Namespace) -> Secret:
     if options.password_file:
         return read_password_file(options.password_file)
     prompt = LoginPrompt(PromptKind.PASSWORD, _("New password"), options.name)
-    return ask_new_password(prompt, refusal=_("No password was entered for {name}.").format(name=options.name))
+    return ask_new_password(prompt, empty_error_text=_("No password was entered for {name}.").format(name=options.name))

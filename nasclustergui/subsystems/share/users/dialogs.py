@@ -35,21 +35,23 @@ class AddSmbUserDialog(FormDialog):
         self.password = NewPasswordFields(_("Password"), self.refresh)
         self.fields["password"] = self.password.field
         self.groups = _accounts_field(_("Groups"), smb_groups(context.state))
-        self.revalidate_on_change(self.groups.lines)
+        self.revalidate_on_change(self.groups.lines_edit)
         self.build_layout(self.add_field("name", _("Name"), self.name), self.password.widget, self.groups)
         self.name.setFocus()
 
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
         validate_account_name(name)
-        groups = tuple(group.removeprefix("@") for group in self.groups.lines.lines())
-        return plans.plan_add_user(self._state, name, self.password.secret(), self._cluster_name, groups=groups)
+        groups = tuple(group.removeprefix("@") for group in self.groups.lines_edit.lines())
+        return plans.plan_add_user(
+            self._state, name, self.password.validated_secret(), self._cluster_name, groups=groups
+        )
 
 
 class SmbPasswordDialog(FormDialog):
     def __init__(self, context: ShareDialogContext, name: str) -> None:
         title = _("Change the password of {user}").format(user=name)
-        super().__init__(title, _("It applies to SMB on all nodes."), context.profile, _SIZE, context.parent)
+        super().__init__(title, _("The password applies to SMB on all nodes."), context.profile, _SIZE, context.parent)
         self._state = context.state
         self._name = name
         self.password = NewPasswordFields(_("New password"), self.refresh)
@@ -58,7 +60,7 @@ class SmbPasswordDialog(FormDialog):
         self.password.first_edit.setFocus()
 
     def make_plan(self) -> Plan:
-        return plans.plan_change_password(self._state, self._name, self.password.secret(), self._cluster_name)
+        return plans.plan_change_password(self._state, self._name, self.password.validated_secret(), self._cluster_name)
 
 
 class SmbGroupDialog(FormDialog):
@@ -74,12 +76,12 @@ class SmbGroupDialog(FormDialog):
         self.name = QLineEdit(name)
         self.name.setEnabled(not name)
         self.members = _accounts_field(_("Members"), smb_users(context.state))
-        self.members.lines.set_lines(self._group.memberships if self._group else ())
-        self.revalidate_on_change(self.members.lines)
+        self.members.lines_edit.set_lines(self._group.memberships if self._group else ())
+        self.revalidate_on_change(self.members.lines_edit)
         self.build_layout(self.add_field("name", _("Name"), self.name), self.members)
 
     def make_plan(self) -> Plan:
-        members = tuple(self.members.lines.lines())
+        members = tuple(self.members.lines_edit.lines())
         if self._group is None:
             return plans.plan_add_group(self._state, self.name.text().strip(), members, self._cluster_name)
         removed = tuple(member for member in self._group.memberships if member not in members)

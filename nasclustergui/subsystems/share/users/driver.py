@@ -12,7 +12,7 @@ from nasclustergui.subsystems.share.users.steps import AccountState
 def _verify_account(manager: ShareManager, condition: Postcondition, job: Job) -> str:
     name = condition.args["name"]
     observed = AccountState.ABSENT
-    for account in read_config(manager.nodes[condition.args["node"]], job).accounts:
+    for account in read_config(manager.nodes[condition.args["node"]], job).samba_accounts:
         if account.name == name:
             observed = AccountState.DISABLED if account.is_disabled else AccountState.ENABLED
     return "" if observed == condition.args["state"] else observed.describe(name)

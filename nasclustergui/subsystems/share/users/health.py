@@ -16,9 +16,9 @@ def account_problems(state: ShareState) -> Iterator[Problem]:
         return
     accounts = (*smb_users(state), *groups_in_use(state))
     effect = _("After a failover, clients may see different files or permissions.")
-    if missing := [account for account in accounts if account.missing_on]:
-        names = summarize_names(account.key for account in missing)
-        nodes = summarize_names(node for account in missing for node in account.missing_on)
+    if missing := [account for account in accounts if account.missing_on_nodes]:
+        names = summarize_names(account.samba_name for account in missing)
+        nodes = summarize_names(node for account in missing for node in account.missing_on_nodes)
         yield Problem(
             key="share/users/missing",
             severity=Severity.WARN,
@@ -33,13 +33,13 @@ def account_problems(state: ShareState) -> Iterator[Problem]:
             key="share/users/differ",
             severity=Severity.WARN,
             title=_("Users or groups differ between the nodes: {names}").format(
-                names=summarize_names(account.key for account in differing)
+                names=summarize_names(account.samba_name for account in differing)
             ),
             text=_("A client's rights depend on the node that serves it."),
-            todo=(
+            advice=(
                 _("Edit the group to give it the same members everywhere.")
                 if has_other_members
                 else align_ids_advice(),
             ),
-            action=Action("share.users", subject=first.key, label=_("Show users")),
+            action=Action("share.users", subject=first.samba_name, label=_("Show users")),
         )

@@ -5,46 +5,48 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
 from nasclustergui.subsystems.share.smb.parameters import parse_list
 
-REGULAR_IDS = range(1000, 60000)  # All others belong to the system.
+NON_SYSTEM_ID_RANGE = range(1000, 60000)  # All others belong to the system.
 
 
+@stored_as(missing_on_nodes="missing_on", ids_by_node="ids")
 @dataclass(frozen=True)
 class ClusterAccount:
     """A user or a group.
 
     Attributes:
-        ids: Its UID or GID on each node that has it.
+        ids_by_node: Its UID or GID on each node that has it.
         memberships: A user's groups or a group's members, on any node.
-        missing_on: The nodes that lack it.
+        missing_on_nodes: The nodes that lack it.
         memberships_differ: Whether the nodes disagree on a group's SMB users, or on the ID of a user's primary group.
     """
 
     name: str
-    ids: Mapping[str, int]
+    ids_by_node: Mapping[str, int]
     is_group: bool = False
     memberships: tuple[str, ...] = ()
-    missing_on: tuple[str, ...] = ()
+    missing_on_nodes: tuple[str, ...] = ()
     memberships_differ: bool = False
     is_disabled: bool = False
 
     @property
-    def key(self) -> str:
+    def samba_name(self) -> str:
         """Its name as Samba writes it, with "@" for a group."""
         return f"@{self.name}" if self.is_group else self.name
 
     @property
     def ids_differ(self) -> bool:
-        return len(set(self.ids.values())) > 1
+        return len(set(self.ids_by_node.values())) > 1
 
     @property
     def ids_text(self) -> str:
         if self.ids_differ:
-            return ", ".join(f"{node}: {number}" for node, number in self.ids.items())
-        return str(next(iter(self.ids.values()), ""))
+            return ", ".join(f"{node}: {number}" for node, number in self.ids_by_node.items())
+        return str(next(iter(self.ids_by_node.values()), ""))
 
 
 def account_nodes(state: ShareState) -> list[ShareNode]:
@@ -55,17 +57,17 @@ def account_nodes(state: ShareState) -> list[ShareNode]:
 def smb_users(state: ShareState) -> list[ClusterAccount]:
     nodes = account_nodes(state)
     current = [node for node in nodes if not node.config_error] or nodes
-    accounts = {account.name: account for node in current for account in node.accounts}
+    accounts = {account.name: account for node in current for account in node.samba_accounts}
     groups = {group for node in nodes for group in node.groups if group.members}
     users = []
     for name, account in sorted(accounts.items()):
         entries = {node.name: user for node in nodes if (user := node.user(name))}
         merged = ClusterAccount(
             name,
-            ids={node: user.uid for node, user in entries.items()},
+            ids_by_node={node: user.uid for node, user in entries.items()},
             memberships=tuple(sorted({group.name for group in groups if name in group.members})),
             # A user that no node has locally comes from a directory service.
-            missing_on=tuple(node.name for node in nodes if entries and node.name not in entries),
+            missing_on_nodes=tuple(node.name for node in nodes if entries and node.name not in entries),
             memberships_differ=len({user.gid for user in entries.values()}) > 1,
             is_disabled=account.is_disabled,
         )
@@ -76,9 +78,12 @@ def smb_users(state: ShareState) -> list[ClusterAccount]:
 def smb_groups(state: ShareState) -> list[ClusterAccount]:
     """Return the regular groups, except the private groups of users."""
     nodes = account_nodes(state)
-    user_names = {account.name for node in nodes for account in node.accounts}
+    user_names = {account.name for node in nodes for account in node.samba_accounts}
     names = {
-        group.name for node in nodes for group in node.groups if group.gid in REGULAR_IDS and not node.user(group.name)
+        group.name
+        for node in nodes
+        for group in node.groups
+        if group.gid in NON_SYSTEM_ID_RANGE and not node.user(group.name)
     }
     groups = []
     for name in sorted(names):
@@ -86,10 +91,10 @@ def smb_groups(state: ShareState) -> list[ClusterAccount]:
         member_sets = {frozenset(user_names.intersection(group.members)) for group in entries.values()}
         merged = ClusterAccount(
             name,
-            ids={node: group.gid for node, group in entries.items()},
+            ids_by_node={node: group.gid for node, group in entries.items()},
             is_group=True,
             memberships=tuple(sorted({member for members in member_sets for member in members})),
-            missing_on=tuple(node.name for node in nodes if node.name not in entries),
+            missing_on_nodes=tuple(node.name for node in nodes if node.name not in entries),
             memberships_differ=len(member_sets) > 1,
         )
         groups.append(merged)
@@ -97,13 +102,15 @@ def smb_groups(state: ShareState) -> list[ClusterAccount]:
 
 
 def groups_in_use(state: ShareState) -> list[ClusterAccount]:
-    return [group for group in smb_groups(state) if group.memberships or shares_naming(state, group)]
+    return [group for group in smb_groups(state) if group.memberships or shares_referencing_account(state, group)]
 
 
-def shares_naming(state: ShareState, account: ClusterAccount) -> list[str]:
+def shares_referencing_account(state: ShareState, account: ClusterAccount) -> list[str]:
     """Return the shares whose access lists name the user or group."""
     spellings = {prefix + account.name for prefix in GROUP_PREFIXES} if account.is_group else {account.name}
     lists = ("valid users", "invalid users", "read list", "write list", "admin users")
     return [
-        share.name for share in state.shares if spellings.intersection(parse_list(" ".join(map(share.value, lists))))
+        share.name
+        for share in state.shares
+        if spellings.intersection(parse_list(" ".join(map(share.parameter_value, lists))))
     ]

@@ -13,18 +13,18 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareState
-from nasclustergui.subsystems.share.texts import connected_text
+from nasclustergui.subsystems.share.texts import connected_clients_text
 from nasclustergui.subsystems.share.users.model import (
-    REGULAR_IDS,
+    NON_SYSTEM_ID_RANGE,
     ClusterAccount,
     account_nodes,
-    shares_naming,
+    shares_referencing_account,
     smb_groups,
     smb_users,
 )
 from nasclustergui.subsystems.share.users.steps import (
     AccountState,
-    account_is,
+    account_postcondition,
     copy_accounts_steps,
     delete_group_step,
     ensure_accounts_steps,
@@ -61,15 +61,15 @@ def plan_add_user(
     new_id = choose_id(nodes, uid)
     user, primary_group = existing or (LocalUser(name, uid=new_id, gid=new_id), LocalGroup(name, new_id))
     has_group_name = existing is None and any(node.group(name) for node in nodes)
-    if user.uid not in REGULAR_IDS or uid not in (None, user.uid) or has_group_name:
+    if user.uid not in NON_SYSTEM_ID_RANGE or uid not in (None, user.uid) or has_group_name:
         raise _name_taken(name)
     joined = [_with_members(require_account(smb_groups(state), group), [name]) for group in dict.fromkeys(groups)]
     steps = [step for node in nodes for step in ensure_accounts_steps(node, [user], [primary_group, *joined])]
-    if admin_node.account(name):
+    if admin_node.samba_account(name):
         raise _name_taken(name) if steps else _already_exists(name)
     consequences = []
     if existing:
-        text = _("The SMB user gets its files and groups. Its Unix password does not change.")
+        text = _("The SMB user gets the Unix user's files and groups. The Unix password does not change.")
         consequences.append(
             Consequence(Severity.WARN, _("The Unix user {name} already exists").format(name=name), text)
         )
@@ -103,8 +103,10 @@ def plan_set_user_state(state: ShareState, name: str, wanted: AccountState, clus
     }
     is_disabling = wanted is AccountState.DISABLED
     title = (_("Disable SMB user {name}") if is_disabling else _("Enable SMB user {name}")).format(name=name)
-    step = Step(title, node, commands[wanted], DRIVER, undo=commands[current])
-    step = step.verified_by(account_is(wanted, node, name), undo=[account_is(current, node, name)])
+    step = Step(title, node, commands[wanted], DRIVER, undo_command=commands[current])
+    step = step.with_postconditions(
+        account_postcondition(wanted, node, name), after_undo=[account_postcondition(current, node, name)]
+    )
     consequences = _remaining_sessions(state, [name]) if is_disabling else []
     return _account_plan(title, cluster, [step], consequences, undo=_("Undo it in the audit log."))
 
@@ -115,14 +117,14 @@ def plan_delete_user(state: ShareState, name: str, cluster: str) -> Plan:
     user = require_account(smb_users(state), name)
     title = _("Delete SMB user {name}").format(name=name)
     step = Step(title, node, Command(("smbpasswd", "-x", "--", name)), DRIVER, risk=Risk.CAUTION)
-    text = _("Its ID stays reserved, so that no other user inherits the files.")
+    text = _("The UID stays reserved, so that no other user inherits the files.")
     consequences = [
         *_remaining_sessions(state, [name]),
         Consequence(Severity.INFO, _("The Unix user and its files are kept"), text),
     ]
-    if shares := shares_naming(state, user):
+    if shares := shares_referencing_account(state, user):
         consequences.append(Consequence(Severity.INFO, _still_named_text(user, shares)))
-    steps = [step.verified_by(account_is(AccountState.ABSENT, node, name))]
+    steps = [step.with_postconditions(account_postcondition(AccountState.ABSENT, node, name))]
     plan = _account_plan(title, cluster, steps, consequences, undo=_("Add the user again, with a new password."))
     return replace(plan, confirmation_name=name)
 
@@ -180,11 +182,11 @@ def plan_edit_group(
 def plan_delete_group(state: ShareState, name: str, cluster: str) -> Plan:
     nodes = require_all_members(state)
     group = require_account(smb_groups(state), name)
-    if shares := shares_naming(state, group):
-        raise InvalidInput(f"{_still_named_text(group, shares)}.", hint=_("Remove it from these shares first."))
-    if users := [user.name for node in nodes for user in node.users if user.gid == group.ids.get(node.name)]:
-        raise InvalidInput(_("It is the primary group of {users}.").format(users=summarize_names(users)))
-    steps = [replace(delete_group_step(node, name), risk=Risk.CAUTION) for node in group.ids]
+    if shares := shares_referencing_account(state, group):
+        raise InvalidInput(f"{_still_named_text(group, shares)}.", hint=_("Remove the group from these shares first."))
+    if users := [user.name for node in nodes for user in node.users if user.gid == group.ids_by_node.get(node.name)]:
+        raise InvalidInput(_("This group is the primary group of {users}.").format(users=summarize_names(users)))
+    steps = [replace(delete_group_step(node, name), risk=Risk.CAUTION) for node in group.ids_by_node]
     title = _("Files keep the group ID {id}, which a new group may get").format(id=group.ids_text)
     undo = _("Create the group again with the same ID.")
     plan = _account_plan(steps[0].title, cluster, steps, [Consequence(Severity.WARN, title)], undo=undo)
@@ -199,10 +201,10 @@ def _account_plan(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        undo=undo,
-        touches=("share/users",),
+        undo_text=undo,
+        affected_resources=("share/users",),
         icon="users",
-        rollback=steps[0].undo is not None,
+        rollback_on_failure=steps[0].undo_command is not None,
     )
 
 
@@ -213,7 +215,7 @@ def _require_users(state: ShareState, names: Iterable[str]) -> None:
 
 
 def _with_members(group: ClusterAccount, members: Iterable[str]) -> LocalGroup:
-    return LocalGroup(group.name, next(iter(group.ids.values())), tuple(dict.fromkeys(members)))
+    return LocalGroup(group.name, next(iter(group.ids_by_node.values())), tuple(dict.fromkeys(members)))
 
 
 def _name_taken(name: str) -> NameTaken:
@@ -227,10 +229,12 @@ def _already_exists(name: str) -> AlreadyInEffect:
 
 
 def _still_named_text(account: ClusterAccount, shares: Sequence[str]) -> str:
-    return _("These shares still name {name}: {shares}").format(name=account.key, shares=summarize_names(shares))
+    return _("These shares still refer to {name}: {shares}").format(
+        name=account.samba_name, shares=summarize_names(shares)
+    )
 
 
 def _remaining_sessions(state: ShareState, users: Sequence[str]) -> list[Consequence]:
     sessions = [session for session in state.sessions if session.user in users]
     title = _("Connected clients keep their access until they reconnect")
-    return [Consequence(Severity.WARN, title, connected_text(sessions))] if sessions else []
+    return [Consequence(Severity.WARN, title, connected_clients_text(sessions))] if sessions else []

@@ -37,29 +37,33 @@ class AccountState(StrEnum):
         return texts[self].format(name=name)
 
 
-def account_is(expected: AccountState, node: str, name: str) -> Postcondition:
+def account_postcondition(expected: AccountState, node: str, name: str) -> Postcondition:
     return Postcondition(expected.describe(name), "smb-account", {"node": node, "name": name, "state": expected.value})
 
 
 def password_step(node: str, name: str, password: Secret) -> Step:
     title = _("Set the SMB password of {name}").format(name=name)
     command = shell(_SET_PASSWORD, name, secret=password, timeout=90.0)
-    step = Step(title, node, command, DRIVER, unverified=_("The password is not tested with a login."))
-    return step.verified_by(account_is(AccountState.ENABLED, node, name))
+    step = Step(title, node, command, DRIVER, unverified_reason=_("The password is not tested with a login."))
+    return step.with_postconditions(account_postcondition(AccountState.ENABLED, node, name))
 
 
 def _add_group_step(node: str, group: LocalGroup) -> Step:
     title = _("Create group {name}").format(name=group.name)
     text = _("{name} has the ID {id}").format(name=f"@{group.name}", id=group.gid)
     command = Command(("groupadd", "--gid", str(group.gid), "--", group.name))
-    step = Step(title, node, command, DRIVER, undo=shell(_REMOVE_GROUP, group.name))
-    return step.verified_by(command_succeeds(text, shell(_GROUP_ID, group.name), output=str(group.gid)))
+    step = Step(title, node, command, DRIVER, undo_command=shell(_REMOVE_GROUP, group.name))
+    return step.with_postconditions(
+        command_succeeds(text, shell(_GROUP_ID, group.name), expected_output=str(group.gid))
+    )
 
 
 def delete_group_step(node: str, name: str) -> Step:
-    is_gone = command_succeeds(_("Group {name} does not exist").format(name=name), shell(_GROUP_ID, name), output="")
+    is_gone = command_succeeds(
+        _("Group {name} does not exist").format(name=name), shell(_GROUP_ID, name), expected_output=""
+    )
     title = _("Delete group {name}").format(name=name)
-    return Step(title, node, Command(("groupdel", "--", name)), DRIVER).verified_by(is_gone)
+    return Step(title, node, Command(("groupdel", "--", name)), DRIVER).with_postconditions(is_gone)
 
 
 def _add_user_step(node: str, user: LocalUser) -> Step:
@@ -67,8 +71,10 @@ def _add_user_step(node: str, user: LocalUser) -> Step:
     no_login = ("--no-create-home", "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin")
     command = Command(("useradd", "--uid", str(user.uid), "--gid", str(user.gid), *no_login, "--", user.name))
     text = _("{name} has the ID {id}").format(name=user.name, id=user.uid)
-    step = Step(title, node, command, DRIVER, undo=Command(("userdel", "--", user.name)))
-    return step.verified_by(command_succeeds(text, Command(("id", "-u", "--", user.name)), output=str(user.uid)))
+    step = Step(title, node, command, DRIVER, undo_command=Command(("userdel", "--", user.name)))
+    return step.with_postconditions(
+        command_succeeds(text, Command(("id", "-u", "--", user.name)), expected_output=str(user.uid))
+    )
 
 
 def membership_step(node: str, group: str, user: str, *, is_member: bool) -> Step:
@@ -76,13 +82,15 @@ def membership_step(node: str, group: str, user: str, *, is_member: bool) -> Ste
     remove = Command(("gpasswd", "--delete", user, "--", group))
     names = {"user": user, "group": group}
     if is_member:
-        step = Step(_("Add {user} to group {group}").format(**names), node, add, DRIVER, undo=remove)
+        step = Step(_("Add {user} to group {group}").format(**names), node, add, DRIVER, undo_command=remove)
         text = _("{user} is a member of {group}")
     else:
-        step = Step(_("Remove {user} from group {group}").format(**names), node, remove, DRIVER, undo=add)
+        step = Step(_("Remove {user} from group {group}").format(**names), node, remove, DRIVER, undo_command=add)
         text = _("{user} is not a member of {group}")
     count = shell(_MEMBERSHIP_COUNT, group, user)
-    return step.verified_by(command_succeeds(text.format(**names), count, output="1" if is_member else "0"))
+    return step.with_postconditions(
+        command_succeeds(text.format(**names), count, expected_output="1" if is_member else "0")
+    )
 
 
 def ensure_accounts_steps(node: ShareNode, users: Iterable[LocalUser], groups: Sequence[LocalGroup]) -> Iterator[Step]:
@@ -134,5 +142,5 @@ def copy_accounts_steps(state: ShareState, node: ShareNode) -> tuple[Step, ...]:
     for group in groups_in_use(state):
         # If the node has both the group and the user, the membership may have been revoked on purpose.
         members = tuple(name for name in group.memberships if not (node.group(group.name) and node.user(name)))
-        groups.append(LocalGroup(group.name, next(iter(group.ids.values())), members))
+        groups.append(LocalGroup(group.name, next(iter(group.ids_by_node.values())), members))
     return tuple(ensure_accounts_steps(node, [user for user, _group in entries], groups))

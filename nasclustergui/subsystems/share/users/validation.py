@@ -10,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.model import ShareNode
-from nasclustergui.subsystems.share.users.model import REGULAR_IDS
+from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
 
 FIRST_ID = 2000  # Leaves room for each node's own accounts
 MAX_PASSWORD_BYTES = 127
@@ -34,19 +34,19 @@ def validate_password(password: Secret) -> None:
 def choose_id(nodes: Sequence[ShareNode], requested: int | None) -> int:
     """Return the requested ID, or one that no node uses or maps to a domain, preferably above all used ones."""
     if requested is not None:
-        if requested not in REGULAR_IDS:
+        if requested not in NON_SYSTEM_ID_RANGE:
             text = _("The ID must be between {first} and {last}.")
-            raise InvalidInput(text.format(first=REGULAR_IDS[0], last=REGULAR_IDS[-1]), field="id")
+            raise InvalidInput(text.format(first=NON_SYSTEM_ID_RANGE[0], last=NON_SYSTEM_ID_RANGE[-1]), field="id")
         return requested
     used = {user.uid for node in nodes for user in node.users} | {group.gid for node in nodes for group in node.groups}
     mapped = {
         range(int(match[1]), int(match[2]) + 1)
         for node in nodes
-        for name, value in node.settings.items()
+        for name, value in node.global_parameters.items()
         if name.startswith("idmap") and (match := re.fullmatch(r"(\d+) *- *(\d+)", value))
     }
-    start = max([FIRST_ID, *(number for number in used if number in REGULAR_IDS)])
-    for candidates in (range(start, REGULAR_IDS.stop), REGULAR_IDS):
+    start = max([FIRST_ID, *(number for number in used if number in NON_SYSTEM_ID_RANGE)])
+    for candidates in (range(start, NON_SYSTEM_ID_RANGE.stop), NON_SYSTEM_ID_RANGE):
         for number in candidates:
             if number not in used and not any(number in domain_ids for domain_ids in mapped):
                 return number

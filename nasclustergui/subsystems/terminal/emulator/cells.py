@@ -11,7 +11,7 @@ from wcwidth import wcwidth  # type: ignore[import-untyped,unused-ignore]
 
 MAX_CELL_CHARACTERS = 12  # further combining marks are dropped
 DEFAULT_COLOR = -1  # the theme's default colour
-RGB = 1 << 24  # RGB | 0xRRGGBB is a true colour; 0 to 255 are palette indices
+TRUE_COLOR_FLAG = 1 << 24  # RGB | 0xRRGGBB is a true colour; 0 to 255 are palette indices
 
 BOLD, DIM, ITALIC, UNDERLINE, BLINK, REVERSE, HIDDEN, STRIKE = (1 << n for n in range(8))
 
@@ -27,7 +27,7 @@ class CellStyle(NamedTuple):
     flags: int = 0
 
 
-PLAIN = CellStyle()
+DEFAULT_STYLE = CellStyle()
 StyleRun = tuple[int, int, CellStyle]  # first column, end column (exclusive), style
 
 
@@ -44,15 +44,15 @@ class TerminalLine:
     Attributes:
         cells: One string per column, or a single str if every cell is one character. "" is the second half of a wide
             character, or the last column of a line that a wide character did not fit into.
-        runs: The styled ranges; everything else is PLAIN. Trailing blank plain columns are omitted.
+        style_runs: The styled ranges; everything else is PLAIN. Trailing blank plain columns are omitted.
         wrapped: Whether the text continues on the next line because it did not fit.
     """
 
-    __slots__ = ("cells", "runs", "wrapped")
+    __slots__ = ("cells", "style_runs", "wrapped")
 
     def __init__(self, cells: Sequence[str], runs: tuple[StyleRun, ...] = (), wrapped: bool = False) -> None:
         self.cells = cells
-        self.runs = runs
+        self.style_runs = runs
         self.wrapped = wrapped
 
     def __len__(self) -> int:
@@ -62,14 +62,14 @@ class TerminalLine:
     def text(self) -> str:
         return self.cells if isinstance(self.cells, str) else "".join(self.cells)
 
-    def start_of(self, column: int) -> int:
+    def char_start_column(self, column: int) -> int:
         """Return the first column of the character that covers `column`."""
         while 0 < column < len(self.cells) and self.cells[column] == "":
             column -= 1
         return column
 
 
-EMPTY = TerminalLine("")
+EMPTY_LINE = TerminalLine("")
 
 
 class ScreenRow:
@@ -77,11 +77,11 @@ class ScreenRow:
 
     __slots__ = ("cached_line", "cells", "styles", "wrapped")
 
-    def __init__(self, columns: int, style: CellStyle = PLAIN) -> None:
+    def __init__(self, columns: int, style: CellStyle = DEFAULT_STYLE) -> None:
         self.cells: list[str] = [" "] * columns
         self.styles: list[CellStyle] = [style] * columns
         self.wrapped = False
-        self.cached_line: TerminalLine | None = None  # the cached result of `line`; reset it after every change
+        self.cached_line: TerminalLine | None = None  # the cached result of `to_line`; reset it after every change
 
     def put(self, x: int, text: Sequence[str], style: CellStyle) -> None:
         """Write narrow characters from column `x`; they must fit. Partly overwritten wide characters become blanks."""
@@ -143,7 +143,7 @@ class ScreenRow:
             self.cells[x] += character
             self.cached_line = None
 
-    def line(self) -> TerminalLine:
+    def to_line(self) -> TerminalLine:
         """Return an immutable snapshot, which stays the same object until the row changes."""
         if self.cached_line is None:
             self.cached_line = _freeze(self.cells, self.styles, self.wrapped)
@@ -151,16 +151,16 @@ class ScreenRow:
 
     def is_blank(self) -> bool:
         columns = len(self.cells)
-        return self.cells.count(" ") == columns and self.styles.count(PLAIN) == columns
+        return self.cells.count(" ") == columns and self.styles.count(DEFAULT_STYLE) == columns
 
 
 def _freeze(cells: list[str], styles: list[CellStyle], wrapped: bool) -> TerminalLine:
     text = "".join(cells)
     is_ascii = text.isascii() and len(text) == len(cells)  # fast path for the common case
-    if is_ascii and styles.count(PLAIN) == len(styles):
+    if is_ascii and styles.count(DEFAULT_STYLE) == len(styles):
         return TerminalLine(text if wrapped else text.rstrip(" "), (), wrapped)
     end = len(cells)
-    while not wrapped and end and cells[end - 1] == " " and styles[end - 1] == PLAIN:
+    while not wrapped and end and cells[end - 1] == " " and styles[end - 1] == DEFAULT_STYLE:
         end -= 1
     if is_ascii or (len(text) == len(cells) and max(map(len, cells)) == 1 and "" not in cells):
         return TerminalLine(text[:end], _style_runs(styles, end), wrapped)
@@ -172,7 +172,7 @@ def _style_runs(styles: list[CellStyle], end: int) -> tuple[StyleRun, ...]:
     x = 0
     for style, group in groupby(styles[:end]):
         length = len(list(group))
-        if style != PLAIN:
+        if style != DEFAULT_STYLE:
             runs.append((x, x + length, style))
         x += length
     return tuple(runs)
@@ -189,8 +189,8 @@ def make_row(cells: Sequence[str], styles: Sequence[CellStyle], columns: int, wr
 
 def styles_of(line: TerminalLine) -> list[CellStyle]:
     """Return one style per column of the line."""
-    styles = [PLAIN] * len(line)
-    for first, end, style in line.runs:
+    styles = [DEFAULT_STYLE] * len(line)
+    for first, end, style in line.style_runs:
         styles[first:end] = [style] * (end - first)
     return styles
 

@@ -13,7 +13,7 @@ from pyte import charsets, modes
 
 from nasclustergui.subsystems.terminal.emulator.cells import (
     DEFAULT_COLOR,
-    PLAIN,
+    DEFAULT_STYLE,
     CellStyle,
     ScreenRow,
     TerminalLine,
@@ -35,18 +35,18 @@ class CellGrid(pyte.Screen):
         rows: The `lines` rows of the live screen.
         history: The lines that scrolled off the top.
         style: The style of the next characters drawn.
-        alternate: Whether the alternate screen is shown, which has no history.
+        on_alternate_screen: Whether the alternate screen is shown, which has no history.
         bell_count: How often the bell has rung.
-        last_drawn: The character that REP repeats; "" for none.
+        last_drawn_char: The character that REP repeats; "" for none.
     """
 
     def __init__(self, columns: int, lines: int, history: int = SCROLLBACK_LINES) -> None:
         self.history = Scrollback(history)
         self.rows: list[ScreenRow] = [ScreenRow(columns) for _ in range(lines)]
-        self.style = PLAIN
-        self.alternate = False
+        self.style = DEFAULT_STYLE
+        self.on_alternate_screen = False
         self.bell_count = 0
-        self.last_drawn = ""
+        self.last_drawn_char = ""
         super().__init__(columns, lines)
 
     @property
@@ -92,7 +92,7 @@ class CellGrid(pyte.Screen):
             self._draw_narrow(data[start:])
 
     def _draw_narrow(self, text: str) -> None:
-        self.last_drawn = text[-1]
+        self.last_drawn_char = text[-1]
         while text:
             self._wrap_if_full()
             x = self.cursor.x
@@ -109,7 +109,7 @@ class CellGrid(pyte.Screen):
             self.cursor.x = self._cursor_after(x + len(part))
 
     def _draw_wide(self, character: str) -> None:
-        self.last_drawn = character
+        self.last_drawn_char = character
         if self.columns < 2:
             return
         self._wrap_if_full()
@@ -155,8 +155,8 @@ class CellGrid(pyte.Screen):
 
     def repeat(self, count: int) -> None:
         """REP: repeat the last character."""
-        if self.last_drawn:
-            self.draw(self.last_drawn * min(max(count, 1), MAX_REPEAT))
+        if self.last_drawn_char:
+            self.draw(self.last_drawn_char * min(max(count, 1), MAX_REPEAT))
 
     def draw_bulk(self, texts: list[str]) -> None:
         """Draw many ASCII lines, each ended by CR LF. Equivalent to `draw`, `carriage_return` and `linefeed`, but much
@@ -176,19 +176,19 @@ class CellGrid(pyte.Screen):
             for start in range(0, max(len(text), 1), columns):
                 part = text[start : start + columns]
                 wrapped = start + columns < len(text)
-                visible = part if wrapped or style != PLAIN else part.rstrip(" ")
-                runs = ((0, len(visible), style),) if style != PLAIN and visible else ()
+                visible = part if wrapped or style != DEFAULT_STYLE else part.rstrip(" ")
+                runs = ((0, len(visible), style),) if style != DEFAULT_STYLE and visible else ()
                 line = TerminalLine(visible, runs, wrapped)
                 lines.append(line)
             if len(text) <= columns and line is not None:
                 cache[text] = line
         self._scroll_in(lines)
-        self.last_drawn = ""
+        self.last_drawn_char = ""
 
     def _scroll_in(self, lines: list[TerminalLine]) -> None:
         """Scroll complete lines of the current style in from the bottom, leaving the last row blank."""
         keep = self.lines - 1
-        leaving = [row.line() for row in self.rows[: min(len(lines), keep)]]
+        leaving = [row.to_line() for row in self.rows[: min(len(lines), keep)]]
         self.history.extend(leaving + lines[: max(0, len(lines) - keep)])
         new_rows = []
         for line in lines[max(0, len(lines) - keep) :]:
@@ -202,7 +202,7 @@ class CellGrid(pyte.Screen):
 
     def can_draw_bulk(self) -> bool:
         """Return whether `draw_bulk` may be used in the current state."""
-        if self.cursor.y != self.lines - 1 or self.cursor.x or self.alternate or self.margins is not None:
+        if self.cursor.y != self.lines - 1 or self.cursor.x or self.on_alternate_screen or self.margins is not None:
             return False
         charset = self.g1_charset if self.charset else self.g0_charset
         plain = charset is charsets.LAT1_MAP and self.style.bg == DEFAULT_COLOR
@@ -232,8 +232,8 @@ class CellGrid(pyte.Screen):
         style = self.erase_style
         for _ in range(min(count, bottom - top + 1)):
             row = rows.pop(top)
-            if top == 0 and not self.alternate:
-                self.history.append(row.line())
+            if top == 0 and not self.on_alternate_screen:
+                self.history.append(row.to_line())
             rows.insert(bottom, ScreenRow(self.columns, style))
 
     def scroll_down(self, count: int, top: int, bottom: int) -> None:
@@ -289,10 +289,10 @@ class CellGrid(pyte.Screen):
         """ED: erase from the cursor (0), up to it (1), the screen (2, saved to the history), or the history (3)."""
         y = self.cursor.y
         if how == 3:
-            if not self.alternate:
+            if not self.on_alternate_screen:
                 self.history.clear()
             return
-        if how == 2 and not self.alternate:
+        if how == 2 and not self.on_alternate_screen:
             self._save_to_history()
         first, end = {0: (y + 1, self.lines), 1: (0, y), 2: (0, self.lines)}.get(how, (0, 0))
         for n in range(first, end):
@@ -303,13 +303,13 @@ class CellGrid(pyte.Screen):
     def _save_to_history(self) -> None:
         """Copy the screen into the history, so that what `clear` erases can still be scrolled to."""
         last_used = max((n for n, row in enumerate(self.rows) if not row.is_blank()), default=-1)
-        self.history.extend([row.line() for row in self.rows[: last_used + 1]])
+        self.history.extend([row.to_line() for row in self.rows[: last_used + 1]])
 
     def alignment_display(self) -> None:
         """DECALN: fill the screen with "E" (the alignment test pattern)."""
         self.margins = None
         for row in self.rows:
-            row.put(0, "E" * self.columns, PLAIN)
+            row.put(0, "E" * self.columns, DEFAULT_STYLE)
             row.wrapped = False
         self.cursor.x = self.cursor.y = 0
 

@@ -15,12 +15,12 @@ class Scrollback:
     """The scrollback lines, numbered from the terminal's start so that a number always refers to the same line.
 
     Attributes:
-        first: The number of the oldest line that is still stored.
+        first_line_number: The number of the oldest line that is still stored.
     """
 
     def __init__(self, limit: int = SCROLLBACK_LINES) -> None:
         self.limit = limit
-        self.first = 0
+        self.first_line_number = 0
         self._lines: deque[TerminalLine] = deque(maxlen=limit)
 
     def __len__(self) -> int:
@@ -30,22 +30,22 @@ class Scrollback:
         return iter(self._lines)
 
     @property
-    def end(self) -> int:
+    def end_line_number(self) -> int:
         """The number after the newest line, which is that of the screen's first line."""
-        return self.first + len(self._lines)
+        return self.first_line_number + len(self._lines)
 
     def append(self, line: TerminalLine) -> None:
         if len(self._lines) == self.limit:  # the oldest line is dropped
-            self.first += 1
+            self.first_line_number += 1
         self._lines.append(line)
 
     def extend(self, lines: list[TerminalLine]) -> None:
-        self.first += max(0, len(self._lines) + len(lines) - self.limit)
+        self.first_line_number += max(0, len(self._lines) + len(lines) - self.limit)
         self._lines.extend(lines)
 
     def between(self, first: int, end: int) -> list[TerminalLine]:
-        """Return the lines from `first` up to `end` that are still stored."""
-        return list(islice(self._lines, max(0, first - self.first), max(0, end - self.first)))
+        """Return the lines from `first_line_number` up to `end_line_number` that are still stored."""
+        return list(islice(self._lines, max(0, first - self.first_line_number), max(0, end - self.first_line_number)))
 
     def replace(self, lines: Iterable[TerminalLine]) -> None:
         """Replace all lines after a change of width. The oldest line keeps its number."""
@@ -54,5 +54,5 @@ class Scrollback:
 
     def clear(self) -> None:
         """Drop all lines without restarting the numbering."""
-        self.first = self.end
+        self.first_line_number = self.end_line_number
         self._lines.clear()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.subsystems.terminal.emulator.cells import (
-    EMPTY,
+    EMPTY_LINE,
     ScreenRow,
     StyleRun,
     TerminalLine,
@@ -29,7 +29,7 @@ def resize_screen(
     """
     x, y = cursor
     last_used = max((n for n, row in enumerate(rows) if not row.is_blank()), default=0)
-    live = [row.line() for row in rows[: max(last_used, y) + 1]]
+    live = [row.to_line() for row in rows[: max(last_used, y) + 1]]
     scrollback = list(history)
     while scrollback and scrollback[-1].wrapped:  # the top line of the screen started in the history
         live.insert(0, scrollback.pop())
@@ -90,9 +90,9 @@ def _rewrap_logical_line(
         row = make_row(cells[start:end], styles[start:end], columns, wrapped=n < len(line_ends) - 1)
         if end - start < columns and row.wrapped:
             row.cells[end - start :] = [""] * (columns - end + start)
-        new_lines.append(row.line())
+        new_lines.append(row.to_line())
         start = end
-    return new_lines or [EMPTY], _position_of(line_ends, offset or 0, columns)
+    return new_lines or [EMPTY_LINE], _position_of(line_ends, offset or 0, columns)
 
 
 def _rewrap_plain_text(
@@ -102,7 +102,7 @@ def _rewrap_plain_text(
     text = ""
     runs: list[StyleRun] = []
     for line in group:
-        for first, end, style in line.runs:
+        for first, end, style in line.style_runs:
             first = first + len(text)
             end = end + len(text)
             if runs and runs[-1][1:] == (first, style):  # merge a run that the old line break had split

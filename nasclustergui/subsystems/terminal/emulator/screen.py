@@ -10,7 +10,7 @@ from urllib.parse import unquote
 from pyte import charsets, modes
 from pyte.screens import Margins
 
-from nasclustergui.subsystems.terminal.emulator.cells import PLAIN, CellStyle, ScreenRow
+from nasclustergui.subsystems.terminal.emulator.cells import DEFAULT_STYLE, CellStyle, ScreenRow
 from nasclustergui.subsystems.terminal.emulator.grid import CellGrid
 from nasclustergui.subsystems.terminal.emulator.history import SCROLLBACK_LINES
 from nasclustergui.subsystems.terminal.emulator.reflow import resize_screen
@@ -21,7 +21,7 @@ def private_mode(mode: int) -> int:
     return mode << 5
 
 
-CURSOR_KEYS = private_mode(1)
+APPLICATION_CURSOR_KEYS = private_mode(1)
 ALTERNATE_SCROLL = private_mode(1007)
 REVERSE_VIDEO = private_mode(5)
 MOUSE_CLICKS = private_mode(1000)
@@ -30,7 +30,7 @@ MOUSE_MOVES = private_mode(1003)
 MOUSE_SGR = private_mode(1006)
 FOCUS_REPORTS = private_mode(1004)
 BRACKETED_PASTE = private_mode(2004)
-KEYPAD = private_mode(66)
+APPLICATION_KEYPAD = private_mode(66)
 SAVE_CURSOR = private_mode(1048)
 ALTERNATE_SCREEN_SAVING_CURSOR = 1049
 ALTERNATE_SCREEN_MODES = (47, 1047, ALTERNATE_SCREEN_SAVING_CURSOR)
@@ -80,12 +80,12 @@ class TerminalScreen(CellGrid):
 
     def reset(self) -> None:
         """RIS: reset to the initial state, but keep the history."""
-        if self.alternate:
+        if self.on_alternate_screen:
             self._leave_alternate()
         self.rows = [ScreenRow(self.columns) for _ in range(self.lines)]
-        self.style = PLAIN
+        self.style = DEFAULT_STYLE
         self.cursor_shape = "block"
-        self.last_drawn = ""
+        self.last_drawn_char = ""
         self._saved = None
         super().reset()
         self.mode.add(ALTERNATE_SCROLL)
@@ -94,7 +94,7 @@ class TerminalScreen(CellGrid):
         """DECSTR: reset modes, margins and style, but keep the screen contents."""
         self.mode = {modes.DECAWM, modes.DECTCEM, ALTERNATE_SCROLL}
         self.margins = None
-        self.style = PLAIN
+        self.style = DEFAULT_STYLE
         self.cursor_shape = "block"
         self.charset = 0
         self.g0_charset = charsets.LAT1_MAP
@@ -102,9 +102,9 @@ class TerminalScreen(CellGrid):
         self.cursor.hidden = False
         self._saved = None
 
-    def new_shell(self) -> None:
+    def reset_for_new_shell(self) -> None:
         """Prepare for a new shell: reset everything that the previous one set, but keep its output."""
-        if self.alternate:
+        if self.on_alternate_screen:
             self._leave_alternate()
         self.soft_reset()
         self.tabstops = set(range(TAB_WIDTH, self.columns, TAB_WIDTH))
@@ -229,7 +229,7 @@ class TerminalScreen(CellGrid):
             if is_private and number in ALTERNATE_SCREEN_MODES:
                 if enabled:
                     self._enter_alternate(number)
-                elif self.alternate:
+                elif self.on_alternate_screen:
                     self._leave_alternate(restore_cursor=number == ALTERNATE_SCREEN_SAVING_CURSOR)
             elif mode == SAVE_CURSOR:
                 if enabled:
@@ -254,17 +254,17 @@ class TerminalScreen(CellGrid):
     def _enter_alternate(self, number: int) -> None:
         if number == ALTERNATE_SCREEN_SAVING_CURSOR:
             self.save_cursor()
-        if not self.alternate:
+        if not self.on_alternate_screen:
             self._main_screen = (self.rows, self._saved)
             self._saved = None  # each screen has its own saved cursor
             self.rows = [ScreenRow(self.columns, self.erase_style) for _ in range(self.lines)]
-            self.alternate = True
+            self.on_alternate_screen = True
 
     def _leave_alternate(self, restore_cursor: bool = True) -> None:
         assert self._main_screen is not None
         self.rows, self._saved = self._main_screen
         self._main_screen = None
-        self.alternate = False
+        self.on_alternate_screen = False
         self.margins = None
         if restore_cursor:
             self.restore_cursor()
@@ -312,7 +312,7 @@ class TerminalScreen(CellGrid):
     def report_mode(self, number: int, is_private: bool) -> None:
         """DECRQM: report a mode as set (1), reset (2) or unknown (0)."""
         mode = private_mode(number) if is_private else number
-        is_set = self.alternate if is_private and number in ALTERNATE_SCREEN_MODES else mode in self.mode
+        is_set = self.on_alternate_screen if is_private and number in ALTERNATE_SCREEN_MODES else mode in self.mode
         state = 0
         if number in (REPORTED_PRIVATE_MODES if is_private else REPORTED_ANSI_MODES):
             state = 1 if is_set else 2
@@ -332,7 +332,7 @@ class TerminalScreen(CellGrid):
         if (lines, columns) == (self.lines, self.columns):
             return
         cursor = (self.cursor.x, self.cursor.y)
-        if self.alternate and self._main_screen is not None:
+        if self.on_alternate_screen and self._main_screen is not None:
             main, saved = self._main_screen
             position = (saved.x, saved.y) if saved else (0, 0)
             rows, position = resize_screen(
@@ -363,6 +363,6 @@ def resize_row(row: ScreenRow, columns: int) -> ScreenRow:
         row.styles = row.styles[:columns]
     else:
         row.cells += [" "] * (columns - old_columns)
-        row.styles += [PLAIN] * (columns - old_columns)
+        row.styles += [DEFAULT_STYLE] * (columns - old_columns)
     row.cached_line = None
     return row

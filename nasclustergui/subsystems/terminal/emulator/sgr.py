@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import lru_cache
 
 from nasclustergui.subsystems.terminal.emulator import cells
-from nasclustergui.subsystems.terminal.emulator.cells import DEFAULT_COLOR, PLAIN, RGB, CellStyle
+from nasclustergui.subsystems.terminal.emulator.cells import DEFAULT_COLOR, DEFAULT_STYLE, TRUE_COLOR_FLAG, CellStyle
 
 _SET_FLAGS = {
     1: cells.BOLD,
@@ -69,7 +69,7 @@ def _parse_number(value: str) -> int:
 
 def _apply_code(style: CellStyle, code: int, subparameters: str) -> CellStyle:
     if code == 0:
-        return PLAIN
+        return DEFAULT_STYLE
     if code == 4 and subparameters == "0":  # 4:0 is no underline; the styles 4:1 to 4:5 are all drawn as a single line
         return style._replace(flags=style.flags & ~cells.UNDERLINE)
     if code in _SET_FLAGS:
@@ -120,4 +120,4 @@ def _palette_color(index: int) -> int | None:
 
 def _rgb_color(values: list[str]) -> int | None:
     red, green, blue = (min(_parse_number(value), 255) for value in values)
-    return RGB | red << 16 | green << 8 | blue
+    return TRUE_COLOR_FLAG | red << 16 | green << 8 | blue

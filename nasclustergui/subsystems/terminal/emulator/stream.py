@@ -15,7 +15,7 @@ from typing import Any
 
 import pyte
 
-from nasclustergui.subsystems.terminal.emulator.screen import KEYPAD, TerminalScreen
+from nasclustergui.subsystems.terminal.emulator.screen import APPLICATION_KEYPAD, TerminalScreen
 from nasclustergui.subsystems.terminal.emulator.sgr import apply_sgr
 
 MAX_STRING_LENGTH = 4096  # characters of an OSC string that are kept
@@ -87,7 +87,7 @@ class TerminalStream(pyte.ByteStream):
         character = text[offset]
         if character == "\x1b":
             return self._parse_escape(text, offset)
-        self.screen.last_drawn = ""
+        self.screen.last_drawn_char = ""
         handler = self._control_character_handlers.get(character)
         if handler is not None:
             handler()
@@ -113,7 +113,7 @@ class TerminalStream(pyte.ByteStream):
             self._string = [kind]
             self._string_length = 0
             return offset + 2
-        self.screen.last_drawn = ""
+        self.screen.last_drawn_char = ""
         match = _ESCAPE_SEQUENCE.match(text, offset)
         if match is None:
             return self._handle_incomplete(text, offset, _ESC_START)
@@ -126,9 +126,9 @@ class TerminalStream(pyte.ByteStream):
             if handler is not None:
                 handler()
             elif final == "=":  # DECKPAM
-                self.screen.mode.add(KEYPAD)
+                self.screen.mode.add(APPLICATION_KEYPAD)
             elif final == ">":  # DECKPNM
-                self.screen.mode.discard(KEYPAD)
+                self.screen.mode.discard(APPLICATION_KEYPAD)
         elif intermediates in ("(", ")"):
             self.screen.define_charset(final, intermediates)
         elif intermediates == "#" and final == "8":
@@ -169,7 +169,7 @@ class TerminalStream(pyte.ByteStream):
             handler, parameter_count = entry
             handler(*parse_parameters(parameters)[:parameter_count])
         if final != "b":
-            self.screen.last_drawn = ""  # REP only repeats an immediately preceding character
+            self.screen.last_drawn_char = ""  # REP only repeats an immediately preceding character
 
     def _dispatch_extended_csi(self, parameters: str, intermediates: str, final: str) -> None:
         prefix, rest = (parameters[:1], parameters[1:]) if parameters[:1] in _PRIVATE_PREFIXES else ("", parameters)

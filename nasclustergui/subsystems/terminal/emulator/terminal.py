@@ -24,9 +24,9 @@ class TerminalFrame:
 
     Attributes:
         lines: The visible lines, from the top.
-        top: The number of the first visible line.
+        first_visible_line: The number of the first visible line.
         oldest_line: The number of the oldest stored line.
-        screen_top: The number of the live screen's first line.
+        live_screen_top_line: The number of the live screen's first line.
         cursor: (column, visible line), or None if the cursor is hidden or scrolled out of view.
         cursor_shape: The cursor shape.
         reverse_video: Whether foreground and background are swapped for the entire screen.
@@ -34,9 +34,9 @@ class TerminalFrame:
     """
 
     lines: tuple[TerminalLine, ...]
-    top: int
+    first_visible_line: int
     oldest_line: int
-    screen_top: int
+    live_screen_top_line: int
     columns: int
     cursor: tuple[int, int] | None
     cursor_shape: str
@@ -48,13 +48,13 @@ class TerminalFrame:
 
 
 class TerminalEmulator:
-    """Takes bytes and provides frames. `reply` receives the replies to the program's queries, with the lock held."""
+    """Turns output bytes into frames. `send_reply` is called, with the lock held, to answer the program's queries."""
 
     def __init__(
-        self, columns: int, lines: int, reply: Callable[[bytes], None], history: int = SCROLLBACK_LINES
+        self, columns: int, lines: int, send_reply: Callable[[bytes], None], history: int = SCROLLBACK_LINES
     ) -> None:
         self._lock = threading.Lock()
-        self._screen = TerminalScreen(columns, lines, lambda text: reply(text.encode()), history)
+        self._screen = TerminalScreen(columns, lines, lambda text: send_reply(text.encode()), history)
         self._stream = TerminalStream(self._screen)
 
     def feed(self, data: bytes | memoryview) -> None:
@@ -74,12 +74,12 @@ class TerminalEmulator:
         """Set the colours that are reported to programs, as 0xRRGGBB."""
         self._screen.colors = (text, background)
 
-    def new_shell(self, note: str) -> None:
+    def reset_for_new_shell(self, note: str) -> None:
         """Reset the terminal for a new shell and print `note` as a separator line."""
         screen = self._screen
         with self._lock:
             self._stream = TerminalStream(screen)
-            screen.new_shell()
+            screen.reset_for_new_shell()
             shown = note[: screen.columns]
             screen.rows[screen.cursor.y] = make_row(shown, [NOTE_STYLE] * len(shown), screen.columns)
             screen.next_line()
@@ -93,21 +93,25 @@ class TerminalEmulator:
         with self._lock:
             screen = self._screen
             history = screen.history
-            first = history.end if top is None else min(max(top, history.first), history.end)
+            first = (
+                history.end_line_number
+                if top is None
+                else min(max(top, history.first_line_number), history.end_line_number)
+            )
             lines = history.between(first, first + screen.lines)
-            lines += [row.line() for row in screen.rows[: screen.lines - len(lines)]]
-            y = screen.cursor.y + history.end - first
+            lines += [row.to_line() for row in screen.rows[: screen.lines - len(lines)]]
+            y = screen.cursor.y + history.end_line_number - first
             cursor_visible = not screen.cursor.hidden and y < screen.lines
             return TerminalFrame(
                 lines=tuple(lines),
-                top=first,
-                oldest_line=history.first,
-                screen_top=history.end,
+                first_visible_line=first,
+                oldest_line=history.first_line_number,
+                live_screen_top_line=history.end_line_number,
                 columns=screen.columns,
                 cursor=(screen.cursor_column(), y) if cursor_visible else None,
                 cursor_shape=screen.cursor_shape,
                 reverse_video=REVERSE_VIDEO in screen.mode,
-                alternate_screen=screen.alternate,
+                alternate_screen=screen.on_alternate_screen,
                 title=screen.title,
                 bell_count=screen.bell_count,
                 modes=frozenset(screen.mode),
@@ -118,11 +122,11 @@ class TerminalEmulator:
         with self._lock:
             history = self._screen.history
             rows = self._screen.rows
-            first = max(first, history.first)
-            end = history.end + len(rows) if end is None else end
+            first = max(first, history.first_line_number)
+            end = history.end_line_number + len(rows) if end is None else end
             stored = history.between(first, end)
-            live = range(max(first - history.end, 0), max(min(end - history.end, len(rows)), 0))
-            return first, stored + [rows[index].line() for index in live]
+            live = range(max(first - history.end_line_number, 0), max(min(end - history.end_line_number, len(rows)), 0))
+            return first, stored + [rows[index].to_line() for index in live]
 
     @property
     def bell_count(self) -> int:

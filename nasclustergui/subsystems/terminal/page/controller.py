@@ -20,7 +20,7 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.terminal.model import TerminalProgram
 from nasclustergui.subsystems.terminal.subsystem import protected_paths, terminal_blocker
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ class TerminalController(Flow):
         window: None until the first terminal is opened.
     """
 
-    def __init__(self, session: Session, _jobs: Jobs, main: QWidget) -> None:
+    def __init__(self, session: Session, _jobs: JobRunner, main: QWidget) -> None:
         super().__init__(main)
         self._session = session
         self._main_window = main
@@ -92,10 +92,10 @@ class TerminalController(Flow):
         )
         self._session.audit.write(entry)
 
-    def may_close(self, then: Callable[[], object]) -> bool:
+    def request_close(self, on_confirmed: Callable[[], object]) -> bool:
         """Return whether the terminals can close now.
 
-        If programs are running, ask the user and call `then` on consent.
+        If programs are running, ask the user and call `on_confirmed` on consent.
         """
         running = self.window.busy_terminals() if self.window is not None else []
         if not running or self.window is None:
@@ -103,7 +103,7 @@ class TerminalController(Flow):
 
         def close() -> None:
             self.close()
-            then()
+            on_confirmed()
 
         self.window.ask_to_close(running, close)
         return False
@@ -113,7 +113,7 @@ class TerminalController(Flow):
         if (
             event.type() == QEvent.Type.Close
             and watched is self._main_window
-            and not self.may_close(self._main_window.close)
+            and not self.request_close(self._main_window.close)
         ):
             event.ignore()
             return True

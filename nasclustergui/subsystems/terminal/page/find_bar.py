@@ -12,7 +12,7 @@ from nasclustergui.subsystems.terminal.find import MAX_MATCHES, CellSpan, find_m
 from nasclustergui.subsystems.terminal.page.surface import TerminalSurface
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Background, Label, Separator, button, col, row
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Label, Separator, button, col, row
 
 REFRESH_DELAY_MS = 700  # minimum interval between searches while output arrives
 
@@ -58,7 +58,7 @@ class FindBar(QWidget):
             gap=6,
             margins=(12, 6, 8, 6),
         )
-        self.setLayout(col(Background("surface", col(Separator(), tools, gap=0)), gap=0))
+        self.setLayout(col(BackgroundWidget("surface", col(Separator(), tools, gap=0)), gap=0))
         self.field.textChanged.connect(self._search)
         self._refresh_timer = single_shot_timer(self, REFRESH_DELAY_MS, self._refresh)
         surface.frame_changed.connect(self._on_frame_changed)

@@ -11,15 +11,15 @@ from PySide6.QtGui import QColor, QFont, QFontMetricsF, QPainter
 
 from nasclustergui.subsystems.terminal.emulator.cells import (
     BOLD,
+    DEFAULT_STYLE,
     ITALIC,
-    PLAIN,
     STRIKE,
     UNDERLINE,
     CellStyle,
     TerminalLine,
     char_width,
 )
-from nasclustergui.subsystems.terminal.page import boxes, palette
+from nasclustergui.subsystems.terminal.page import box_drawing, palette
 from nasclustergui.ui.theme import manager as theme
 
 MARGIN = 8  # around the text
@@ -153,9 +153,11 @@ class LinePainter:
         painter.setPen(color)
         for start, text in self._text_runs(line, first, min(end, len(line))):
             x = origin.x() + start * self.cell_metrics.width
-            if text in boxes.BOX_CHARACTERS:
+            if text in box_drawing.BOX_CHARACTERS:
                 cell = QRectF(x, origin.y(), self.cell_metrics.width, self.cell_metrics.height)
-                boxes.draw(painter, character=text, cell=cell, color=color, pixel=self.cell_metrics.device_pixel)
+                box_drawing.draw(
+                    painter, character=text, cell=cell, color=color, device_pixel=self.cell_metrics.device_pixel
+                )
             elif (len(text) > 1 and char_width(text[-1]) == 0) or not self._fits_grid(text[0]):
                 self._paint_irregular(painter, text, QPointF(x, origin.y()))
             else:
@@ -176,7 +178,7 @@ class LinePainter:
         run = ""
         for column in range(first, end):
             cell = cells[column]
-            if len(cell) == 1 and cell not in boxes.BOX_CHARACTERS and self._fits_grid(cell):
+            if len(cell) == 1 and cell not in box_drawing.BOX_CHARACTERS and self._fits_grid(cell):
                 start = start if run else column
                 run += cell
                 continue
@@ -215,10 +217,10 @@ class LinePainter:
 def _segments(line: TerminalLine, columns: int) -> Iterator[tuple[int, int, CellStyle]]:
     """Split the line, up to the last column, into segments of one style each."""
     column = 0
-    for first, end, style in line.runs:
+    for first, end, style in line.style_runs:
         if first > column:
-            yield column, first, PLAIN
+            yield column, first, DEFAULT_STYLE
         yield first, end, style
         column = end
     if column < columns:
-        yield column, columns, PLAIN
+        yield column, columns, DEFAULT_STYLE

@@ -10,7 +10,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import lru_cache
 
-from nasclustergui.subsystems.terminal.emulator.cells import DEFAULT_COLOR, DIM, HIDDEN, REVERSE, RGB, CellStyle
+from nasclustergui.subsystems.terminal.emulator.cells import (
+    DEFAULT_COLOR,
+    DIM,
+    HIDDEN,
+    REVERSE,
+    TRUE_COLOR_FLAG,
+    CellStyle,
+)
 from nasclustergui.ui.theme import tokens
 
 MIN_CONTRAST = 4.5
@@ -101,7 +108,7 @@ def resolve_color(value: int, table: tuple[str, ...], default: str) -> str:
     """Convert a cell's colour to "#RRGGBB". `table` has the 16 ANSI colours; then come xterm's cube and its greys."""
     if value == DEFAULT_COLOR:
         return default
-    if value & RGB:
+    if value & TRUE_COLOR_FLAG:
         return f"#{value & 0xFFFFFF:06X}"
     if value < _FIRST_CUBE_COLOR:
         return table[value]

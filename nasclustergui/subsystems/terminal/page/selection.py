@@ -73,7 +73,7 @@ class TerminalSelection:
             return
         if self.span.end.line < frame.oldest_line:
             self.clear()
-        for n, line in enumerate(frame.lines, frame.top):
+        for n, line in enumerate(frame.lines, frame.first_visible_line):
             if self._selected_lines.get(n, line) is not line:
                 self.clear()
                 return

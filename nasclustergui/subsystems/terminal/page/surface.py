@@ -131,7 +131,7 @@ class TerminalSurface(QWidget):
         new = self.terminal.frame(self.scroll_top)
         self.frame = new
         if self.scroll_top is not None:
-            self.scroll_top = None if new.top >= new.screen_top else new.top
+            self.scroll_top = None if new.first_visible_line >= new.live_screen_top_line else new.first_visible_line
         self.selection.clear_if_overwritten(new)
         if (old.columns, len(old.lines), old.reverse_video) != (new.columns, len(new.lines), new.reverse_video):
             self.update()
@@ -151,7 +151,7 @@ class TerminalSurface(QWidget):
         changed = {
             index for index, (before, after) in enumerate(zip(old.lines, new.lines, strict=True)) if before is not after
         }
-        if old.top != new.top and (self.selection.span or self._matches):
+        if old.first_visible_line != new.first_visible_line and (self.selection.span or self._matches):
             changed = set(range(len(new.lines)))
         if (old.cursor, old.cursor_shape) != (new.cursor, new.cursor_shape):
             changed |= {cursor[1] for cursor in (old.cursor, new.cursor) if cursor is not None}
@@ -165,14 +165,16 @@ class TerminalSurface(QWidget):
 
     def scroll_to(self, top: int | None) -> None:
         """Scroll so that `top` is the first visible line. None follows the output."""
-        self.scroll_top = None if top is None or top >= self.frame.screen_top else max(top, self.frame.oldest_line)
+        self.scroll_top = (
+            None if top is None or top >= self.frame.live_screen_top_line else max(top, self.frame.oldest_line)
+        )
         self.refresh()
 
     def scroll_by(self, lines: int) -> None:
         """Scroll down, or up for a negative number of lines."""
-        self.scroll_to((self.frame.top if self.scroll_top is None else self.scroll_top) + lines)
+        self.scroll_to((self.frame.first_visible_line if self.scroll_top is None else self.scroll_top) + lines)
 
-    def set_live(self, live: bool) -> None:
+    def set_accepts_input(self, live: bool) -> None:
         """Set whether a shell accepts input. Without one, the cursor is hollow."""
         if live != self._live:
             self._live = live
@@ -183,7 +185,11 @@ class TerminalSurface(QWidget):
         self._matches = matches
         self._current_match = current
         height = len(self.frame.lines)
-        if scroll and current is not None and not self.frame.top <= current.start.line < self.frame.top + height:
+        if (
+            scroll
+            and current is not None
+            and not self.frame.first_visible_line <= current.start.line < self.frame.first_visible_line + height
+        ):
             self.scroll_to(current.start.line - height // 2)
         self.update()
 
@@ -222,7 +228,7 @@ class TerminalSurface(QWidget):
                     y=y,
                     columns=frame.columns,
                     reverse=frame.reverse_video,
-                    highlights=self._highlights(frame.top + index),
+                    highlights=self._highlights(frame.first_visible_line + index),
                 )
         self._paint_cursor(painter, line_painter)
         if self._bell_timer.isActive():

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.terminal.page.find_bar import FindBar
 from nasclustergui.subsystems.terminal.page.view import TerminalView
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.timers import repeating_timer
-from nasclustergui.ui.widgets.parts import box, col, row, stretched
+from nasclustergui.ui.widgets.parts import as_widget, col, row, stretched
 
 NEW_SHELL_NOTICE_SECONDS = 20.0  # how long a reconnected terminal shows that it has a new shell
 IDLE_SECONDS = 60.0  # if its processes are unknown, a terminal that has been idle this long closes without confirmation
@@ -89,15 +89,15 @@ class TerminalTab(QWidget):
         has_unseen_bell: Whether the bell rang while the terminal did not have the focus.
 
     Signals:
-        command: A command for the window: "new", "close", "focus-tab-bar", "previous-tab" or "next-tab".
+        command_requested: A command for the window: "new", "close", "focus-tab-bar", "previous-tab" or "next-tab".
         changed: The name, status or title changed.
     """
 
-    command = Signal(str)
+    command_requested = Signal(str)
     changed = Signal()
 
     def __init__(
-        self, profile: Profile, node: str, shells: ShellOpener, record: AuditCallback, number: int = 1
+        self, profile: Profile, node: str, shell_opener: ShellOpener, record_audit: AuditCallback, number: int = 1
     ) -> None:
         super().__init__()
         self._profile = profile
@@ -107,7 +107,7 @@ class TerminalTab(QWidget):
         relay = change_relay()
         listener_id = relay.subscribe(self._on_session_changed)
         self._listener_id = listener_id
-        self.session = TerminalSession(node, shells, lambda: relay.notify(listener_id), record)
+        self.session = TerminalSession(node, shell_opener, lambda: relay.notify(listener_id), record_audit)
         self.view = TerminalView(self.session.terminal, self._send, _("Terminal on {node}").format(node=node))
         self.scroll_bar = QScrollBar(Qt.Orientation.Vertical)
         self.scroll_bar.setFocusPolicy(Qt.FocusPolicy.NoFocus)
@@ -116,7 +116,7 @@ class TerminalTab(QWidget):
         self.status_bar = ConnectionBar(node)
         self.brick_warning = BrickWarningBar()
         self.brick_warning.hide()
-        self._bars = box(col(self.status_bar, self.brick_warning, gap=8, margins=(8, 8, 8, 8)))
+        self._bars = as_widget(col(self.status_bar, self.brick_warning, gap=8, margins=(8, 8, 8, 8)))
         self._bars.hide()
         body = row(stretched(self.view), self.scroll_bar, gap=0)
         self.setLayout(col(self._bars, stretched(body), self.find_bar, gap=0))
@@ -129,14 +129,14 @@ class TerminalTab(QWidget):
 
     def _connect_signals(self) -> None:
         self.view.resized.connect(self.session.resize)
-        self.view.command.connect(self.run_command)
+        self.view.command_requested.connect(self.run_command)
         self.view.frame_changed.connect(self._update_scroll_bar)
         self.view.bell_rang.connect(self._on_bell)
         self.view.menu_requested.connect(self._open_menu)
         self.scroll_bar.valueChanged.connect(lambda value: self.view.scroll_to(self.view.frame.oldest_line + value))
         self.find_bar.closed.connect(self._end_search)
         self.status_bar.reconnect_button.clicked.connect(self.session.reconnect)
-        self.status_bar.close_button.clicked.connect(lambda: self.command.emit("close"))
+        self.status_bar.close_button.clicked.connect(lambda: self.command_requested.emit("close"))
 
     def start(self) -> None:
         """Connect the session. Call this once the size is known."""
@@ -164,11 +164,11 @@ class TerminalTab(QWidget):
             is_new_shell,
             session.user,
             self.view.frame.title,
-            session.processes and session.processes.running,
+            session.processes and session.processes.program_names,
         )
         self.status_bar.show_status(status, is_new_shell, session.is_node_online())
         self._show_brick_warning()
-        self.view.set_live(session.alive)
+        self.view.set_accepts_input(session.alive)
         self._bars.setVisible(not (self.status_bar.isHidden() and self.brick_warning.isHidden()))
         if shown != self._shown:
             self._shown = shown
@@ -184,9 +184,9 @@ class TerminalTab(QWidget):
     def _update_scroll_bar(self) -> None:
         frame = self.view.frame
         with QSignalBlocker(self.scroll_bar):
-            self.scroll_bar.setRange(0, frame.screen_top - frame.oldest_line)
+            self.scroll_bar.setRange(0, frame.live_screen_top_line - frame.oldest_line)
             self.scroll_bar.setPageStep(len(frame.lines))
-            self.scroll_bar.setValue(frame.top - frame.oldest_line)
+            self.scroll_bar.setValue(frame.first_visible_line - frame.oldest_line)
 
     def _on_bell(self) -> None:
         if not self.view.hasFocus():
@@ -214,7 +214,7 @@ class TerminalTab(QWidget):
         """Return the title that a program has set, or ""."""
         return self.view.frame.title
 
-    def icon(self) -> tuple[str, str]:
+    def icon_and_color_role(self) -> tuple[str, str]:
         """Return the tab's icon and colour role."""
         icon, role, _label = _phase_appearance(self.session.status.phase)
         return ("bell", "warn") if self.has_unseen_bell else (icon, role)
@@ -227,10 +227,10 @@ class TerminalTab(QWidget):
         processes = session.processes
         now = time.monotonic()
         if processes is None:
-            return () if now - max(session.line_entered_at, session.received_at) > IDLE_SECONDS else None
+            return () if now - max(session.line_entered_at, session.last_output_at) > IDLE_SECONDS else None
         if session.line_entered_at > processes.read_at:  # a line entered after the last poll may have started a program
-            return processes.running or None
-        return processes.running
+            return processes.program_names or None
+        return processes.program_names
 
     def close_session(self) -> None:
         self._clock.stop()
@@ -254,7 +254,7 @@ class TerminalTab(QWidget):
         if command in handlers:
             handlers[command]()
         else:
-            self.command.emit(command)
+            self.command_requested.emit(command)
 
     def copy(self) -> None:
         text = self.view.selection.text()
@@ -305,7 +305,7 @@ class TerminalTab(QWidget):
             (_("Paste"), "paste", "Ctrl+Shift+V", self.session.alive),
             (_("Select all"), "select-all", "Ctrl+Shift+A", True),
             (_("Find…"), "find", "Ctrl+Shift+F", True),
-            (_("Clear scrollback"), "clear", "", self.view.frame.screen_top > self.view.frame.oldest_line),
+            (_("Clear scrollback"), "clear", "", self.view.frame.live_screen_top_line > self.view.frame.oldest_line),
         )
         for text, command, shortcut, enabled in entries:
             action = menu.addAction(

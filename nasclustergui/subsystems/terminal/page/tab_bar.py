@@ -101,8 +101,8 @@ class TerminalTabBar(QTabBar):
                     rect=QRectF(rect).adjusted(2, 2, -2, -4),
                     radius=RADIUS["control"],
                     fill=None,
-                    line=role_color("accent"),
-                    width=2.0,
+                    border=role_color("accent"),
+                    border_width=2.0,
                 )
         painter.fillRect(QRect(rect.right(), rect.top() + 8, 1, rect.height() - 16), role_color("line"))
         icon_size = theme.size("icon")
@@ -122,4 +122,4 @@ class TerminalTabBar(QTabBar):
             rect.height(),
         )
         style, color = ("strong", "text") if current else ("medium", "text_secondary")
-        theme.draw_text(painter, rect=text, text=self.tabText(index), style=style, role=color, elide=True)
+        theme.draw_text(painter, rect=text, text=self.tabText(index), style=style, color_role=color, elide=True)

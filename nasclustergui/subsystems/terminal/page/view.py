@@ -39,11 +39,11 @@ class TerminalView(TerminalSurface):
     """An interactive terminal. Tab and almost all other keys go to the shell; Ctrl+Shift+Tab moves the focus out.
 
     Signals:
-        command: A window command was pressed, such as "copy", "find" or "zoom-in".
+        command_requested: A window command was pressed, such as "copy", "find" or "zoom-in".
         menu_requested: The context menu was requested at this position.
     """
 
-    command = Signal(str)
+    command_requested = Signal(str)
     menu_requested = Signal(QPoint)
 
     def __init__(self, terminal: TerminalEmulator, send: Callable[[bytes], object], name: str = "") -> None:
@@ -87,7 +87,7 @@ class TerminalView(TerminalSurface):
         elif command in ("to-top", "to-bottom"):
             self.scroll_to(self.frame.oldest_line if command == "to-top" else None)
         else:
-            self.command.emit(command)
+            self.command_requested.emit(command)
 
     def send_input(self, data: bytes) -> None:
         self.selection.clear()
@@ -134,7 +134,9 @@ class TerminalView(TerminalSurface):
         last = max(len(self.frame.lines) - 1, 0)
         if line > last:
             column = self.frame.columns
-        return CellPosition(self.frame.top + min(max(line, 0), last), min(max(column, 0), self.frame.columns))
+        return CellPosition(
+            self.frame.first_visible_line + min(max(line, 0), last), min(max(column, 0), self.frame.columns)
+        )
 
     def _report_mouse(self, kind: str, button: int, event: QMouseEvent | QWheelEvent) -> bool:
         """Send a mouse event to the program.
@@ -148,7 +150,7 @@ class TerminalView(TerminalSurface):
             return False
         position = self._cell_at(event.position(), nearest_boundary=False)
         column = min(position.column, self.frame.columns - 1)
-        cell = (column, position.line - self.frame.top)
+        cell = (column, position.line - self.frame.first_visible_line)
         if kind != "move" or cell != self._last_reported_cell:
             modifiers = terminal_modifiers(event.modifiers())
             data = keys.encode_mouse(kind, button, *cell, modifiers, self.frame.modes)
@@ -166,7 +168,7 @@ class TerminalView(TerminalSurface):
             is_triple_click = time.monotonic() - self._double_clicked_at < QApplication.doubleClickInterval() / 1000
             self._select(event, clicks=3 if is_triple_click else 1)
         elif event.button() == Qt.MouseButton.MiddleButton:
-            self.command.emit("paste-selection")
+            self.command_requested.emit("paste-selection")
         elif event.button() == Qt.MouseButton.RightButton:
             self.menu_requested.emit(event.globalPosition().toPoint())
 

@@ -23,7 +23,7 @@ from nasclustergui.ui.focus import FocusRegions
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_tag
-from nasclustergui.ui.widgets.parts import Background, ElidedLabel, Separator, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import BackgroundWidget, ElidedLabel, Separator, button, col, row, stretched
 
 INITIAL_COLUMNS = 110
 INITIAL_LINES = 34
@@ -37,16 +37,18 @@ class TerminalWindow(QWidget):
         confirmation: The open confirmation dialog, if any.
     """
 
-    def __init__(self, profile: Profile, shells: ShellOpener, record: AuditCallback, nodes: Sequence[str]) -> None:
+    def __init__(
+        self, profile: Profile, shell_opener: ShellOpener, record_audit: AuditCallback, nodes: Sequence[str]
+    ) -> None:
         super().__init__(None, Qt.WindowType.Window)
         self.profile = profile
-        self._shells = shells
-        self._record = record
+        self._shells = shell_opener
+        self._record = record_audit
         self._protected: Mapping[str, Sequence[NodeComponent]] = {}
         self.confirmation: ConfirmationDialog | None = None
         self.tab_bar = TerminalTabBar()
         self.stack = QStackedWidget()
-        self.new_button = button(_("New terminal"), "quiet", "plus", small=True, menu=True)
+        self.new_button = button(_("New terminal"), "quiet", "plus", small=True, has_menu=True)
         self.new_menu = QMenu(self)
         self.new_button.setMenu(self.new_menu)
         for node in nodes:
@@ -56,7 +58,7 @@ class TerminalWindow(QWidget):
         head = row(stretched(self.tab_bar), self.new_button, tag, name, gap=10, margins=(0, 0, 14, 0))
         self.environment_stripe = EnvironmentStripe(profile.environment, profile.colour)
         self.setLayout(
-            col(self.environment_stripe, Background("sidebar", head), Separator(), stretched(self.stack), gap=0)
+            col(self.environment_stripe, BackgroundWidget("sidebar", head), Separator(), stretched(self.stack), gap=0)
         )
         self.setMinimumSize(theme.px(480), theme.px(280))
         self._has_initial_size = False
@@ -72,10 +74,12 @@ class TerminalWindow(QWidget):
     def open(self, node: str, program: TerminalProgram | None = None) -> TerminalTab:
         numbers = {tab.number for tab in self.tabs if tab.session.node == node}
         number = next(n for n in range(1, len(numbers) + 2) if n not in numbers)
-        tab = TerminalTab(profile=self.profile, node=node, shells=self._shells, record=self._record, number=number)
+        tab = TerminalTab(
+            profile=self.profile, node=node, shell_opener=self._shells, record_audit=self._record, number=number
+        )
         tab.session.program = program
         tab.protected_paths = self._protected.get(node, ())
-        tab.command.connect(lambda command: self._run_command(tab, command))
+        tab.command_requested.connect(lambda command: self._run_command(tab, command))
         tab.changed.connect(lambda: self._update_tab(tab))
         tab.view.zoom_factor = self.current.view.zoom_factor if self.current else 1.0
         self.tabs.append(tab)
@@ -84,7 +88,7 @@ class TerminalWindow(QWidget):
             self._has_initial_size = True
             size = tab.view.size_for_cells(INITIAL_COLUMNS, INITIAL_LINES)
             self.resize((size + QSize(16, theme.px(48))).boundedTo(max_window_size(self)))
-        self.tab_bar.setCurrentIndex(self.tab_bar.add(tab.name(), *tab.icon()))
+        self.tab_bar.setCurrentIndex(self.tab_bar.add(tab.name(), *tab.icon_and_color_role()))
         self.show()
         self.raise_()
         self.activateWindow()
@@ -111,7 +115,7 @@ class TerminalWindow(QWidget):
         index = self.tabs.index(tab)
         if self.tab_bar.tabText(index) != tab.name():
             self.tab_bar.setTabText(index, tab.name())
-        self.tab_bar.show_state(index, *tab.icon())
+        self.tab_bar.show_state(index, *tab.icon_and_color_role())
         self.tab_bar.setTabToolTip(index, "\n".join(part for part in (tab.describe(), tab.title()) if part))
         if tab is self.current:
             self._update_title()

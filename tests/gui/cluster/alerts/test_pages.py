@@ -21,7 +21,7 @@ from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.local.paths import audit_file, timeline_dir
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.tree import Tree
 from tests.support import cluster_scenes
 from tests.support.outages import with_failures
@@ -36,7 +36,7 @@ EVENTS = (
 
 
 def top_titles(tree: Tree) -> list[str]:
-    rows = (tree.rows.row(tree.rows.index(position, 0)) for position in range(tree.rows.rowCount()))
+    rows = (tree.tree_model.row(tree.tree_model.index(position, 0)) for position in range(tree.tree_model.rowCount()))
     return [row.cells[0].text for row in rows if row is not None]
 
 
@@ -47,7 +47,7 @@ def test_outage_is_one_folded_row_with_one_count(qtbot: QtBot) -> None:
     badges: list[tuple[int, str]] = []
     commands: list[str] = []
     page.badge_changed.connect(lambda *badge: badges.append(badge))
-    page.command.connect(commands.append)
+    page.command_requested.connect(commands.append)
     page.set_verdict(compute_verdict(state, find_problems(state)))
     assert top_titles(page.tree) == ["node3 is not responding"]
     assert not page.tree.isExpanded(page.tree.currentIndex())
@@ -85,7 +85,7 @@ def test_timeline_filters_by_severity_node_time_and_text(qtbot: QtBot) -> None:
     page.since_edit.setDateTime(QDateTime.fromSecsSinceEpoch(int(NOW - 200_005)))
     assert top_titles(page.tree) == [stopped, brick]
     page.range_filter.setCurrentIndex(0)
-    page.page_layout.tabs.filter.setText("bricks/d1")
+    page.page_layout.tabs.filter_field.setText("bricks/d1")
     qtbot.waitUntil(lambda: top_titles(page.tree) == [unreachable])
 
 
@@ -95,24 +95,24 @@ def test_unwatched_period_is_listed_whatever_the_severity(qtbot: QtBot) -> None:
     page.show()
     page.set_events(EVENTS, [UnwatchedPeriod(NOW - 10_800, NOW - 7200)], cluster_scenes.PROFILE)
     page.severity_filter.setCurrentText("Critical")
-    assert top_titles(page.tree)[0].startswith("Not watched for 1\N{NO-BREAK SPACE}h")
+    assert top_titles(page.tree)[0].startswith("Not monitored for 1\N{NO-BREAK SPACE}h")
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    runner = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    runner = JobRunner()
     yield runner
     runner.close()
 
 
-def open_history(jobs: Jobs, parent: QObject) -> EventHistory:
+def open_history(jobs: JobRunner, parent: QObject) -> EventHistory:
     session = cast(Session, SimpleNamespace(profile=cluster_scenes.PROFILE, managers=dict, playback=None))
     history = EventHistory(session, audit_file(), jobs, parent)
     history.start()
     return history
 
 
-def test_events_of_two_windows_survive_without_a_clean_exit(qtbot: QtBot, jobs: Jobs) -> None:
+def test_events_of_two_windows_survive_without_a_clean_exit(qtbot: QtBot, jobs: JobRunner) -> None:
     owner = QObject()
     first, second = open_history(jobs, owner), open_history(jobs, owner)
     first.writer.add(reversed(EVENTS[1:]))
@@ -124,17 +124,17 @@ def test_events_of_two_windows_survive_without_a_clean_exit(qtbot: QtBot, jobs: 
     assert restarted.recent_incidents[-1].text == "1 related event"
 
 
-def test_sleep_of_the_workstation_is_unwatched(qtbot: QtBot, jobs: Jobs, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_sleep_of_the_workstation_is_unwatched(qtbot: QtBot, jobs: JobRunner, monkeypatch: pytest.MonkeyPatch) -> None:
     owner = QObject()
     history = open_history(jobs, owner)
     woke_at = time.time() + 3600
     monkeypatch.setattr(timeline_writer, "wall_time", lambda: woke_at)
     history.writer.add()
-    assert history.unwatched[-1].until == woke_at
-    assert history.unwatched[-1].since == pytest.approx(woke_at - 3600, abs=30)
+    assert history.unwatched_periods[-1].until == woke_at
+    assert history.unwatched_periods[-1].since == pytest.approx(woke_at - 3600, abs=30)
 
 
-def test_failure_to_save_is_reported_and_made_up_for(qtbot: QtBot, jobs: Jobs) -> None:
+def test_failure_to_save_is_reported_and_made_up_for(qtbot: QtBot, jobs: JobRunner) -> None:
     timeline_dir().parent.mkdir(parents=True, exist_ok=True)
     timeline_dir().write_text("a file in place of the folder")
     owner = QObject()
@@ -153,9 +153,9 @@ def test_long_timeline_is_shown_in_portions_and_searched_whole(qtbot: QtBot) -> 
     qtbot.addWidget(page)
     page.show()
     page.set_events(events, (), cluster_scenes.PROFILE)
-    assert page.tree.rows.rowCount() == 500
+    assert page.tree.tree_model.rowCount() == 500
     page.older_button.click()
     assert top_titles(page.tree) == [event.title for event in events[:1000]]
-    page.page_layout.tabs.filter.setText("plan 4999")
+    page.page_layout.tabs.filter_field.setText("plan 4999")
     qtbot.waitUntil(lambda: top_titles(page.tree) == ["Plan 4999 finished"])
     assert not page.older_button.isVisible()

@@ -14,11 +14,11 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.core.command import Command
 from nasclustergui.core.plan import Plan, Risk, Step
-from nasclustergui.core.plan_json import stored_undo
+from nasclustergui.core.plan_json import undo_plan_json
 from nasclustergui.local.audit import AuditEntry, AuditLog
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Background, Label, col, stretched
+from nasclustergui.ui.widgets.parts import BackgroundWidget, Label, col, stretched
 from tests.gui.page_pictures import save_screenshot
 
 TOUCHES = ("gluster/data/settings",)
@@ -30,7 +30,9 @@ def gluster(words: str) -> Command:
 
 def make_plan(title: str, words: str, back: str = "", node: str = "node1") -> Plan:
     undo = gluster(back) if back else None
-    return Plan(title, "lab", (Step(title, node, gluster(words), "gluster", undo=undo),), touches=TOUCHES)
+    return Plan(
+        title, "lab", (Step(title, node, gluster(words), "gluster", undo_command=undo),), affected_resources=TOUCHES
+    )
 
 
 SET = make_plan("Set performance.cache-size of data", "volume set data cache 64MB", "volume set data cache 32MB")
@@ -43,7 +45,7 @@ def record(log: AuditLog, plan: Plan, outcome: str = "done", output: str = "") -
     step = plan.steps[0]
     name = plan.title
     more = {"node": step.node, "command": str(step.command), "step": 1, "steps": 1}
-    log.write(AuditEntry("start", "lab", name, name, touches=plan.touches, back=stored_undo(plan)))
+    log.write(AuditEntry("start", "lab", name, name, touches=plan.affected_resources, back=undo_plan_json(plan)))
     log.write(AuditEntry("begin", "lab", name, name, **more))  # type: ignore[arg-type]
     log.write(AuditEntry("result", "lab", name, name, outcome=outcome, output=output, **more))  # type: ignore[arg-type]
     log.write(AuditEntry("end", "lab", name, name, outcome=outcome))
@@ -56,7 +58,7 @@ def log(tmp_path: Path) -> AuditLog:
 
 @pytest.fixture
 def page(qapp: QApplication, log: AuditLog) -> Iterator[AuditPage]:
-    jobs = Jobs()
+    jobs = JobRunner()
     out = AuditPage(log.path, "lab", jobs)
     yield out
     jobs.close()
@@ -66,7 +68,7 @@ def show_and_wait(qtbot: QtBot, page: AuditPage) -> None:
     qtbot.addWidget(page)
     page.resize(1200, 800)
     page.show()
-    qtbot.waitUntil(lambda: page.reader.is_complete, timeout=20000)
+    qtbot.waitUntil(lambda: page.reader.is_fully_read, timeout=20000)
 
 
 def select_change(qtbot: QtBot, page: AuditPage, title: str) -> None:
@@ -131,14 +133,14 @@ def test_filter_searches_users_nodes_and_commands(qtbot: QtBot, page: AuditPage,
     assert page.action_bar.status() == "1 of 3 changes"
     page.search.setText("nothing like it")
     assert titles(page) == []
-    assert page._stack.showing() == "content"
+    assert page._stack.current_view_name() == "content"
     assert page.tree.placeholder() == "No row matches “nothing like it”."
     assert not any(button.isEnabled() for button in page.detail.buttons)
 
 
 def test_empty_altered_and_unreadable_logs_are_reported(qtbot: QtBot, page: AuditPage, log: AuditLog) -> None:
     show_and_wait(qtbot, page)
-    assert page._stack.showing() == "empty"
+    assert page._stack.current_view_name() == "empty"
     record(log, SET)
     log.path.write_text(log.path.read_text().replace("64MB", "99MB", 1))
     page.refresh_now()
@@ -157,7 +159,7 @@ def test_long_log_shows_newest_changes_first_and_limits_rows(qtbot: QtBot, page:
     block = log.path.read_bytes()
     log.path.write_bytes(block * 3000)
     seen: list[tuple[int, bool]] = []
-    page.reader.changed.connect(lambda: seen.append((len(page.reader.changes), page.reader.is_complete)))
+    page.reader.changed.connect(lambda: seen.append((len(page.reader.changes), page.reader.is_fully_read)))
     show_and_wait(qtbot, page)
     assert [whole for _n, whole in seen[:2]] == [False, True]
     assert seen[0][0] < 3000 == seen[1][0]
@@ -168,7 +170,7 @@ def with_header(page: AuditPage, qtbot: QtBot, size: QSize) -> QWidget:
     head = col(
         Label("Audit log", "title"), Label(page.subtitle, "caption", "text_muted"), gap=1, margins=(24, 12, 24, 10)
     )
-    out = Background("canvas", col(head, stretched(page), gap=0))
+    out = BackgroundWidget("canvas", col(head, stretched(page), gap=0))
     qtbot.addWidget(out)
     out.resize(size)
     out.show()
@@ -177,7 +179,7 @@ def with_header(page: AuditPage, qtbot: QtBot, size: QSize) -> QWidget:
 
 def test_screenshots(qtbot: QtBot, page: AuditPage, log: AuditLog, output: Path) -> None:
     window = with_header(page, qtbot, QSize(1056, 764))
-    qtbot.waitUntil(lambda: page.reader.is_complete, timeout=20000)
+    qtbot.waitUntil(lambda: page.reader.is_fully_read, timeout=20000)
     save_screenshot(window, output / "audit-empty.png")
     for plan in (CREATE, SET, HEAL):
         record(log, plan)

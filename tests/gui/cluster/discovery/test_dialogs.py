@@ -18,7 +18,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.widgets.parts import Label
 from nasclustergui.window.connection_test import DISCOVERY, ConnectionResult, ResultCallback
 from nasclustergui.window.profile_dialog import ProfileDialog
@@ -40,8 +40,8 @@ def window(qtbot: QtBot) -> QWidget:
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    made = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    made = JobRunner()
     yield made
     assert made.close()
 
@@ -52,7 +52,7 @@ def open_review(state: ClusterState, window: QWidget, node: str = "") -> Uncheck
     return dialog
 
 
-def form_after_test(qtbot: QtBot, jobs: Jobs, window: QWidget, *machines: DiscoveredMachine) -> ProfileDialog:
+def form_after_test(qtbot: QtBot, jobs: JobRunner, window: QWidget, *machines: DiscoveredMachine) -> ProfileDialog:
     def tester(profile: Profile, _job: Job, tell: ResultCallback) -> None:
         tell(ConnectionResult("nas1", "ok", "Reachable"))
         tell(ConnectionResult(DISCOVERY, "ok", "", discovered=build_discovery_result(profile, machines)))
@@ -85,29 +85,33 @@ def test_warning_can_be_restored(qtbot: QtBot, window: QWidget) -> None:
 
 
 def test_node_without_unchecked_services_shows_its_daemons(window: QWidget) -> None:
-    state = running(cluster_scenes.healthy(), node1=NodeDaemons((Daemon("etcd", "etcd"),), ports=(22, 2379)))
+    state = running(cluster_scenes.healthy(), node1=NodeDaemons((Daemon("etcd", "etcd"),), listening_ports=(22, 2379)))
     texts = {label.text() for label in open_review(state, window, "node1").findChildren(Label)}
     assert {"Cluster daemons on node1: etcd", "TCP ports: 22, 2379", "No unchecked services found."} <= texts
 
 
-def test_add_button_fills_the_form_with_discovered_nodes(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_add_button_fills_the_form_with_discovered_nodes(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     neighbour = DiscoveredMachine(
-        SECOND, found_as=CANDIDATE, hostname="nas2", scan=NodeDaemons((Daemon("haproxy", "haproxy"),))
+        SECOND, source_candidate=CANDIDATE, hostname="nas2", daemon_scan=NodeDaemons((Daemon("haproxy", "haproxy"),))
     )
     dialog = form_after_test(qtbot, jobs, window, DiscoveredMachine(FIRST), neighbour)
     dialog.test_dialog.add_button.click()
     assert dialog.form.profile() == replace(PROFILE, nodes=(FIRST, SECOND), balancers=("nas2",))
 
 
-def test_host_keys_of_discovered_nodes_can_be_verified(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_host_keys_of_discovered_nodes_can_be_verified(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     error = HostKeyUnknown("nas2", "10.1.0.2", "ssh-ed25519", "SHA256:abc", "")
     dialog = form_after_test(
-        qtbot, jobs, window, DiscoveredMachine(FIRST), DiscoveredMachine(SECOND, error=error, found_as=CANDIDATE)
+        qtbot,
+        jobs,
+        window,
+        DiscoveredMachine(FIRST),
+        DiscoveredMachine(SECOND, error=error, source_candidate=CANDIDATE),
     )
     assert dialog.test_dialog.keys_button.isVisible()
 
 
-def test_offer_is_hidden_if_no_node_was_reached(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
+def test_offer_is_hidden_if_no_node_was_reached(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:
     dialog = form_after_test(qtbot, jobs, window, DiscoveredMachine(FIRST, error=Unreachable("nas1")))
     assert not dialog.test_dialog.offer.isVisible()
     assert not dialog.test_dialog.add_button.isVisible()

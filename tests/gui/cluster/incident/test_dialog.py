@@ -25,7 +25,7 @@ from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from tests.gui.window.test_dialog_layouts import assert_fits
 
@@ -48,13 +48,13 @@ def session(tmp_path: Path) -> Iterator[Session]:
 
 
 @pytest.fixture
-def jobs(qtbot: QtBot) -> Iterator[Jobs]:
-    with closing(Jobs()) as made:
+def jobs(qtbot: QtBot) -> Iterator[JobRunner]:
+    with closing(JobRunner()) as made:
         yield made
 
 
 @pytest.fixture
-def dialog(qtbot: QtBot, session: Session, jobs: Jobs) -> Iterator[IncidentDialog]:
+def dialog(qtbot: QtBot, session: Session, jobs: JobRunner) -> Iterator[IncidentDialog]:
     window = QWidget()
     qtbot.addWidget(window)
     made = IncidentDialog(session, jobs, default_time_range(NOW - 1800, NOW), window)
@@ -70,7 +70,7 @@ def test_lists_parts_of_bundle(dialog: IncidentDialog, output: Path) -> None:
     assert offered == {"readings": False, "metrics": True}, "answers are always in it, of others there are none"
 
 
-def test_layout_in_german_with_large_text(qtbot: QtBot, session: Session, jobs: Jobs, output: Path) -> None:
+def test_layout_in_german_with_large_text(qtbot: QtBot, session: Session, jobs: JobRunner, output: Path) -> None:
     set_language("de")
     theme.apply_theme("dark", 1.5)
     try:
@@ -95,8 +95,8 @@ def test_saves_anonymized_bundle(qtbot: QtBot, dialog: IncidentDialog, output: P
     assert "node1\tfra-a" in QGuiApplication.clipboard().text().splitlines()
     with closing(RecordingFile(tmp_path / "sent.nasrec")) as file:
         assert file.requests() == [("node1", "uptime")]
-        assert file.streams() == []
-        assert file.span() == (NOW - 1800 - 600, NOW)
+        assert file.stream_names() == []
+        assert file.time_span() == (NOW - 1800 - 600, NOW)
 
 
 def test_file_name_with_dots_gets_suffix(
@@ -204,7 +204,7 @@ def test_default_time_ranges() -> None:
     assert default_time_range(NOW - 3 * 86400, NOW) == (NOW - 3 * 86400 - 600, NOW - 3 * 86400 + 3600)
 
 
-def test_range_whose_ends_read_the_same(qtbot: QtBot, session: Session, jobs: Jobs) -> None:
+def test_range_whose_ends_read_the_same(qtbot: QtBot, session: Session, jobs: JobRunner) -> None:
     """This happens within one minute, and in the hour that repeats when daylight saving time ends."""
     start = NOW // 60 * 60 - 60
     dialog = IncidentDialog(session, jobs, (start, start + 30))

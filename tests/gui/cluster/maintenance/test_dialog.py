@@ -31,7 +31,9 @@ def test_reboot_check_results_are_shown_before_the_plan(qtbot: Any, output: Path
     answer(
         replace(
             FACTS,
-            state=cluster(gluster=state(with_backlogs(volume(nodes=(1, 1, 2)))), etcd=FACTS.state.states["etcd"]),
+            state=cluster(
+                gluster=state(with_backlogs(volume(nodes=(1, 1, 2)))), etcd=FACTS.state.states_by_subsystem["etcd"]
+            ),
         )
     )
     for name in ("node1", "node3"):
@@ -45,7 +47,7 @@ def test_reboot_check_results_are_shown_before_the_plan(qtbot: Any, output: Path
     dialog.command.setText("true")
     dialog.review_button.click()
     assert plans[0].title == "Run a command on node2"
-    assert plans[0].follow_up is None
+    assert plans[0].follow_up_recipe is None
 
 
 def test_at_least_one_node_must_be_selected(qtbot: Any) -> None:

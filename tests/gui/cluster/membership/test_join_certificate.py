@@ -13,7 +13,7 @@ from nasclustergui.cluster.membership.join.model import JoinReport
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import style
 from tests.gui.cluster.membership.test_join_dialogs import PLAN, PROFILE, screenshot
 from tests.recorded.joining import inspection, verdict
@@ -22,7 +22,7 @@ from tests.recorded.joining import inspection, verdict
 def test_join_requires_a_certificate_and_can_issue_one(qtbot: QtBot, qapp: QApplication, tmp_path: Path) -> None:
     style.install_style(qapp)
     found = verdict(
-        inspection(heartbeat_login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True)
+        inspection(heartbeat_login=HeartbeatLogin("/pki/ca.crt"), heartbeat_login_error=None, certificate_required=True)
     )
     logins = []
 
@@ -30,7 +30,7 @@ def test_join_requires_a_certificate_and_can_issue_one(qtbot: QtBot, qapp: QAppl
         logins.append(login)
         return PLAN
 
-    jobs = Jobs()
+    jobs = JobRunner()
     dialog = JoinDialog("node5", lambda _job, _tell: found, prepare, jobs, PROFILE)
     qtbot.addWidget(dialog)
     dialog.show()

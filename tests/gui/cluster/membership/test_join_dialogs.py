@@ -28,7 +28,7 @@ from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.subsystems.etcd.model import EtcdState
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from tests.recorded.joining import LOGIN, NODES, inspection, machine, member, verdict
@@ -67,12 +67,12 @@ def screenshot(qtbot: Any, dialog: QWidget, path: Path) -> None:
 @pytest.fixture
 def jobs(qtbot: Any, qapp: QApplication) -> Any:
     style.install_style(qapp)
-    made = Jobs()
+    made = JobRunner()
     yield made
     made.close()
 
 
-def open_add_dialog(qtbot: Any, jobs: Jobs, inspection: FakeInspection) -> AddNodeDialog:
+def open_add_dialog(qtbot: Any, jobs: JobRunner, inspection: FakeInspection) -> AddNodeDialog:
     dialog = AddNodeDialog(PROFILE, inspection, jobs)
     qtbot.addWidget(dialog)
     dialog.show()
@@ -84,22 +84,22 @@ def fill(dialog: AddNodeDialog, host: str = "10.0.0.5", name: str = "node5") -> 
     dialog.form.name.setText(name)
 
 
-def test_check_is_disabled_until_the_form_is_valid(qtbot: Any, jobs: Jobs) -> None:
+def test_check_is_disabled_until_the_form_is_valid(qtbot: Any, jobs: JobRunner) -> None:
     dialog = open_add_dialog(qtbot, jobs, FakeInspection())
     assert not dialog.check_button.isEnabled()
-    assert not dialog.form.fields["host"].reason  # an empty field is not marked yet
+    assert not dialog.form.fields["host"].error_text  # an empty field is not marked yet
     fill(dialog, "10.0.0.1")
-    assert "Two nodes use the host" in dialog.form.fields["host"].reason
+    assert "Two nodes use the host" in dialog.form.fields["host"].error_text
     fill(dialog, "10.0.0.5", "node2")
-    assert "Two nodes are named" in dialog.form.fields["name"].reason
+    assert "Two nodes are named" in dialog.form.fields["name"].error_text
     dialog.form.jump.setText("a b")
-    assert "jump host" in dialog.form.fields["jump"].reason
+    assert "jump host" in dialog.form.fields["jump"].error_text
     dialog.form.jump.setText("")
     fill(dialog)
     assert dialog.check_button.isEnabled()
 
 
-def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: Jobs, output: Path) -> None:
+def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: JobRunner, output: Path) -> None:
     look = FakeInspection(
         inspection(
             clock_offsets={"node1": ClockOffset(0, 0.01), "node5": ClockOffset(-90, 0.01)},
@@ -118,7 +118,7 @@ def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: Jobs, outp
     look.go.set()
     qtbot.waitUntil(lambda: dialog.report is not None)
     assert rows[JoinCheck.CLOCK].badge.label == "Blocking"
-    assert rows[JoinCheck.NAMES].badge.label == "Fixed by join"
+    assert rows[JoinCheck.NAME_RESOLUTION].badge.label == "Fixed by join"
     assert (
         dialog.check_list.layout().itemAt(0).layout().itemAt(0).widget() is rows[JoinCheck.CLOCK]
     )  # blocking checks come first
@@ -131,7 +131,7 @@ def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: Jobs, outp
     assert dialog.add_button.isEnabled()
 
 
-def test_machine_already_in_the_profile_cannot_be_added(qtbot: Any, jobs: Jobs) -> None:
+def test_machine_already_in_the_profile_cannot_be_added(qtbot: Any, jobs: JobRunner) -> None:
     look = FakeInspection(inspection(machine=machine("node5", addresses=("10.0.0.2",))))
     look.go.set()
     dialog = open_add_dialog(qtbot, jobs, look)
@@ -142,7 +142,7 @@ def test_machine_already_in_the_profile_cannot_be_added(qtbot: Any, jobs: Jobs) 
     assert "This machine is already in the profile as node2" in dialog.add_button.toolTip()
 
 
-def test_changing_the_address_discards_the_results(qtbot: Any, jobs: Jobs) -> None:
+def test_changing_the_address_discards_the_results(qtbot: Any, jobs: JobRunner) -> None:
     inspection = FakeInspection()
     inspection.go.set()
     dialog = open_add_dialog(qtbot, jobs, inspection)
@@ -155,7 +155,7 @@ def test_changing_the_address_discards_the_results(qtbot: Any, jobs: Jobs) -> No
     assert dialog.check_list.rows[JoinCheck.SSH].badge.label == "Not checked"
 
 
-def test_stopped_inspection_marks_remaining_checks_as_not_checked(qtbot: Any, jobs: Jobs) -> None:
+def test_stopped_inspection_marks_remaining_checks_as_not_checked(qtbot: Any, jobs: JobRunner) -> None:
     dialog = open_add_dialog(qtbot, jobs, FakeInspection())
     fill(dialog)
     dialog.start()
@@ -167,7 +167,7 @@ def test_stopped_inspection_marks_remaining_checks_as_not_checked(qtbot: Any, jo
     assert not dialog.add_button.isVisible()
 
 
-def test_unknown_host_key_requests_verification(qtbot: Any, jobs: Jobs) -> None:
+def test_unknown_host_key_requests_verification(qtbot: Any, jobs: JobRunner) -> None:
     error = HostKeyUnknown("node5", "10.0.0.5", "ssh-ed25519", "SHA256:x", "AAAA")
     refused = JoinFinding(JoinCheck.SSH, Severity.CRITICAL, "The host key is not known", error=error)
     look = FakeInspection(first=refused)
@@ -187,7 +187,7 @@ def test_unknown_host_key_requests_verification(qtbot: Any, jobs: Jobs) -> None:
 
 
 def open_join_dialog(
-    qtbot: Any, jobs: Jobs, found: JoinFacts, prepare: Callable[[JoinReport, HeartbeatLogin, Job], Plan]
+    qtbot: Any, jobs: JobRunner, found: JoinFacts, prepare: Callable[[JoinReport, HeartbeatLogin, Job], Plan]
 ) -> JoinDialog:
     dialog = JoinDialog("node5", lambda _job, _tell: verdict(found), prepare, jobs, PROFILE)
     qtbot.addWidget(dialog)
@@ -196,7 +196,7 @@ def open_join_dialog(
     return dialog
 
 
-def test_working_certificates_need_no_further_login(qtbot: Any, jobs: Jobs) -> None:
+def test_working_certificates_need_no_further_login(qtbot: Any, jobs: JobRunner) -> None:
     logins: list[HeartbeatLogin] = []
     dialog = open_join_dialog(qtbot, jobs, inspection(), lambda _v, login, _j: logins.append(login) or PLAN)  # type: ignore[func-returns-value]
     assert "etcd accepts the existing credentials" in dialog.login_form.status_label.text()
@@ -205,7 +205,7 @@ def test_working_certificates_need_no_further_login(qtbot: Any, jobs: Jobs) -> N
     assert logins == [LOGIN]
 
 
-def test_user_needs_a_password_and_rejection_is_shown_at_the_field(qtbot: Any, jobs: Jobs, output: Path) -> None:
+def test_user_needs_a_password_and_rejection_is_shown_at_the_field(qtbot: Any, jobs: JobRunner, output: Path) -> None:
     tries: list[HeartbeatLogin] = []
 
     def prepare(_verdict: JoinReport, login: HeartbeatLogin, _job: Job) -> Plan:
@@ -214,15 +214,15 @@ def test_user_needs_a_password_and_rejection_is_shown_at_the_field(qtbot: Any, j
             raise InvalidInput("etcd rejected the heartbeat's login: wrong.", field="login", hint="Check the user.")
         return PLAN
 
-    dialog = open_join_dialog(qtbot, jobs, inspection(login_error="etcdserver: permission denied"), prepare)
+    dialog = open_join_dialog(qtbot, jobs, inspection(heartbeat_login_error="etcdserver: permission denied"), prepare)
     dialog.login_form.user.setText("beat")
     dialog.login_form.user.textEdited.emit("beat")
     assert dialog.validation_error() == "Enter the password of the etcd user beat."
     dialog.login_form.password.setText("secret")
     dialog.login_form.password.textEdited.emit("secret")
     dialog.review_button.click()
-    qtbot.waitUntil(lambda: bool(dialog.login_form.user_field.reason))
-    assert "Check the user." in dialog.login_form.user_field.reason
+    qtbot.waitUntil(lambda: bool(dialog.login_form.user_field.error_text))
+    assert "Check the user." in dialog.login_form.user_field.error_text
     screenshot(qtbot, dialog, output / "join-join.png")
     with qtbot.waitSignal(dialog.plan_ready):
         dialog.review_button.click()
@@ -231,9 +231,11 @@ def test_user_needs_a_password_and_rejection_is_shown_at_the_field(qtbot: Any, j
     assert "secret" not in repr(tries)
 
 
-def test_dedicated_etcd_user_needs_no_input(qtbot: Any, jobs: Jobs, output: Path) -> None:
+def test_dedicated_etcd_user_needs_no_input(qtbot: Any, jobs: JobRunner, output: Path) -> None:
     logins: list[HeartbeatLogin] = []
-    may = inspection(login_error="etcdserver: permission denied", etcd_users=(frozenset({"root"}), frozenset()))
+    may = inspection(
+        heartbeat_login_error="etcdserver: permission denied", etcd_users_and_roles=(frozenset({"root"}), frozenset())
+    )
     dialog = open_join_dialog(qtbot, jobs, may, lambda _v, login, _j: logins.append(login) or PLAN)  # type: ignore[func-returns-value]
     dialog.login_form.dedicated_user_box.setChecked(True)
     assert dialog.validation_error() == ""
@@ -243,17 +245,19 @@ def test_dedicated_etcd_user_needs_no_input(qtbot: Any, jobs: Jobs, output: Path
         dialog.review_button.click()
     assert logins[0].user == "heartbeat-node5"
     assert len(logins[0].password.reveal()) >= 32  # type: ignore[union-attr]
-    other = open_join_dialog(qtbot, jobs, inspection(login_error="etcdserver: permission denied"), lambda *_a: PLAN)
+    other = open_join_dialog(
+        qtbot, jobs, inspection(heartbeat_login_error="etcdserver: permission denied"), lambda *_a: PLAN
+    )
     assert not other.login_form.dedicated_user_box.isVisible()
 
 
-def test_blocking_problem_disables_the_plan_button(qtbot: Any, jobs: Jobs) -> None:
+def test_blocking_problem_disables_the_plan_button(qtbot: Any, jobs: JobRunner) -> None:
     dialog = open_join_dialog(qtbot, jobs, inspection(resolved_by_nodes={"node1": ("127.0.1.1",)}), lambda *_a: PLAN)
     assert not dialog.review_button.isEnabled()
     assert "1 problem blocks the join." in dialog.validation_error()
 
 
-def test_login_form_is_hidden_without_etcd(qtbot: Any, jobs: Jobs) -> None:
+def test_login_form_is_hidden_without_etcd(qtbot: Any, jobs: JobRunner) -> None:
     dialog = open_join_dialog(qtbot, jobs, inspection(has_etcd=False), lambda *_a: PLAN)
     assert not dialog._login_box.isVisible()
     assert dialog.review_button.isEnabled()
@@ -274,28 +278,28 @@ def test_login_form_is_hidden_without_etcd(qtbot: Any, jobs: Jobs) -> None:
     ],
 )
 def test_heartbeat_status_is_shown(
-    qtbot: Any, jobs: Jobs, beat: HeartbeatStatus, registered: bool, word: str, button: str, output: Path
+    qtbot: Any, jobs: JobRunner, beat: HeartbeatStatus, registered: bool, word: str, button: str, output: Path
 ) -> None:
     signs = (Registration("node5", "10.0.0.5", "worker", "online", "2024-01-31T12:00:00Z"),) if registered else ()
     look = inspection(heartbeat=beat, etcd=EtcdState((member("node1", True),), signs))
     dialog = HeartbeatDialog("node5", lambda _j, _t: verdict(look), lambda *_a: PLAN, jobs, PROFILE)
     qtbot.addWidget(dialog)
     dialog.show()
-    qtbot.waitUntil(lambda: dialog.stack.showing() == "content")
+    qtbot.waitUntil(lambda: dialog.stack.current_view_name() == "content")
     assert dialog.badge.label == word
     assert dialog.install_button.text() == button
     assert dialog.remove_button.isEnabled() is (beat.version is not None)
-    assert (dialog.facts.shown()["Registered as"] == "10.0.0.5 · worker · online") is registered
+    assert (dialog.facts.values_by_name()["Registered as"] == "10.0.0.5 · worker · online") is registered
     screenshot(qtbot, dialog, output / f"join-heartbeat-{beat.active_state}-{beat.version}-{registered}.png")
 
 
-def test_heartbeat_dialog_reports_an_unreachable_node(qtbot: Any, jobs: Jobs) -> None:
+def test_heartbeat_dialog_reports_an_unreachable_node(qtbot: Any, jobs: JobRunner) -> None:
     found = (JoinFinding(JoinCheck.SSH, Severity.CRITICAL, "No connection", "Is it on?"),)
     work = lambda _j, _t: JoinReport(inspection(machine=None), found)  # noqa: E731
     dialog = HeartbeatDialog("node5", work, lambda *_a: PLAN, jobs, PROFILE)
     qtbot.addWidget(dialog)
     dialog.show()
-    qtbot.waitUntil(lambda: dialog.stack.showing() == "failed")
+    qtbot.waitUntil(lambda: dialog.stack.current_view_name() == "failed")
     assert not dialog.install_button.isEnabled()
 
 
@@ -311,7 +315,7 @@ def test_nodes_page_offers_to_add_a_node(qtbot: Any) -> None:
     assert {"node.join", "node.heartbeat", "node.undo_join"} <= {action.id for action in node_actions()}
 
 
-def test_screenshots_in_dark_theme_with_large_text(qtbot: Any, jobs: Jobs, output: Path) -> None:
+def test_screenshots_in_dark_theme_with_large_text(qtbot: Any, jobs: JobRunner, output: Path) -> None:
     theme.apply_theme("dark", text_scale=1.25)
     try:
         look = FakeInspection(inspection(machine=machine("debian"), disks=(), resolved_by_machine={"node1": ()}))
@@ -323,7 +327,10 @@ def test_screenshots_in_dark_theme_with_large_text(qtbot: Any, jobs: Jobs, outpu
         dialog.resize(1080, 760)
         screenshot(qtbot, dialog, output / "join-add-dark.png")
         join = open_join_dialog(
-            qtbot, jobs, replace(look.verdict.facts, login_error="etcdserver: permission denied"), lambda *_a: PLAN
+            qtbot,
+            jobs,
+            replace(look.verdict.facts, heartbeat_login_error="etcdserver: permission denied"),
+            lambda *_a: PLAN,
         )
         join.resize(920, 780)
         screenshot(qtbot, join, output / "join-join-dark.png")
@@ -340,17 +347,19 @@ class FakeSession:
 
 @pytest.mark.parametrize("role", ["manager", "worker"])
 def test_promotion_is_offered_after_a_manager_has_joined(
-    qtbot: Any, jobs: Jobs, role: str, monkeypatch: pytest.MonkeyPatch
+    qtbot: Any, jobs: JobRunner, role: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     window = QWidget()
     qtbot.addWidget(window)
     monkeypatch.setattr(
         "nasclustergui.cluster.membership.join.preflight.inspect_node", lambda *_a: verdict(inspection())
     )
-    monkeypatch.setattr("nasclustergui.cluster.membership.join.preflight.prepare_join", lambda *_a: PLAN)
+    monkeypatch.setattr(
+        "nasclustergui.cluster.membership.join.heartbeat_login.check_login_and_plan_join", lambda *_a: PLAN
+    )
     flow = NodeFlow(FakeSession(role), jobs, window)  # type: ignore[arg-type]
     offered: list[tuple[str, str, str]] = []
-    flow.next_step.connect(lambda *words: offered.append(words))
+    flow.follow_up_suggested.connect(lambda *words: offered.append(words))
     assert flow.run_action("node.join:node5")
     assert not flow.run_action("roles.promote:node5")
     dialog = flow.dialog

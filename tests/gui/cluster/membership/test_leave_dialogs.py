@@ -15,9 +15,10 @@ from nasclustergui.cluster.nodes.actions import (
 )
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.plan import Plan
-from nasclustergui.keyvalue.nodes.drain import DrainKey
-from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState
+from nasclustergui.keyvalue.nodes.model import DrainMarker
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.ui.theme import manager as theme
@@ -110,20 +111,23 @@ def test_drain_plan_contains_the_reason(qtbot: Any) -> None:
     dialog.review_button.click()
     assert b"its fan rattles" in plans[0].steps[0].command.stdin
     dialog, reader, _plans = open_drain_dialog(qtbot)
-    reader.answer(DrainFacts("node3", drained("node3"), DrainKey(Drain("node3"), 7, ""), state(DATA)))
+    reader.answer(DrainFacts("node3", drained("node3"), DrainKeyState(DrainMarker("node3"), 7, ""), state(DATA)))
     assert dialog.validation_error() == "The node cannot be drained now."
 
 
 def test_menu_explains_unavailable_actions() -> None:
-    node = NodeState("node3", "10.0.0.3", link=Link.LOST)
-    known = ClusterState(PROFILE, states={"gluster": state(DATA), "etcd": ETCD})
+    node = NodeState("node3", "10.0.0.3", connection_state=LinkState.LOST)
+    known = ClusterState(PROFILE, states_by_subsystem={"gluster": state(DATA), "etcd": ETCD})
     assert drain_unavailable_reason(known, node) == ""
     assert undrain_unavailable_reason(known, node) == "node3 is not being drained."
     assert removal_unavailable_reason(known, node) == ""
-    gone = ClusterState(PROFILE, states={"gluster": state(DATA), "etcd": drained("node3")})
+    gone = ClusterState(PROFILE, states_by_subsystem={"gluster": state(DATA), "etcd": drained("node3")})
     assert drain_unavailable_reason(gone, node) == "node3 is already being drained."
     assert undrain_unavailable_reason(gone, node) == ""
-    assert drain_unavailable_reason(ClusterState(PROFILE, states={"etcd": EtcdState()}), node) == "etcd has no leader."
+    assert (
+        drain_unavailable_reason(ClusterState(PROFILE, states_by_subsystem={"etcd": EtcdState()}), node)
+        == "etcd has no leader."
+    )
     assert removal_unavailable_reason(ClusterState(PROFILE), node) == "Volume status is unavailable."
 
 
@@ -133,12 +137,12 @@ def test_screenshots(qtbot: Any, output: Path) -> None:
     try:
         dialog, reader, _plans = open_remove_dialog(qtbot)
         more = [volume(name=f"volume-{n}") for n in range(4)]
-        spread = changed(DATA, {"split_brain": 2})
+        spread = changed(DATA, {"split_brain_count": 2})
         reader.answer(leaving(spread, *more, disks=(disk("node4"), disk("node5"), disk("node5", "d2"))))
         qtbot.waitUntil(lambda: dialog.bricks.height() > 60)
         dialog.grab().save(str(output / "leave-remove-dark.png"))
         dialog.recheck_button.click()
-        assert dialog.findings.showing() == "loading"
+        assert dialog.findings.current_view_name() == "loading"
         reader.fail(StoreError("etcd is not responding.", hint="Start it on the managers."))
         dialog.grab().save(str(output / "leave-remove-failed.png"))
     finally:

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
-from nasclustergui.cluster.overview.first_step import first_step
+from nasclustergui.cluster.overview.first_step import suggest_first_step
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.session.state import ClusterState
@@ -71,9 +71,9 @@ def test_nodes_are_joined_before_the_first_volume(space: Workspace, qtbot: QtBot
 
 
 def test_nothing_is_offered_before_the_volumes_were_read() -> None:
-    assert first_step(cluster_scenes.empty()) is None
-    unread = replace(having(cluster_scenes.healthy(), gluster=NO_VOLUMES), errors={"gluster": ServiceDown("down")})
-    assert first_step(unread) is None
+    assert suggest_first_step(cluster_scenes.empty()) is None
+    unread = replace(having(cluster_scenes.healthy(), gluster=NO_VOLUMES), read_errors={"gluster": ServiceDown("down")})
+    assert suggest_first_step(unread) is None
 
 
 def test_first_step_button_is_secondary_while_there_is_a_problem(space: Workspace) -> None:

@@ -26,7 +26,7 @@ def test_topology_opens_the_page_of_each_object(qtbot: QtBot, monkeypatch: pytes
     assert workspace is not None
     window = opener.main_window
     workspace.controller.state = having(workspace.controller.state, docker=docker_states.busy())
-    workspace.controller.set_machines({})
+    workspace.controller.merge_machine_readings({})
     settle(opener.jobs)
     view = workspace.overview.topology_view
     virtual_ip = next(row.key for row in view.topology.rows if row.key.startswith("balancer/vip/"))

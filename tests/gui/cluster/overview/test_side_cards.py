@@ -19,22 +19,22 @@ from nasclustergui.cluster.overview.totals import TotalsRow
 from nasclustergui.cluster.verdict import compute_verdict
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import SeriesStore, Times, Values
+from nasclustergui.core.series import SeriesStore, TimeArray, ValueArray
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Capacity
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes, large_clusters
 
 DAY = 86400.0
 
 
-def history(percent_at_age: Callable[[Times], Times], recorded_seconds: float = 30 * DAY) -> HistoryLoader:
+def history(percent_at_age: Callable[[TimeArray], TimeArray], recorded_seconds: float = 30 * DAY) -> HistoryLoader:
     """Return a loader for a recording of this length, given the usage as a function of its age in days."""
 
     def load(
         _chart: str, names: Sequence[str], since: float, until: float, points: int, _job: Job
-    ) -> dict[str, tuple[Times, Values]]:
+    ) -> dict[str, tuple[TimeArray, ValueArray]]:
         times = np.linspace(since, until, points)
         times = times[times >= until - recorded_seconds]
         return dict.fromkeys(names, (times, percent_at_age((until - times) / DAY).astype(np.float32)))
@@ -69,9 +69,9 @@ def test_fullest_volume_is_first_and_opens(qtbot: QtBot) -> None:
     assert first.data(Qt.ItemDataRole.AccessibleTextRole).startswith("vol9, 8.9 of 10.0")
     assert volumes.lines[0].is_warning
     commands: list[str] = []
-    page.command.connect(commands.append)
+    page.command_requested.connect(commands.append)
     qtbot.mouseClick(volumes.viewport(), Qt.MouseButton.LeftButton, pos=volumes.visualRect(first).center())
-    show(page, replace(state, errors={"gluster": NasError("timed out")}))
+    show(page, replace(state, read_errors={"gluster": NasError("timed out")}))
     qtbot.waitUntil(lambda: volumes.lines[0].note == "Stale")
     qtbot.keyClick(volumes, Qt.Key.Key_Return)
     assert commands == ["gluster.open:vol9"] * 2
@@ -88,13 +88,13 @@ def test_fullest_volume_is_first_and_opens(qtbot: QtBot) -> None:
     ],
 )
 def test_forecast_needs_steady_growth_and_enough_history(load: HistoryLoader, days: int | None) -> None:
-    forecasts = read_forecasts(load, [Capacity("data", 80, 100, usage_chart="used")], 1e9, Job(""))
-    assert next((round(forecast.likely / DAY) for forecast in forecasts.values()), None) == days
+    forecasts = read_forecasts(load, [Capacity("data", 80, 100, usage_chart_id="used")], 1e9, Job(""))
+    assert next((round(forecast.likely_seconds / DAY) for forecast in forecasts.values()), None) == days
 
 
 def test_forecast_is_read_in_the_background(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(capacity, "FORECAST_DELAY_MS", 0)
-    jobs = Jobs()
+    jobs = JobRunner()
     card = CapacityCard(BackgroundReader(jobs, lambda: history(lambda age: 53 - age)))
     qtbot.addWidget(card)
     card.set_state(large_clusters.cluster(3, 0, 1))

@@ -12,15 +12,15 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes
 
 
 @pytest.fixture
 def page(qtbot: QtBot) -> Iterator[OverviewPage]:
-    jobs = Jobs()
+    jobs = JobRunner()
     state = cluster_scenes.healthy()
-    state = replace(state, errors={})
+    state = replace(state, read_errors={})
     found = OverviewPage(jobs)
     qtbot.addWidget(found)
     found.resize(1200, 800)

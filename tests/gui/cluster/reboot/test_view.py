@@ -8,23 +8,25 @@ from types import SimpleNamespace
 import pytest
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
-from nasclustergui.cluster.reboot.checks import LiveChecks
+from nasclustergui.cluster.reboot.checks import LiveCheckResults
 from nasclustergui.cluster.reboot.reader import LiveCheckReader
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import CommandTimeout
-from nasclustergui.core.impact import Effect, Harm
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.core.impact import FailureEffect, Harm
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.impact_states import cluster
 
-NOT_ENABLED = Effect(Harm.OUTAGE, "glusterd.service would not start again on node1", remedy=lambda: None)
+NOT_ENABLED = FailureEffect(
+    Harm.OUTAGE, "glusterd.service would not start again on node1", remedy_plan_factory=lambda: None
+)
 
 
 @pytest.mark.parametrize(
     ("result", "word", "has_remedy"),
     [
-        (LiveChecks(), "GO", False),
-        (LiveChecks((SubsystemEffect("nodes", NOT_ENABLED),)), "NO", True),
+        (LiveCheckResults(), "GO", False),
+        (LiveCheckResults((SubsystemEffect("nodes", NOT_ENABLED),)), "NO", True),
         (CommandTimeout("node1", "timed out"), "NO", False),
     ],
 )
@@ -40,7 +42,7 @@ def test_decision_waits_for_the_live_checks(qtbot, monkeypatch, result, word, ha
     monkeypatch.setattr("nasclustergui.cluster.reboot.reader.run_live_checks", run_checks)
     line = RebootCheckBar()
     qtbot.addWidget(line)
-    line.use_checks(LiveCheckReader(SimpleNamespace(), Jobs(line), line), LockStatus)
+    line.use_checks(LiveCheckReader(SimpleNamespace(), JobRunner(line), line), LockStatus)
     line.show()
     state = cluster()
     line.show_node(state, state.nodes.node("node1"))

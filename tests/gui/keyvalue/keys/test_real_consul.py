@@ -13,7 +13,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.keyvalue.section import KeyReader
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.real_stores import PATIENCE, put_patiently, running_servers
 
 
@@ -24,21 +24,23 @@ def test_tree_follows_a_new_leader_and_is_marked_stale_without_quorum(qtbot: QtB
 
     with running_servers(StoreKind.CONSUL, tmp_path) as servers, closing(servers.connect()) as store:
         keyspace = ConsulKeySpace(SimpleNamespace(key_value_store=lambda _datacenter: store))
-        reader = KeyReader(Profile("lab", ()), Jobs(), lambda: keyspace, location=keyspace.location, page_id="consul")
+        reader = KeyReader(
+            Profile("lab", ()), JobRunner(), lambda: keyspace, location=keyspace.location, page_id="consul"
+        )
         keys = KeysSection(reader)
         qtbot.addWidget(keys)
         keys.show()
-        wait_until(lambda: keys.watcher.live and keys.stack.showing() == "empty")
+        wait_until(lambda: keys.watcher.is_connected and keys.stack.current_view_name() == "empty")
 
         servers.cluster.kill(servers.cluster.leader())
         put_patiently(store, "/elected", "1")
-        wait_until(lambda: keys.watcher.live and keys.model.tree.find(b"/elected"))
+        wait_until(lambda: keys.watcher.is_connected and keys.model.tree.find_nearest(b"/elected"))
 
         second_leader = servers.cluster.leader()
         servers.cluster.kill(second_leader)
         wait_until(lambda: keys.live_badge.label.startswith("No updates since"))
-        assert keys.model.tree.find(b"/elected")
+        assert keys.model.tree.find_nearest(b"/elected")
 
         servers.cluster.start(second_leader)
         put_patiently(store, "/recovered", "1")
-        wait_until(lambda: keys.watcher.live and keys.model.tree.find(b"/recovered"))
+        wait_until(lambda: keys.watcher.is_connected and keys.model.tree.find_nearest(b"/recovered"))

@@ -14,13 +14,13 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.core.masking import HIDDEN
+from nasclustergui.core.masking import SECRET_MASK
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.keyvalue.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
 from nasclustergui.keyvalue.keys.values import MergeSide, ValueFormat
 from nasclustergui.keyvalue.keys.view import actions
-from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.keyvalue.keys.view.table_model import VALUE_COLUMN
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
@@ -48,18 +48,18 @@ class SynchronousReader(EtcdReader):
         self,
         owner: QObject,
         work: Callable[[Any, Job], Any],
-        done: Callable[[Any], object],
-        failed: Callable[[NasError], object],
+        on_done: Callable[[Any], object],
+        on_failed: Callable[[NasError], object],
     ) -> Job:
-        job = Job("read", quiet=True)
+        job = Job("read", unlisted=True)
         try:
             if self.down is not None:
                 raise self.down
             found = work(self.store, job)
         except NasError as error:
-            failed(error)
+            on_failed(error)
         else:
-            done(found)
+            on_done(found)
         return job
 
 
@@ -93,7 +93,7 @@ class KeysTabHarness:
         self.plans: list[Plan] = []
         self.commands: list[str] = []
         section.plan_proposed.connect(self.plans.append)
-        section.command.connect(self.commands.append)
+        section.command_requested.connect(self.commands.append)
 
     @property
     def watch(self) -> FakeWatch:
@@ -206,8 +206,8 @@ def test_key_selected_before_loading_is_found(make: Callable[..., KeysTabHarness
 
 def test_empty_store_offers_creating_a_key(make: Callable[..., KeysTabHarness]) -> None:
     world = make({})
-    assert world.section.stack.showing() == "empty"
-    first = world.section.stack._empty
+    assert world.section.stack.current_view_name() == "empty"
+    first = world.section.stack._empty_placeholder
     assert first is not None
     (new,) = (each for each in first.findChildren(Button) if each.text() == "New key…")
     world.qtbot.mouseClick(new, Qt.MouseButton.LeftButton)
@@ -215,7 +215,7 @@ def test_empty_store_offers_creating_a_key(make: Callable[..., KeysTabHarness]) 
     assert isinstance(dialog, KeyNameDialog)
     dialog.reject()
     world.put(b"/a", b"1")
-    assert world.section.stack.showing() == "content"
+    assert world.section.stack.current_view_name() == "content"
     assert world.paths() == ["/a"]
 
 
@@ -241,17 +241,17 @@ def test_remote_changes_are_highlighted_and_selection_is_kept(make: Callable[...
     world.put(CONFIG + b"app/new", b"1")
     world.put(CONFIG + b"smb/a", b"1")
     assert section.table.current() is chosen
-    assert world.entry(CONFIG + b"app/").mark is ItemMark.ADDED
+    assert world.entry(CONFIG + b"app/").highlight is ItemHighlight.ADDED
     assert world.entry(b"/cluster/").key_count == 5
     world.put(CONFIG + b"smb/workgroup", b"HOME")
     assert exact_text(section.panel.value_editor.text_area) == "HOME"
     world.delete(CONFIG + b"smb/a")
-    assert world.entry(CONFIG + b"smb/a").mark is ItemMark.DELETED
+    assert world.entry(CONFIG + b"smb/a").highlight is ItemHighlight.DELETED
     section.model.tree.expire_highlights(now=1e12)
     assert "/cluster/config/smb/a" not in world.paths()
     assert world.entry(b"/cluster/").key_count == 4
     world.put(b"/cluster/nodes/n1/last_heartbeat", b"now")
-    assert world.entry(b"/cluster/nodes/").mark is ItemMark.NONE  # heartbeats are not highlighted
+    assert world.entry(b"/cluster/nodes/").highlight is ItemHighlight.NONE  # heartbeats are not highlighted
 
 
 def test_broken_watch_is_shown_and_missed_changes_are_reloaded(make: Callable[..., KeysTabHarness]) -> None:
@@ -354,8 +354,8 @@ def test_conflicting_edit_is_merged_and_proposed(make: Callable[..., KeysTabHarn
     assert not world.plans
     dialog.review_button.click()
     (plan,) = world.plans
-    assert "a\\nB\\nb2\\nc\\nd\\n" in plan.steps[0].line
-    assert f'mod("/list") = "{world.client.kvs[b"/list"].mod_revision}"' in plan.steps[0].line
+    assert "a\\nB\\nb2\\nc\\nd\\n" in plan.steps[0].command_text
+    assert f'mod("/list") = "{world.client.kvs[b"/list"].mod_revision}"' in plan.steps[0].command_text
 
 
 def test_binary_conflict_keeps_theirs_or_mine(make: Callable[..., KeysTabHarness]) -> None:
@@ -376,7 +376,7 @@ def test_binary_conflict_keeps_theirs_or_mine(make: Callable[..., KeysTabHarness
     again = world.section.dialog
     assert isinstance(again, MergeDialog)
     again.mine_button.click()
-    assert '"\\x00\\x04"' in world.plans[0].steps[0].line
+    assert '"\\x00\\x04"' in world.plans[0].steps[0].command_text
 
 
 def test_deleted_key_can_be_recreated(make: Callable[..., KeysTabHarness]) -> None:
@@ -418,7 +418,7 @@ def test_create_rename_and_delete_from_menus(
     assert world.plans[-1].title == "Create /cluster/config/nfs/version2"
     hook = actions.KeyAction("changes", "history", "History…", for_keys=True)
     monkeypatch.setattr(actions, "key_actions", lambda: (hook,))
-    menu = build_menu(section.menus.key_groups(b"/other"), section)
+    menu = build_menu(section.menus.key_menu_groups(b"/other"), section)
     entries = {entry.text(): entry for entry in menu.actions()}
     entries["History…"].trigger()
     assert world.commands == ["config.changes:/other"]
@@ -441,7 +441,7 @@ def test_search_finds_and_selects_a_key(make: Callable[..., KeysTabHarness]) -> 
     section.set_filter("NFS")
     world.qtbot.waitUntil(lambda: section.search.progress.done and bool(section.search.progress.hits))
     assert section.search.status_label.text() == "1 key found"
-    section.search.tree.setCurrentIndex(section.search.tree.rows.index(0, 0))
+    section.search.tree.setCurrentIndex(section.search.tree.tree_model.index(0, 0))
     assert section.key_editor.key == CONFIG + b"nfs/version"
     section.search.values_box.setChecked(True)
     section.set_filter("workgr")
@@ -457,7 +457,7 @@ def shown_value(world: KeysTabHarness, key: bytes) -> str:
 def test_tree_shows_live_values_and_masks_secrets(make: Callable[..., KeysTabHarness]) -> None:
     world = make({b"/name": b"first\nline", b"/password": b"hunter2", b"/login": b'{"password": "hunter2"}'})
     world.qtbot.waitUntil(lambda: shown_value(world, b"/name") == "first line")
-    assert shown_value(world, b"/password") == HIDDEN
+    assert shown_value(world, b"/password") == SECRET_MASK
     assert shown_value(world, b"/login") == '{"password": "***"}'
     world.put(b"/name", b"second")
     assert shown_value(world, b"/name") == "second"
@@ -472,12 +472,12 @@ def test_unreadable_value_is_requested_only_once(make: Callable[..., KeysTabHarn
     world.wait_until_idle()
 
 
-@pytest.mark.parametrize(("text", "masked"), [("/app/", "postgres://app:***@db/app"), ("hunter", HIDDEN)])
+@pytest.mark.parametrize(("text", "masked"), [("/app/", "postgres://app:***@db/app"), ("hunter", SECRET_MASK)])
 def test_search_hits_show_values_and_mask_secrets(make: Callable[..., KeysTabHarness], text: str, masked: str) -> None:
     world = make({b"/app/database": b"postgres://app:hunter2@db/app", b"/app/name": b"hunter's lodge"})
     world.section.search.values_box.setChecked(True)
     world.section.set_filter(text)
-    model = world.section.search.tree.rows
+    model = world.section.search.tree.tree_model
 
     def shown_values() -> list[str]:
         rows = (model.row(model.index(number, 0)) for number in range(model.rowCount()))

@@ -22,20 +22,20 @@ class FakeHistoryReader(BackgroundReader):
     """A fake reader and manager with two versions, of which the older one cannot be read."""
 
     def read(
-        self, owner: object, work: Callable[..., Any], done: Callable[..., Any], failed: Callable[..., Any]
+        self, owner: object, work: Callable[..., Any], on_done: Callable[..., Any], on_failed: Callable[..., Any]
     ) -> Job:
         try:
-            done(work(self, Job("read")))
+            on_done(work(self, Job("read")))
         except NasError as error:
-            failed(error)
+            on_failed(error)
         return Job("read")
 
-    def versions(self, _job: Job) -> tuple[ConfigVersion, ...]:
+    def list_config_versions(self, _job: Job) -> tuple[ConfigVersion, ...]:
         return ConfigVersion("4f2a", 1_700_000_000.0, "Change balancer web-ui"), ConfigVersion(
             "77e1", 1_600_000_000.0, "By hand"
         )
 
-    def version(self, name: str, _job: Job) -> bytes:
+    def read_config_version(self, name: str, _job: Job) -> bytes:
         if name == "77e1":
             raise Unreachable("node1", "connection timeout")
         return OLD

@@ -34,7 +34,7 @@ def page(qtbot: QtBot) -> BalancerPage:
 
 def centre(page: BalancerPage, key: str) -> QPoint:
     tree = page.body.tree
-    return tree.visualRect(tree.rows.find(key)).center()
+    return tree.visualRect(tree.tree_model.find(key)).center()
 
 
 @pytest.mark.parametrize("key", ["smb", "smb/node2"])
@@ -56,10 +56,10 @@ def test_dropped_node_becomes_server_with_sibling_settings(page: BalancerPage, q
 )
 def test_rejected_drop_shows_reason_while_dragging(page: BalancerPage, balancer: str, node: str, why: str) -> None:
     state = scenes.busy()
-    hosts = tuple(replace(host, text=scenes.FILE + b"\nlisten empty\n    bind :81\n") for host in state.hosts)
+    hosts = tuple(replace(host, raw_config=scenes.FILE + b"\nlisten empty\n    bind :81\n") for host in state.hosts)
     page.set_state(replace(state, hosts=hosts, balancers=(*state.balancers, Balancer("empty"))))
     tree = page.body.tree
-    tree.scrollTo(tree.rows.find(balancer))
+    tree.scrollTo(tree.tree_model.find(balancer))
     data = drag_data(NODE_MIME_TYPE, node)
     before = tree.grab().toImage()
     assert not drag_over(tree.viewport(), data, centre(page, balancer))

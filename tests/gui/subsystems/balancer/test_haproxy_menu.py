@@ -28,19 +28,19 @@ class ImmediateReader(BackgroundReader):
     """
 
     def read(
-        self, owner: object, work: Callable[..., Any], done: Callable[..., Any], failed: Callable[..., Any]
+        self, owner: object, work: Callable[..., Any], on_done: Callable[..., Any], on_failed: Callable[..., Any]
     ) -> Job:
         try:
-            done(work(self, Job("read")))
+            on_done(work(self, Job("read")))
         except NasError as error:
-            failed(error)
+            on_failed(error)
         return Job("read")
 
     def validate(self, text: bytes, _nodes: list[str], _job: Job) -> None:
         if b"blance" in text:
             raise NasError("node1: HAProxy rejected the new configuration: line 25: unknown keyword 'blance'")
 
-    def certificates(self, paths: list[str], _job: Job) -> tuple[Certificate, ...]:
+    def read_certificates(self, paths: list[str], _job: Job) -> tuple[Certificate, ...]:
         return tuple(Certificate("node1", path, expires=86400.0) for path in paths)
 
 
@@ -101,7 +101,7 @@ def test_config_editor_validates_and_proposes_plan(page: BalancerPage, proposed:
 
 def test_config_editor_preserves_encoding_and_line_endings(page: BalancerPage) -> None:
     raw = (b"# B\xfcro\xa01\n" + scenes.FILE).replace(b"\n", b"\r\n")
-    page.set_state(replace(scenes.busy(), hosts=tuple(replace(host, text=raw) for host in scenes.busy().hosts)))
+    page.set_state(replace(scenes.busy(), hosts=tuple(replace(host, raw_config=raw) for host in scenes.busy().hosts)))
     menu_actions(page)["Edit configuration…"].trigger()
     dialog = page.body.dialog
     dialog.editor.insertPlainText("# new\n")
@@ -125,7 +125,7 @@ def test_statistics_dialog_follows_readings(page: BalancerPage, output: Path) ->
     assert page.run_action("balancer.certificates")
     dialog = page.body.dialog
     frontends, queues, certificates = (view.tree for view in dialog.views)
-    assert (dialog.tabs.currentIndex(), certificates.rows.shown_count()) == (2, 0)
+    assert (dialog.tabs.currentIndex(), certificates.tree_model.visible_row_count()) == (2, 0)
     assert dialog.grab().save(str(output / "balancer-certificates-empty.png"))
     redirect = Frontend(
         "to-https", (":80",), "http", "OPEN", sessions=3, limit=2000, requests=81_400, bytes_out=9 << 20

@@ -32,7 +32,7 @@ def page(qtbot: QtBot) -> Iterator[BalancerPage]:
     made = BalancerPage(scenes.PROFILE)
     qtbot.addWidget(made)
     made.resize(1200, 800)
-    made.command.connect(made.run_action)  # as the window does
+    made.command_requested.connect(made.run_action)  # as the window does
     made.set_state(scenes.busy())
     made.show()
     yield made
@@ -52,7 +52,7 @@ def proposed(page: BalancerPage) -> list[Plan]:
 
 def test_servers_are_visible_at_first(page: BalancerPage) -> None:
     tree = page.body.tree
-    assert all(tree.isExpanded(tree.rows.find(balancer.name)) for balancer in scenes.busy().balancers)
+    assert all(tree.isExpanded(tree.tree_model.find(balancer.name)) for balancer in scenes.busy().balancers)
 
 
 def test_collapsed_server_rows_update_when_expanded(page: BalancerPage) -> None:
@@ -61,7 +61,7 @@ def test_collapsed_server_rows_update_when_expanded(page: BalancerPage) -> None:
     first, *rest = scenes.api().servers
     newer = replace(scenes.api(), servers=(replace(first, sessions=7), *rest))
     tree.expand_key("api", False)
-    tree.rows.sort_by(4, True)
+    tree.tree_model.sort_by(4, True)
     page.set_state(replace(state, balancers=(scenes.web(), newer, *state.balancers[2:])))
     assert sessions(tree, "api/node1") == "41"
     assert page.select_row("api/node1")
@@ -86,7 +86,7 @@ def test_badge_of_collapsed_balancer_follows_its_servers(page: BalancerPage, cha
     for server in (healthy, replace(healthy, **change), healthy):
         api = replace(scenes.api(), servers=(server, other))
         page.set_state(replace(scenes.busy(), balancers=(scenes.web(), api)))
-        states.append(tree.rows.cell(tree.rows.find("api").siblingAtColumn(STATUS_COLUMN)).state)
+        states.append(tree.tree_model.cell(tree.tree_model.find("api").siblingAtColumn(STATUS_COLUMN)).state)
     assert [state == "ok" for state in states] == [True, False, True]
 
 
@@ -95,18 +95,18 @@ def test_filter_searches_current_data(page: BalancerPage) -> None:
     first, *rest = scenes.api().servers
     newer = replace(scenes.api(), servers=(replace(first, address="10.20.0.77:80"), *rest))
     page.set_state(replace(state, balancers=(scenes.web(), newer, *state.balancers[2:])))
-    page.page_layout.tabs.filter.setText("0.77")
-    assert page.body.tree.rows.find("api/node1").isValid()
+    page.page_layout.tabs.filter_field.setText("0.77")
+    assert page.body.tree.tree_model.find("api/node1").isValid()
 
 
 def sessions(tree: Tree, key: str) -> str:
-    row = tree.rows.row(tree.rows.find(key))
+    row = tree.tree_model.row(tree.tree_model.find(key))
     assert row is not None
     return row.cells[4].text
 
 
 def test_badge_shows_worst_status_and_serving_count() -> None:
-    servers = (scenes.server(1, 80), scenes.server(2, 80, ServerStatus.DOWN, check="L4CON"))
+    servers = (scenes.server(1, 80), scenes.server(2, 80, ServerStatus.DOWN, check_status="L4CON"))
     assert balancer_badge(Balancer("b", servers=servers)) == ("warn", "1 of 2 servers", "")
     assert balancer_badge(Balancer("b", servers=servers[1:])).state == "critical"
     assert balancer_badge(Balancer("b")).label == "No servers"
@@ -117,7 +117,7 @@ def test_badge_shows_worst_status_and_serving_count() -> None:
 
 def test_status_filter_shows_only_matching_servers(page: BalancerPage) -> None:
     page.body.status_filter.setCurrentIndex(page.body.status_filter.findData("drain"))
-    rows = page.body.tree.rows
+    rows = page.body.tree.tree_model
     assert [rows.key(rows.index(n, 0)) for n in range(rows.rowCount())] == ["smb"]
     assert page.select_row("web-ui/node1")  # selecting a row clears the filter
     assert rows.rowCount() == 5
@@ -126,7 +126,7 @@ def test_status_filter_shows_only_matching_servers(page: BalancerPage) -> None:
 def test_duplicate_names_in_broken_file_are_tolerated(page: BalancerPage) -> None:
     twice = Balancer("a", servers=(BackendServer("x"), BackendServer("x")))
     page.set_state(BalancerState(scenes.busy().hosts, (twice, twice)))
-    assert page.body.tree.rows.rowCount() == 1
+    assert page.body.tree.tree_model.rowCount() == 1
 
 
 # ---- Buttons
@@ -137,12 +137,12 @@ def test_buttons_match_selected_row(page: BalancerPage) -> None:
     body.tree.select_key("smb")
     assert body.drain_button.isVisible()
     assert (body.drain_button.isEnabled(), body.drain_button.toolTip()) == (False, "Select a server.")
-    assert body.delete.text() == "Delete…"
+    assert body.delete_button.text() == "Delete…"
     body.tree.select_key("smb/node6")
     assert not body.drain_button.isEnabled()
     assert body.drain_button.toolTip() == "The server is already draining."
     assert body.ready_button.isEnabled()
-    assert body.delete.text() == "Remove…"
+    assert body.delete_button.text() == "Remove…"
     body.tree.select_key("grafana/node1")
     assert body.weight_button.toolTip() == "The running HAProxy has not loaded this server."
 
@@ -181,7 +181,7 @@ def test_weight_dialog_proposes_plan(page: BalancerPage, proposed: list[Plan]) -
 
 def test_stale_data_is_grey_and_disables_changes(page: BalancerPage) -> None:
     page.set_state(scenes.busy(), DOWN)
-    assert page.body.tree.rows.row(page.body.tree.currentIndex()).cells[4].stale  # type: ignore[union-attr]
+    assert page.body.tree.tree_model.row(page.body.tree.currentIndex()).cells[4].stale  # type: ignore[union-attr]
     card = page.vip_cards["VI_51"]
     assert not any(
         one.isEnabled() for one in (page.create_button, page.body.edit_button, card.move_button, card.edit_button)
@@ -234,7 +234,7 @@ def test_invalid_value_is_reported_at_its_field(page: BalancerPage) -> None:
     page.create_new()
     dialog = page.body.dialog
     dialog.text_edits["timeouts"].setText("client")
-    assert "client 1m" in dialog.fields["timeouts"].reason
+    assert "client 1m" in dialog.fields["timeouts"].error_text
     assert not dialog.review_button.isEnabled()
 
 
@@ -265,7 +265,7 @@ def with_stats_passwords(*passwords: bytes) -> BalancerState:
     """Return a state in which the nodes protect the statistics of smb with these passwords."""
     state = scenes.busy()
     texts = (scenes.FILE + b"\tstats\tauth admin:%s\n" % password for password in passwords)
-    hosts = tuple(replace(host, text=text) for host, text in zip(state.hosts, texts, strict=True))
+    hosts = tuple(replace(host, raw_config=text) for host, text in zip(state.hosts, texts, strict=True))
     return replace(state, hosts=hosts)
 
 
@@ -298,7 +298,7 @@ def test_drift_dialog_shows_diff_and_copies_config(page: BalancerPage, proposed:
 def test_vip_card_proposes_move_failover_test_and_delete(page: BalancerPage, proposed: list[Plan]) -> None:
     page.vip_cards["VI_51"].move_button.click()  # node3's check is failing, so there is only one standby node
     page.vip_cards["VI_51"].test_failover_button.click()
-    page.vip_cards["VI_51"].delete.click()
+    page.vip_cards["VI_51"].delete_button.click()
     assert [plan.title for plan in proposed] == [
         "Move VI_51 to node1",
         "Test the failover of VI_51",
@@ -319,9 +319,9 @@ def test_dialog_grows_for_long_error(page: BalancerPage, qtbot: QtBot) -> None:
 def test_vip_can_be_created_and_changed(page: BalancerPage, proposed: list[Plan]) -> None:
     page.create_vip_button.click()
     dialog = page.body.dialog
-    assert not dialog.fields["address"].reason  # an empty field is not an error yet
+    assert not dialog.fields["address"].error_text  # an empty field is not an error yet
     dialog.address.setText("10.20.0.100/24")
-    assert dialog.fields["address"].reason  # already in use
+    assert dialog.fields["address"].error_text  # already in use
     dialog.address.setText("10.20.0.101/24")
     dialog.review_button.click()
     page.vip_cards["VI_51"].edit_button.click()
@@ -340,7 +340,7 @@ def test_problem_actions_select_their_subject(page: BalancerPage) -> None:
 
 def test_every_search_item_is_handled(page: BalancerPage) -> None:
     for item in search_items(scenes.busy()):
-        assert page.run_action(item.command), item
+        assert page.run_action(item.action_id), item
         if page.body.dialog is not None:
             page.body.dialog.reject()
 
@@ -364,15 +364,15 @@ def test_enter_opens_detail_page_and_back_returns(page: BalancerPage, proposed: 
     detail = page.detail
     assert detail is not None
     assert (detail.isVisible(), detail.name, detail.tabs.current_id) == (True, "smb", "summary")
-    assert detail.settings_card.shown()["Mode"] == "tcp"
-    assert next(iter(detail.servers_card.shown().items()))[0] == "node6"  # the worst comes first
+    assert detail.settings_card.values_by_name()["Mode"] == "tcp"
+    assert next(iter(detail.servers_card.values_by_name().items()))[0] == "node6"  # the worst comes first
     detail.tabs.show_tab("configuration")
     assert " smb" in detail.configuration.toPlainText().splitlines()[0]
     assert "web-ui" not in detail.configuration.toPlainText()
     detail.tabs.show_tab("servers")
-    assert detail.servers.tree.rows.rowCount() == 1
-    detail.servers.tree.select_key("smb/node6")
-    detail.servers.ready_button.click()
+    assert detail.servers_section.tree.tree_model.rowCount() == 1
+    detail.servers_section.tree.select_key("smb/node6")
+    detail.servers_section.ready_button.click()
     assert [plan.title for plan in proposed] == ["Enable node6 in smb"]
     detail.back_button.click()
     assert (page.body.isVisible(), page.body.tree.current_key()) == (True, "smb/node1")

@@ -77,7 +77,7 @@ def test_empty_failed_and_stale_states(name: str, qtbot: QtBot, output: Path) ->
         page.set_state(scenes.busy() if name == "old" else None, down)
     window = show_with_header(page, "Load balancer", qtbot, QSize(1056, 560))
     save_screenshot(window, output / f"balancer-{name}.png")
-    assert page.body.stack.showing() == {"empty": "empty", "failed": "failed", "old": "content"}[name]
+    assert page.body.stack.current_view_name() == {"empty": "empty", "failed": "failed", "old": "content"}[name]
 
 
 def test_dialogs(qtbot: QtBot, output: Path) -> None:

@@ -99,7 +99,7 @@ def test_sparkline_values_follow_their_object_and_keep_gaps() -> None:
     state = scenes.with_traffic(100)
     web, *others = state.balancers
     reordered = replace(state, balancers=(*others, replace(web, rate=7)))
-    recent_rates = record_history([state, state, None, reordered]).recent_values("rate", 3)
+    recent_rates = record_history([state, state, None, reordered]).recent_values_getter("rate", 3)
     first, gap, last = recent_rates("web-ui")
     assert (first, math.isnan(gap), last) == (web.rate, True, 7)
     assert recent_rates("gone") == ()
@@ -119,7 +119,7 @@ def test_detail_page_shows_load_of_each_haproxy_node(qtbot: QtBot) -> None:
     page.set_state(scenes.with_traffic(100))
     page.open_balancer("web-ui")
     assert page.detail is not None
-    assert page.detail.hosts_card.shown()["node2"].splitlines() == [
+    assert page.detail.hosts_card.values_by_name()["node2"].splitlines() == [
         "214 of 2,000 connections",
         "12 connections/s, 38 sessions/s",
         f"2.6.12, 97{NBSP}% idle, uptime 1{NBSP}h",

@@ -40,15 +40,15 @@ def test_every_tab_has_rows(qtbot: QtBot, output: Path, colours: str, language: 
     assert "cephfs" in page.tables
     for tab, table in page.tables.items():
         page.tabs.show_tab(tab)
-        assert table.tree.rows.shown_count()
+        assert table.tree.tree_model.visible_row_count()
         save_screenshot(window, output / f"ceph-{tab}-{colours}.png")
 
 
 def test_check_is_explained_and_recovery_is_estimated() -> None:
     page = page_with(degraded())
-    assert page.health.explanation.shown()["Next step"] == "Check the node and the disk, then restart the OSD."
-    assert page.health.activity_card.shown()["Progress"].split()[:2] == ["50", "%"]
-    assert page.health.activity_card.shown()["Time left"].startswith("about 2")
+    assert page.health.explanation.values_by_name()["Next step"] == "Check the node and the disk, then restart the OSD."
+    assert page.health.activity_card.values_by_name()["Progress"].split()[:2] == ["50", "%"]
+    assert page.health.activity_card.values_by_name()["Time left"].startswith("about 2")
     page.set_state(healthy())
     assert page.health.explanation.isHidden()
 
@@ -57,7 +57,7 @@ def test_search_results_select_their_rows() -> None:
     page = page_with(healthy())
     for item in CEPH.search_items(healthy()):
         if item.kind is SearchKind.OBJECT:
-            assert page.run_action(item.command)
+            assert page.run_action(item.action_id)
             assert page.tabs.current_content().tree.current_row().cells[0].text == item.title
     assert not page.run_action("ceph.pools:gone")
 
@@ -86,7 +86,7 @@ def test_missing_manager_and_lost_quorum(qtbot: QtBot, output: Path) -> None:
     page = page_with(without_manager())
     window = show_with_header(page, "Ceph", qtbot, SIZE)
     assert page.banner.isVisible()
-    assert page.health.activity_card.shown() == {"Throughput": "Unknown"}
+    assert page.health.activity_card.values_by_name() == {"Throughput": "Unknown"}
     save_screenshot(window, output / "ceph-no-manager.png")
     page.set_problems(())
     page.set_state(healthy(), ServiceDown("Ceph's monitors do not respond. They have probably lost quorum."))

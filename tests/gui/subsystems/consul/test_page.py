@@ -53,12 +53,12 @@ def test_missing_rights_are_not_shown_as_an_empty_list(page: ConsulPage, tab: st
     page.tabs.show_tab(tab)
     page.set_state(NO_TOKEN)
     assert "Not permitted to see the entries" in visible_texts(page)
-    assert page.subtitle.endswith("limited view")
+    assert page.subtitle.endswith("limited by ACLs")
 
 
 def test_failed_reading_greys_the_rows(page: ConsulPage) -> None:
     page.set_state(INSTANCE_FAILING, ServiceDown("No Consul agent responds."))
-    assert {row.cells[1].state for row in page.tables["services"].tree.rows.shown_rows()} == {"warn", "stale"}
+    assert {row.cells[1].state for row in page.tables["services"].tree.tree_model.visible_rows()} == {"warn", "stale"}
     assert not page.register_button.isEnabled()
 
 
@@ -69,7 +69,7 @@ def test_rejected_token_offers_to_enter_another(page: ConsulPage) -> None:
 
 def test_rows_of_one_datacenter_are_not_shown_for_another(page: ConsulPage) -> None:
     page.datacenter_selector.setCurrentText("dc2")
-    assert page.tables["services"].stack.showing() == "loading"
+    assert page.tables["services"].stack.current_view_name() == "loading"
     assert not page.register_button.isEnabled()
     page.run_action("consul.show:services/web")
     assert (page.datacenter, page.tables["services"].tree.current_key()) == ("", "web")
@@ -77,7 +77,7 @@ def test_rows_of_one_datacenter_are_not_shown_for_another(page: ConsulPage) -> N
 
 def test_every_search_result_is_handled(page: ConsulPage) -> None:
     for item in CONSUL.search_items(INSTANCE_FAILING):
-        assert page.run_action(item.command), item.command
+        assert page.run_action(item.action_id), item.action_id
 
 
 def test_profile_form_keeps_every_setting(qtbot: QtBot) -> None:

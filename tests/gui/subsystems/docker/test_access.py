@@ -21,7 +21,7 @@ def test_managers_can_be_unlocked_without_quorum(qtbot: QtBot) -> None:
     page.tabs.show_tab("nodes")
     part = page.tables["nodes"]
     part.tree.select_key("node3")
-    assert part.press("unlock")
+    assert part.trigger_action("unlock")
     dialog = part.dialog
     assert isinstance(dialog, UnlockManagersDialog)
     assert not dialog.review_button.isEnabled()
@@ -50,10 +50,10 @@ def test_shell_opens_on_node_of_container_or_task(qtbot: QtBot) -> None:
     page = open_page(qtbot)
     page.set_state(states.busy())
     actions: list[str] = []
-    page.command.connect(actions.append)
+    page.command_requested.connect(actions.append)
     page.tabs.show_tab("containers")
     page.tables["containers"].tree.select_key("node2/grafana")
-    page.tables["containers"].press("shell")
+    page.tables["containers"].trigger_action("shell")
     page.open_shell(page.body.state.services_by_name["shop_web"].tasks[2])
     container, task = (shlex.split(action.removeprefix("terminal.run:")) for action in actions)
     assert container[:2] == ["node2", "grafana"]

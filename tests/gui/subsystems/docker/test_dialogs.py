@@ -28,7 +28,7 @@ from nasclustergui.subsystems.docker.dialogs.stack import StackDialog
 from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.cell import Row
 from tests.support import docker_states as states
 from tests.support.docker_specs import spec
@@ -67,7 +67,7 @@ def test_new_service_needs_name_and_image(opened: DialogOpener) -> None:
     dialog = opened(ServiceDialog, states.busy())
     assert dialog.validation_error() == "A service needs a name and an image."
     assert not dialog.review_button.isEnabled()
-    assert dialog.fields["name"].reason == ""  # an empty field is not an error yet
+    assert dialog.fields["name"].error_text == ""  # an empty field is not an error yet
     dialog.fields["name"].editor.setText("web")
     dialog.fields["image"].editor.setText("nginx:1")
     dialog.fields["publish"].editor.setPlainText("8081:80")
@@ -80,10 +80,10 @@ def test_new_service_needs_name_and_image(opened: DialogOpener) -> None:
 def test_invalid_line_is_reported_at_its_field(opened: DialogOpener) -> None:
     dialog = opened(ServiceDialog, states.busy(), "shop_web")
     dialog.fields["publish"].editor.setPlainText("8080:80\n80:x")
-    assert dialog.fields["publish"].reason == "Line 2, “80:x”: use the form “8080:80”."
+    assert dialog.fields["publish"].error_text == "Line 2, “80:x”: use the form “8080:80”."
     assert dialog.plan is None
     dialog.fields["publish"].editor.setPlainText("8080:80\n8443:443")
-    assert dialog.fields["publish"].reason == ""
+    assert dialog.fields["publish"].error_text == ""
     assert consequence_titles(dialog) == ["The tasks of shop_web are replaced in a rolling update", "Published ports"]
 
 
@@ -137,8 +137,8 @@ def test_create_swarm_advertises_selected_nodes_address(opened: DialogOpener) ->
 
 def test_join_dialog_shows_fault_tolerance(opened: DialogOpener) -> None:
     state = states.busy()
-    outside = [replace(engine, local_node_state="inactive", id="") for engine in state.engines[2:]]
-    state = replace(state, engines=(*state.engines[:2], *outside), manager_count=2, reachable_managers=2)
+    outside = [replace(engine, local_node_state="inactive", swarm_node_id="") for engine in state.engines[2:]]
+    state = replace(state, engines=(*state.engines[:2], *outside), manager_count=2, reachable_manager_count=2)
     dialog = opened(JoinSwarmDialog, state)
     assert [name for name, check in dialog.nodes.items() if check.isChecked()] == ["node3", "node4"]
     assert dialog.role.currentData() is True
@@ -169,7 +169,7 @@ def test_scale_dialog_proposes_new_replica_count(opened: DialogOpener) -> None:
 def test_network_is_created_with_options(opened: DialogOpener) -> None:
     dialog = opened(CreateObjectDialog, states.busy(), "network")
     dialog.name.setText("shop_net")
-    assert dialog.fields["name"].reason == "The name “shop_net” is already in use."
+    assert dialog.fields["name"].error_text == "The name “shop_net” is already in use."
     dialog.name.setText("back")
     dialog.options["--internal"].setChecked(True)
     assert plan_commands(dialog) == ["docker network create --driver overlay --internal back"]
@@ -180,13 +180,13 @@ def test_secret_is_never_shown(opened: DialogOpener, tmp_path: Path) -> None:
     dialog.name.setText("key")
     dialog.content_edit.setText("hunter2")
     assert dialog.plan is not None
-    assert dialog.plan.steps[0].command.input() == b"hunter2"
+    assert dialog.plan.steps[0].command.stdin_with_secret() == b"hunter2"
     assert "hunter2" not in repr(dialog.plan)
     (tmp_path / "key").write_bytes(b"\xff\x00")
     dialog.file.edit.setText(str(tmp_path / "key"))
-    assert dialog.plan.steps[0].command.input() == b"\xff\x00"
+    assert dialog.plan.steps[0].command.stdin_with_secret() == b"\xff\x00"
     dialog.file.edit.setText(str(tmp_path / "none"))
-    assert "none could not be read" in dialog.file.reason
+    assert "none could not be read" in dialog.file.error_text
 
 
 # ---- Stacks
@@ -214,7 +214,7 @@ class FakeDockerManager:
 
 @pytest.fixture
 def desk() -> Iterator[BackgroundReader[FakeDockerManager]]:
-    jobs = Jobs()
+    jobs = JobRunner()
     yield BackgroundReader(jobs, FakeDockerManager)
     jobs.close()
 
@@ -232,7 +232,7 @@ def test_stack_dialog_previews_consequences_while_typing(
     assert shown[0] == "Variable TAG has no value."
     assert shown[1].startswith("Line 5: ")
     assert "new_web is new" in shown
-    dialog.findings.setCurrentIndex(dialog.findings.rows.index(1, 0))
+    dialog.findings.setCurrentIndex(dialog.findings.tree_model.index(1, 0))
     dialog.findings.clicked.emit(dialog.findings.currentIndex())
     assert dialog.text.textCursor().block().text().strip().startswith("ports:")
     dialog.variables.setPlainText("TAG=b")
@@ -248,7 +248,7 @@ def test_stack_dialog_lists_all_errors(
     assert isinstance(dialog, StackDialog)
     dialog.text.setPlainText(COMPOSE + "    imag: a\n    replica: 3\n")
     qtbot.waitUntil(lambda: len(finding_rows(dialog)) == 2)
-    assert dialog.fields["text"].reason.startswith("Line 6: ")
+    assert dialog.fields["text"].error_text.startswith("Line 6: ")
     assert not dialog.review_button.isEnabled()
 
 
@@ -262,7 +262,7 @@ def test_selected_file_fills_in_text_and_name(
     dialog = opened(StackDialog, states.busy(), "", desk=desk)
     assert isinstance(dialog, StackDialog)
     dialog.file.edit.setText(str(folder / "none.yml"))
-    qtbot.waitUntil(lambda: "could not be read" in dialog.file.reason)
+    qtbot.waitUntil(lambda: "could not be read" in dialog.file.error_text)
     dialog.file.edit.setText(str(folder / "compose.yml"))
     qtbot.waitUntil(dialog.review_button.isEnabled)
     assert dialog.name.text() == "shop"
@@ -289,7 +289,7 @@ def test_file_can_be_dropped_anywhere_on_dialog(
 
 
 def finding_rows(dialog: StackDialog) -> list[Row]:
-    model = dialog.findings.rows
+    model = dialog.findings.tree_model
     found = (model.row(model.index(n, 0)) for n in range(model.rowCount()))
     return [row for row in found if row is not None]
 

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.docker.page.detail import ServiceDetail
 from nasclustergui.subsystems.docker.page.rows import NodeContainer
 from nasclustergui.subsystems.docker.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.console import MAX_LINES
@@ -47,7 +47,9 @@ class FakeLogManager:
         self.wanted = [ContainerLogQuery()]
         self.ended = False
 
-    def logs(self, wanted: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job) -> None:
+    def stream_logs(
+        self, wanted: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job
+    ) -> None:
         self.wanted.append(wanted)
         if self.error is not None:
             raise self.error
@@ -74,7 +76,7 @@ def open_page(qtbot: QtBot, desk: BackgroundReader | None = None) -> DockerPage:
     page = DockerPage(states.PROFILE, desk)
     qtbot.addWidget(page)
     page.resize(1200, 800)
-    page.command.connect(page.run_action)  # as the window does
+    page.command_requested.connect(page.run_action)  # as the window does
     page.show()
     return page
 
@@ -87,7 +89,7 @@ def proposed(page: DockerPage) -> list[Plan]:
 
 
 def find_row(part: DockerTable, key: str) -> Row:
-    row = part.tree.rows.row(part.tree.rows.find(key))
+    row = part.tree.tree_model.row(part.tree.tree_model.find(key))
     assert row is not None, key
     return row
 
@@ -127,7 +129,7 @@ def test_tasks_of_unreachable_node_are_unknown_until_swarm_notices(page: DockerP
     state = states.busy()
     book = SeriesStore()
     for late, shown in (0, ("2/3", "unknown")), (60, ("3/3", "ok")):
-        lost = NodeState("node3", "10.20.0.13", link=Link.LOST, seen_at=state.swarm_read_at - late)
+        lost = NodeState("node3", "10.20.0.13", connection_state=Link.LOST, last_seen_at=state.swarm_read_at - late)
         page.set_cluster(NodesState((lost,)), book, ())
         badge = find_row(page.body, "shop_web").cells[1]
         assert (badge.text, badge.state) == shown
@@ -162,15 +164,15 @@ def test_task_rows_are_built_when_service_is_expanded(page: DockerPage) -> None:
     tree.expand_key("shop_web")
     assert [row.cells[2].text for row in find_row(page.body, "shop_web").children] == ["node1", "node2", "node3"]
     tree.expand_key("shop_web", False)
-    page.tabs.filter.setText("media.3")
-    assert tree.rows.find("media/media-t2").isValid()
-    assert not tree.rows.find("agent").isValid()
+    page.tabs.filter_field.setText("media.3")
+    assert tree.tree_model.find("media/media-t2").isValid()
+    assert not tree.tree_model.find("agent").isValid()
 
 
 def test_rows_of_unchanged_services_are_reused(page: DockerPage) -> None:
     state = page.body.state
     before = {key: find_row(page.body, key) for key in ("shop_web", "media")}
-    media = replace(state.services_by_name["media"], updated=time.time())
+    media = replace(state.services_by_name["media"], updated_at=time.time())
     newer = replace(state, services=tuple(media if each.name == "media" else each for each in state.services))
     page.set_state(newer)
     assert find_row(page.body, "shop_web") is before["shop_web"]
@@ -194,14 +196,14 @@ def test_buttons_match_selected_row_and_explain_when_disabled(page: DockerPage, 
         "Rebalance…",
         "Remove…",
     ]
-    body.press("rollback")
-    body.press("remove")
+    body.trigger_action("rollback")
+    body.trigger_action("remove")
     body.tree.select_key("agent")
     assert "Scale…" not in button_reasons(body)
     assert button_reasons(body)["Roll back…"]
     body.tree.select_key(" shop")
     assert list(button_reasons(body)) == ["Logs", "Redeploy…", "Roll back…", "Remove…"]
-    body.press("remove")
+    body.trigger_action("remove")
     assert [plan.title for plan in proposed] == [
         "Roll back media",
         "Remove service media",
@@ -223,7 +225,7 @@ def test_keyboard_shortcuts(page: DockerPage, proposed: list[Plan], qtbot: QtBot
 
 
 def test_last_change_is_an_age(page: DockerPage) -> None:
-    page.set_state(states.with_service_changes(states.busy(), "media", updated=time.time() - 7230))
+    page.set_state(states.with_service_changes(states.busy(), "media", updated_at=time.time() - 7230))
     assert find_row(page.body, "media").cells[5].text == f"2{NBSP}h ago"
 
 
@@ -232,13 +234,13 @@ def test_details_follow_the_selected_service_task_or_stack(page: DockerPage) -> 
     page.body.tree.select_key(task.key)
     assert page.details.title.name.text() == "shop_worker"
     page.body.tree.select_key(" shop")
-    assert list(page.details.stack_summary.services_card.shown()) == ["shop_web", "shop_worker"]
+    assert list(page.details.stack_summary.services_card.values_by_name()) == ["shop_web", "shop_worker"]
     assert not page.details.summary.isVisible()
 
 
 def test_every_search_item_is_handled(page: DockerPage) -> None:
     for item in search_items(states.busy()):
-        assert page.run_action(item.command), item
+        assert page.run_action(item.action_id), item
         if page.body.dialog is not None:
             page.body.dialog.reject()
     assert not list(search_items(states.no_docker()))
@@ -258,12 +260,12 @@ def test_summary_says_why_a_service_is_down(page: DockerPage) -> None:
     summary = open_detail(page, "encode").summary
     assert summary.banner.isVisible()
     assert summary.banner.accessibleName().startswith("Service encode is down No suitable node")
-    assert summary.replicas_card.shown()["Running"] == "0/1"
+    assert summary.replicas_card.values_by_name()["Running"] == "0/1"
     detail = open_detail(page, "shop_web")
     assert not summary.banner.isVisible()
-    assert summary.service_card.shown()["Image"] == page.body.state.services_by_name["shop_web"].spec.image
-    assert summary.replicas_card.shown()["Nodes"] == "node1, node2, node3"
-    assert detail.tasks.tree.rows.rowCount() == 3
+    assert summary.service_card.values_by_name()["Image"] == page.body.state.services_by_name["shop_web"].spec.image
+    assert summary.replicas_card.values_by_name()["Nodes"] == "node1, node2, node3"
+    assert detail.tasks_table.tree.tree_model.rowCount() == 3
     assert not page.run_action("docker.open:gone")
 
 
@@ -282,7 +284,7 @@ def test_detail_page_acts_on_its_own_service(page: DockerPage, proposed: list[Pl
 def test_configuration_masks_secret_values(page: DockerPage) -> None:
     spec = page.body.state.services_by_name["media"].spec.with_setting("env", "DB_PASSWORD=hunter2", "MODE=fast")
     page.set_state(states.with_service_changes(states.busy(), "media", spec=spec))
-    settings = open_detail(page, "media").settings.rows
+    settings = open_detail(page, "media").settings.tree_model
     rows = [settings.row(settings.index(number, 0)) for number in range(settings.rowCount())]
     values = [row.cells[2].text for row in rows if row is not None]
     assert "MODE=fast" in values
@@ -291,19 +293,19 @@ def test_configuration_masks_secret_values(page: DockerPage) -> None:
 
 def test_logs_tab_follows_only_while_visible(qtbot: QtBot) -> None:
     writer = FakeLogManager()
-    page = open_page(qtbot, BackgroundReader(Jobs(), lambda: writer))
+    page = open_page(qtbot, BackgroundReader(JobRunner(), lambda: writer))
     page.set_state(states.busy())
     detail = open_detail(page, "media")
     assert len(writer.wanted) == 1
-    detail.tasks.press("logs")
-    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("tasks/media-t0",))
+    detail.tasks_table.trigger_action("logs")
+    qtbot.waitUntil(lambda: writer.wanted[-1].api_paths == ("tasks/media-t0",))
     detail.tabs.show_tab("summary")
     qtbot.waitUntil(lambda: writer.ended)
     detail.tabs.show_tab("logs")
-    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("services/media",))
+    qtbot.waitUntil(lambda: writer.wanted[-1].api_paths == ("services/media",))
     assert page.run_action("docker.logs:agent")
-    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("services/agent",))
-    assert detail.logs.isVisible()
+    qtbot.waitUntil(lambda: writer.wanted[-1].api_paths == ("services/agent",))
+    assert detail.logs_tab.isVisible()
     page.shut_down()
 
 
@@ -314,21 +316,21 @@ def test_type_filter_shows_one_kind_and_offers_to_create_it(page: DockerPage) ->
     page.tabs.show_tab("objects")
     table = page.tables["objects"]
     page.type_filter.setCurrentIndex(page.type_filter.findData("secret"))
-    rows = table.tree.rows
+    rows = table.tree.tree_model
     assert {rows.key(rows.index(number, 0)).split("/")[0] for number in range(rows.rowCount())} == {"secret"}
     page.set_state(replace(states.busy(), objects=()))
-    assert (table.stack.showing(), table.empty_button.text()) == ("empty", "Create secret…")
+    assert (table.stack.current_view_name(), table.empty_button.text()) == ("empty", "Create secret…")
 
 
 def test_nodes_tab_shows_roles_and_actions(page: DockerPage, proposed: list[Plan]) -> None:
     page.tabs.show_tab("nodes")
     part = page.tables["nodes"]
     assert [cell.text for cell in find_row(part, "node1").cells[1:4]] == ["Manager", "Ready", "3"]
-    assert find_row(part, "node1").cells[4].value == pytest.approx(2.5 / 8)
+    assert find_row(part, "node1").cells[4].bar_fraction == pytest.approx(2.5 / 8)
     part.tree.select_key("node4")
     assert "Promote…" in button_reasons(part)
-    part.press("drain")
-    part.press("promote")
+    part.trigger_action("drain")
+    part.trigger_action("promote")
     assert len(proposed) == 2
     members = (*states.busy().members[:3], states.member(4, status="down", status_message="heartbeat failure"))
     page.set_state(replace(states.busy(), members=members))
@@ -339,9 +341,9 @@ def test_nodes_tab_shows_roles_and_actions(page: DockerPage, proposed: list[Plan
 def test_service_containers_offer_only_logs_and_shell(page: DockerPage, proposed: list[Plan]) -> None:
     page.tabs.show_tab("containers")
     part = page.tables["containers"]
-    assert part.tree.rows.key(part.tree.rows.index(0, 0)) == "node1/registry"
+    assert part.tree.tree_model.key(part.tree.tree_model.index(0, 0)) == "node1/registry"
     assert list(button_reasons(part)) == ["Logs", "Shell", "Restart…", "Stop…", "Convert to service…", "Remove…"]
-    part.press("stop")
+    part.trigger_action("stop")
     part.tree.select_key("node2/backup")
     assert "Start…" in button_reasons(part)
     part.tree.select_key("node1/media.4")
@@ -364,7 +366,7 @@ def test_objects_tab_shows_users_and_protects_used_objects(page: DockerPage, pro
     part.tree.select_key("secret/shop_key/")
     assert button_reasons(part)["Remove…"]  # it is in use
     part.tree.select_key("volume/old/node2")
-    part.press("remove")
+    part.trigger_action("remove")
     assert len(proposed) == 1
 
 
@@ -393,7 +395,7 @@ def test_stale_values_are_grey(page: DockerPage) -> None:
     page.set_state(page._state, DOWN)
     assert find_row(page.body, "shop_web").cells[1].state == "stale"
     assert {text for text, reason in button_reasons(page.body).items() if not reason} == {"Open", "Logs"}
-    assert page.body.stack.showing() == "content"
+    assert page.body.stack.current_view_name() == "content"
 
 
 @pytest.mark.parametrize(
@@ -402,14 +404,14 @@ def test_stale_values_are_grey(page: DockerPage) -> None:
 )
 def test_empty_state_offers_first_step(state: DockerState, title: str, page: DockerPage) -> None:
     page.set_state(state)
-    assert page.body.stack.showing() == "empty"
+    assert page.body.stack.current_view_name() == "empty"
     page.body.empty_button.click()
     assert type(page.body.dialog).__name__ == title
 
 
 def test_problem_and_menu_actions_are_dispatched(page: DockerPage, proposed: list[Plan]) -> None:
     notices: list[str] = []
-    page.notice.connect(lambda _state, text: notices.append(text))
+    page.toast_requested.connect(lambda _state, text: notices.append(text))
     actions = {"services": "service:shop_web", "nodes": "member:node3", "containers": "container:node2/backup"}
     for tab_id, action in actions.items():
         assert page.run_action(f"docker.{action}")
@@ -431,10 +433,10 @@ def test_problem_and_menu_actions_are_dispatched(page: DockerPage, proposed: lis
 
 
 def open_logs(qtbot: QtBot, writer: FakeLogManager) -> DockerPage:
-    page = open_page(qtbot, BackgroundReader(Jobs(), lambda: writer))
+    page = open_page(qtbot, BackgroundReader(JobRunner(), lambda: writer))
     page.set_state(states.busy())
     page.body.tree.select_key(" shop")
-    page.body.press("logs")
+    page.body.trigger_action("logs")
     return page
 
 
@@ -447,7 +449,7 @@ def test_logs_are_followed_filtered_copied_and_saved(
     qtbot.waitUntil(lambda: "GET /2" in logs.console.toPlainText())
     assert writer.wanted[-1] == ContainerLogQuery(("services/shop_web", "services/shop_worker"), follow=True)
     assert logs.console.toPlainText().splitlines()[0].endswith(" node1 web.2  GET /0")
-    logs.filter.setText("get /1")
+    logs.filter_field.setText("get /1")
     assert len(logs.console.toPlainText().splitlines()) == 1
     monkeypatch.setattr(QFileDialog, "getSaveFileName", lambda *_about: (str(tmp_path / "media.log"), ""))
     logs.save()
@@ -465,7 +467,7 @@ def test_log_pane_keeps_its_height_beside_empty_table(qtbot: QtBot) -> None:
     page.set_state(states.busy())
     page.resize(1200, 460)
     page.body.tree.select_key(" shop")
-    page.body.press("logs")
+    page.body.trigger_action("logs")
     page.set_state(replace(states.busy(), services=()))
     qtbot.waitUntil(lambda: page.logs.stack.height() > 130)
     assert page.height() == 460

@@ -36,7 +36,7 @@ def test_page(qtbot: QtBot, output: Path) -> None:
     page.tabs.show_tab("services")
     window.resize(SMALL)
     save_screenshot(window, output / "docker-1280.png")
-    assert page.body.tree.rows.shown_count() == 4
+    assert page.body.tree.tree_model.visible_row_count() == 4
     assert page.run_action("docker.open:shop_worker")
     save_screenshot(window, output / "docker-service.png")
 
@@ -52,7 +52,7 @@ def test_empty_failed_and_stale_states(name: str, qtbot: QtBot, output: Path) ->
         page.set_state(page._state, down)
     window = show_with_header(page, TITLE, qtbot, QSize(1056, 640))
     save_screenshot(window, output / f"docker-{name}.png")
-    assert page.body.stack.showing() == {"no_quorum": "content", "old": "content", "failed": "failed"}.get(
+    assert page.body.stack.current_view_name() == {"no_quorum": "content", "old": "content", "failed": "failed"}.get(
         name, "empty"
     )
 
@@ -63,14 +63,14 @@ def test_logs(qtbot: QtBot, output: Path) -> None:
     window = show_with_header(page, TITLE, qtbot, LARGE)
     page.run_action("docker.logs:shop_web")
     assert page.detail is not None
-    logs = page.detail.logs.panel
+    logs = page.detail.logs_tab.panel
     logs.stack.show_content()
     texts = ("GET /cart 200 12 ms", "GET /favicon.ico 404 1 ms", "worker took order 4711 from the queue")
     lines = (
         ContainerLogLine(1_797_900_000.0 + n, f"node{1 + n % 3}", f"shop_web.{1 + n % 3}", texts[n % 3], False)
         for n in range(60)
     )
-    logs._pending.extend(zip(lines, range(60), strict=False))
+    logs._pending_lines.extend(zip(lines, range(60), strict=False))
     logs._tick()
     save_screenshot(window, output / "docker-logs.png")
     assert logs.isVisible()

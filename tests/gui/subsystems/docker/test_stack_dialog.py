@@ -12,12 +12,12 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.docker.compose.source import StackSource, remember_source, remembered_source
+from nasclustergui.subsystems.docker.compose.source import StackSource, load_stack_source, save_stack_source
 from nasclustergui.subsystems.docker.dialogs import DockerDialogContext
 from nasclustergui.subsystems.docker.dialogs.stack import StackDialog
 from nasclustergui.subsystems.docker.page import FLOW
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import style
 from tests.gui.cluster.membership.test_join_dialogs import screenshot
 from tests.support.docker_states import PROFILE
@@ -28,15 +28,15 @@ NO_SESSION: Any = None
 
 
 @pytest.fixture
-def jobs(qapp: QApplication) -> Iterator[Jobs]:
+def jobs(qapp: QApplication) -> Iterator[JobRunner]:
     style.install_style(qapp)
-    made = Jobs()
+    made = JobRunner()
     yield made
     made.close()
 
 
 @pytest.fixture
-def open_dialog(qtbot: QtBot, jobs: Jobs, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Opener:
+def open_dialog(qtbot: QtBot, jobs: JobRunner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Opener:
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "data"))
     (tmp_path / "compose.yml").write_text(one_service("environment:\n      DB_PASSWORD: ${PW:-changeme}"))
     (tmp_path / "prod.yml").write_text("services: {app: {image: 'wiki:$TAG'}}")
@@ -54,11 +54,11 @@ def open_dialog(qtbot: QtBot, jobs: Jobs, tmp_path: Path, monkeypatch: pytest.Mo
 
 
 def test_dialog_is_prefilled_from_last_deployment(
-    open_dialog: Opener, jobs: Jobs, qtbot: QtBot, tmp_path: Path
+    open_dialog: Opener, jobs: JobRunner, qtbot: QtBot, tmp_path: Path
 ) -> None:
     first = open_dialog()
     first.file.edit.setText(str(tmp_path / "compose.yml"))
-    first.overrides.lines.set_lines([str(tmp_path / "prod.yml")])
+    first.overrides.lines_edit.set_lines([str(tmp_path / "prod.yml")])
     first.variables.set_lines(["TAG=4", "PW=hunter2"])
     first.pull.setChecked(True)
     qtbot.waitUntil(first.review_button.isEnabled)
@@ -67,13 +67,13 @@ def test_dialog_is_prefilled_from_last_deployment(
 
     flow = FLOW(NO_SESSION, jobs, first)
     flow.on_plan_ended(Job("deploy"), first.plan, None)
-    qtbot.waitUntil(lambda: remembered_source(PROFILE.name, "wiki") is not None)
+    qtbot.waitUntil(lambda: load_stack_source(PROFILE.name, "wiki") is not None)
     files = (str(tmp_path / "compose.yml"), str(tmp_path / "prod.yml"))
-    assert remembered_source(PROFILE.name, "wiki") == StackSource(files, {"TAG": "4"}, ("PW",))
+    assert load_stack_source(PROFILE.name, "wiki") == StackSource(files, {"TAG": "4"}, ("PW",))
 
     second = open_dialog()
     qtbot.waitUntil(lambda: "not saved: PW" in second.validation_error())
-    assert (second.variables.lines(), second.overrides.lines.lines()) == (("TAG=4", "PW="), files[1:])
+    assert (second.variables.lines(), second.overrides.lines_edit.lines()) == (("TAG=4", "PW="), files[1:])
     screenshot(qtbot, second, tmp_path / "filled-in.png")
     second.variables.set_lines(["TAG=4", "PW=hunter2"])
     qtbot.waitUntil(second.review_button.isEnabled)
@@ -97,9 +97,9 @@ def test_source_is_not_saved_if_deployment_did_not_run(open_dialog: Opener, qtbo
 
 
 def test_missing_saved_file_is_reported(open_dialog: Opener, qtbot: QtBot, tmp_path: Path) -> None:
-    remember_source(PROFILE.name, "wiki", StackSource((str(tmp_path / "gone.yml"),)))
+    save_stack_source(PROFILE.name, "wiki", StackSource((str(tmp_path / "gone.yml"),)))
     dialog = open_dialog()
-    qtbot.waitUntil(lambda: "gone.yml could not be read" in dialog.file.reason)
+    qtbot.waitUntil(lambda: "gone.yml could not be read" in dialog.file.error_text)
     assert not dialog.review_button.isEnabled()
 
 

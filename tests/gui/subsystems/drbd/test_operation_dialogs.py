@@ -44,7 +44,7 @@ def test_only_available_disks_can_be_dragged(create, qtbot, monkeypatch):
     monkeypatch.setattr(disk_pair_tree, "start_drag", lambda _source, _data, name, _size: dragged.append(name))
     tree = create.disks
     for key in ("node1:/dev/vda", "node1:/dev/vdc"):
-        start = tree.visualRect(tree.rows.find(key)).center()
+        start = tree.visualRect(tree.tree_model.find(key)).center()
         qtbot.mousePress(tree.viewport(), Qt.MouseButton.LeftButton, pos=start)
         qtbot.mouseMove(tree.viewport(), start + QPoint(0, 60))
         qtbot.mouseRelease(tree.viewport(), Qt.MouseButton.LeftButton, pos=start)
@@ -76,14 +76,14 @@ def test_source_of_a_repair_between_secondaries_is_not_preselected(window):
 
 def test_failed_inspection_is_shown(window):
     error = Unreachable("node2")
-    assert ResizeDialog(context_for("mounted", window, error), "r0", "").validation_error() == error.with_hint
+    assert ResizeDialog(context_for("mounted", window, error), "r0", "").validation_error() == error.message_with_hint
 
 
 def test_late_survey_of_another_node_is_ignored(window):
     context = context_for("primary-diskless", window)
     dialog = ReplaceDiskDialog(context, "r0", "node1")
     dialog.node_box.setCurrentIndex(1)
-    first, second = (call.kwargs["done"] for call in context.reader.read.call_args_list)
+    first, second = (call.kwargs["on_done"] for call in context.reader.read.call_args_list)
     second(survey("node2"))
     first(survey("node1"))
     assert dialog.plan.title == "Replace the disk of r0 on node2 with /dev/vdc"

@@ -40,7 +40,7 @@ def test_node_that_is_behind_is_marked_although_it_claims_to_be_up_to_date(page)
         "UpToDate",
         "StandAlone",
     ]
-    assert page.details.shown()["Backing disk"] == "/dev/vdb"
+    assert page.details.values_by_name()["Backing disk"] == "/dev/vdb"
     assert [node["up_to_date"] for node in resource_json(state.resource("r0"))["nodes"]] == [False, True]
 
 
@@ -62,5 +62,7 @@ def test_survivor_is_never_preselected(page, qtbot):
 
 
 def test_search_offers_only_actions_of_the_page(page):
-    actions = {f"drbd.{action.id}" for action in page.table.row_actions.values()}
-    assert {item.command.partition(":")[0] for item in search_items(recorded("split-brain"))} - actions == {"drbd.open"}
+    actions = {f"drbd.{action.id}" for action in page.table.actions_by_button.values()}
+    assert {item.action_id.partition(":")[0] for item in search_items(recorded("split-brain"))} - actions == {
+        "drbd.open"
+    }

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.etcd.service import EtcdService
 from tests.gui.keyvalue.keys.test_view import FakeWatch, SynchronousReader
 from tests.support.etcd_range_client import RangeClient
 
-STATE = EtcdState((Member(1, "node1", "node1", healthy=True, leader=True),))
+STATE = EtcdState((Member(1, "node1", "node1", healthy=True, is_leader=True),))
 KEY = b"/cluster/services/web/version"
 
 
@@ -37,10 +37,10 @@ def page(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> ConfigurationPage:
 
 
 def test_open_shows_a_key_with_its_value_despite_a_search(page: ConfigurationPage, qtbot: QtBot) -> None:
-    page.tabs.filter.setText("timezone")
+    page.tabs.filter_field.setText("timezone")
     assert page.run_action("etcd.open-members")
-    assert (page.tabs.current_id, page.tabs.filter.text()) == ("members", "")
-    assert page.current().tree.rows.shown_count() == 1
+    assert (page.tabs.current_id, page.tabs.filter_field.text()) == ("members", "")
+    assert page.current().tree.tree_model.visible_row_count() == 1
     assert page.run_action(f"etcd.open:{KEY.decode()}")
     keys = page.current()
     assert isinstance(keys, KeysSection)
@@ -57,7 +57,7 @@ def test_every_search_item_is_handled_without_tabs_inside_tabs(qtbot: QtBot) -> 
     page = ConfigurationPage(EtcdReader(Profile("lab", ())))
     qtbot.addWidget(page)
     page.set_state(STATE)
-    assert [item.command for item in search_items(STATE) if not page.run_action(item.command)] == []
+    assert [item.action_id for item in search_items(STATE) if not page.run_action(item.action_id)] == []
     assert page.findChildren(QTabBar) == [page.tabs.bar]
 
 
@@ -65,6 +65,6 @@ def test_search_lists_all_keys_by_name() -> None:
     keys = {b"/flat/%05d" % number: b"value" for number in range(4500)}
     store = EtcdKeySpace(RangeClient(keys))
     (source,) = search_sources(STATE, cast(EtcdService, SimpleNamespace(store=lambda: store)))
-    items = list(source.load(Job("search", quiet=True)))
+    items = list(source.load(Job("search", unlisted=True)))
     assert [item.title.encode() for item in items] == list(keys)
-    assert items[0].command == "etcd.open:/flat/00000"
+    assert items[0].action_id == "etcd.open:/flat/00000"

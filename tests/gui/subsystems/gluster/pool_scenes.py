@@ -32,21 +32,21 @@ class FakeStorageContext(StorageContext):
         self.asked = 0
 
     def read(
-        self, owner: QObject, work: object, done: Callable[[Any], object], failed: Callable[[NasError], object]
+        self, owner: QObject, work: object, on_done: Callable[[Any], object], on_failed: Callable[[NasError], object]
     ) -> Job:
         """Complete the query immediately."""
         self.asked += 1
         if isinstance(self.answer, NasError):
-            failed(self.answer)
+            on_failed(self.answer)
         elif self.answer is not None:
-            done(self.answer)
-        return Job("read", quiet=True)
+            on_done(self.answer)
+        return Job("read", unlisted=True)
 
 
 class FakePoller(QObject):
     """Calls the context's `read` when it is started or poked."""
 
-    state = Signal(object)
+    result_ready = Signal(object)
     failed = Signal(object)
 
     def __init__(self, desk: FakeStorageContext, owner: QObject) -> None:
@@ -63,13 +63,13 @@ class FakePoller(QObject):
 
     def poll_now(self) -> None:
         if self._running:
-            self._context.read(self, None, self.state.emit, self.failed.emit)
+            self._context.read(self, None, self.result_ready.emit, self.failed.emit)
 
 
 class PollingStorageContext(FakeStorageContext):
     """A fake context whose pollers also complete immediately."""
 
-    def poller(self, owner: QObject, *_args: object, **_more: object) -> Any:
+    def create_poller(self, owner: QObject, *_args: object, **_more: object) -> Any:
         return FakePoller(self, owner)
 
 
@@ -113,17 +113,17 @@ def clients() -> ClientList:
             name=name,
             mount_point=where,
             pid=4711,
-            processes=1,
+            min_process_count=1,
             bricks=mine,
-            sent=sent,
-            received=sent // 20,
+            bytes_sent=sent,
+            bytes_received=sent // 20,
             op_version="100000",
         )
 
     found = (
-        client("backup.example.org", ClientKind.OUTSIDE, "", "", 18 << 30, short=1),
+        client("backup.example.org", ClientKind.EXTERNAL_HOST, "", "", 18 << 30, short=1),
         client("node1", ClientKind.MOUNT, "Mount", "/srv/data", 3 << 30),
-        client("node2", ClientKind.PROGRAM, "smbd", "", 400 << 20),
+        client("node2", ClientKind.GFAPI_PROGRAM, "smbd", "", 400 << 20),
         *(client(node, ClientKind.DAEMON, "Self-heal daemon", "", 1 << 20) for node in scenes.NODES),
     )
     return ClientList("data", found, bricks)

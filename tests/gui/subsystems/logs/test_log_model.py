@@ -12,8 +12,8 @@ def file_entry(text: str) -> LogEntry:
 
 def test_entry_appears_when_a_later_line_matches_the_filter() -> None:
     model = LogModel()
-    model.set_filter(text_filter("signal", regex=False))
+    model.set_filter(text_filter("signal", is_regex=False))
     model.add_new_entries([file_entry("crash")])
-    assert model.rows == []
+    assert model.visible_entries == []
     model.add_new_entries([file_entry("crash\nsignal 11")])
-    assert [entry.text for entry in model.rows] == ["crash\nsignal 11"]
+    assert [entry.text for entry in model.visible_entries] == ["crash\nsignal 11"]

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.logs.model import LogPosition, LogSeverity
 from nasclustergui.subsystems.logs.page.page import LogsPage
 from nasclustergui.subsystems.logs.page.rows import MESSAGE, SEVERITY, entry_cell, format_time
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 BEGAN = round(time.time() * 1e6) - 3600 * 10**6
 
@@ -98,7 +98,7 @@ class FakeNode:
                 self.hears.wait_for(lambda: self.followed or self.away or job.cancelled, 0.5)
                 said = b"".join(self.followed)
                 self.followed = []
-            job.check()
+            job.raise_if_cancelled()
             if self.away:
                 raise Unreachable(self.name)
             talk.received(said + b"t\n")
@@ -109,7 +109,7 @@ class FakeNodes(dict[str, FakeNode]):
         super().__init__({node.name: node for node in nodes})
         self.listeners: list[Callable[[str, Any], None]] = []
 
-    def listen(self, listener: Callable[[str, Any], None]) -> Callable[[], None]:
+    def add_connection_listener(self, listener: Callable[[str, Any], None]) -> Callable[[], None]:
         """Register a connection state listener, like `SshNodes`."""
         self.listeners.append(listener)
         return lambda: self.listeners.remove(listener)
@@ -133,13 +133,13 @@ def nodes() -> FakeNodes:
 @pytest.fixture
 def page(qtbot: QtBot, nodes: FakeNodes) -> Iterator[LogsPage]:
     """The page, shown and fully loaded."""
-    jobs = Jobs()
+    jobs = JobRunner()
     made = LogsPage(nodes, list(nodes), jobs)
     qtbot.addWidget(made)
     made.resize(1200, 760)
     made.show()
-    qtbot.waitUntil(lambda: len(made.model.rows) == 30, timeout=5000)
-    qtbot.waitUntil(lambda: "Live" in made.state.text(), timeout=5000)
+    qtbot.waitUntil(lambda: len(made.model.visible_entries) == 30, timeout=5000)
+    qtbot.waitUntil(lambda: "Live" in made.status_label.text(), timeout=5000)
     yield made
     made.shut_down()
     jobs.close()
@@ -147,7 +147,7 @@ def page(qtbot: QtBot, nodes: FakeNodes) -> Iterator[LogsPage]:
 
 def texts(page: LogsPage) -> list[str]:
     """Return the visible messages from top to bottom."""
-    return [entry.text for entry in page.model.rows]
+    return [entry.text for entry in page.model.visible_entries]
 
 
 def test_entries_of_all_nodes_are_merged_by_time(page: LogsPage, nodes: FakeNodes, qtbot: QtBot) -> None:
@@ -155,39 +155,41 @@ def test_entries_of_all_nodes_are_merged_by_time(page: LogsPage, nodes: FakeNode
     assert texts(page) == [f"line {n}" for n in range(30)]
     for n in range(100):
         nodes["node2"].write(f"new {n}", BEGAN + (100 + n) * 10**6)
-    qtbot.waitUntil(lambda: len(page.model.rows) == 130, timeout=5000)
+    qtbot.waitUntil(lambda: len(page.model.visible_entries) == 130, timeout=5000)
     assert page.table.at_end
     page.table.verticalScrollBar().setValue(10)
-    top = page.model.rows[page.table.rowAt(0)]
+    top = page.model.visible_entries[page.table.rowAt(0)]
     nodes["node1"].write("late, from before", BEGAN + 500_000)
     qtbot.waitUntil(lambda: "late, from before" in texts(page), timeout=5000)
     assert texts(page)[1] == "late, from before"
-    assert page.model.rows[page.table.rowAt(0)] == top  # the visible rows do not move
+    assert page.model.visible_entries[page.table.rowAt(0)] == top  # the visible rows do not move
     assert not page.table.at_end
 
 
 def test_clock_skew_is_shown_and_can_be_corrected(page: LogsPage, qtbot: QtBot) -> None:
     """node2 is five seconds ahead."""
-    assert "node2: clock 5.0" in page.state.text()
+    assert "node2: clock 5.0" in page.status_label.text()
     page.filters.correct_skew.setChecked(True)
-    qtbot.waitUntil(lambda: len(page.model.rows) == 30, timeout=5000)
+    qtbot.waitUntil(lambda: len(page.model.visible_entries) == 30, timeout=5000)
     assert texts(page) != [f"line {n}" for n in range(30)]
-    order = [key.timestamp_us for key in page.model.keys]
+    order = [key.timestamp_us for key in page.model.sort_keys]
     assert order == sorted(order)
-    first = next(n for n, entry in enumerate(page.model.rows) if entry.node == "node2")
-    assert page.model.rows[first].at - page.model.keys[first].timestamp_us == pytest.approx(5e6, abs=5e5)
+    first = next(n for n, entry in enumerate(page.model.visible_entries) if entry.node == "node2")
+    assert page.model.visible_entries[first].at - page.model.sort_keys[first].timestamp_us == pytest.approx(
+        5e6, abs=5e5
+    )
 
 
 def test_filters(page: LogsPage, qtbot: QtBot) -> None:
     """Text filters locally, an invalid expression is reported and ignored, and severity is filtered on the nodes."""
     QTest.keyClicks(page.filters.search_field, "LINE 1")
-    qtbot.waitUntil(lambda: len(page.model.rows) == 11, timeout=2000)
+    qtbot.waitUntil(lambda: len(page.model.visible_entries) == 11, timeout=2000)
     qtbot.waitUntil(lambda: page.count.text() == "11 of 30 entries", timeout=2000)
     page.filters.regex.setChecked(True)
     page.filters.search_field.setText("line 1(")
     qtbot.waitUntil(lambda: not page.filters.error_label.isHidden(), timeout=2000)
     assert page.filters.error_label.text().startswith("Invalid regular expression")
-    assert len(page.model.rows) == 11
+    assert len(page.model.visible_entries) == 11
     page.filters.search_field.setText("line [12]0$")
     qtbot.waitUntil(lambda: texts(page) == ["line 10", "line 20"], timeout=2000)
     assert page.filters.error_label.isHidden()
@@ -196,10 +198,10 @@ def test_filters(page: LogsPage, qtbot: QtBot) -> None:
     qtbot.waitUntil(lambda: texts(page) == ["line 0", "line 10", "line 20"], timeout=5000)
     page.run_action("logs.show:node2")
     qtbot.waitUntil(lambda: texts(page) == ["line 10"], timeout=5000)
-    assert page.filters.nodes.currentText() == "node2"
+    assert page.filters.node_selector.currentText() == "node2"
     assert not page.run_action("nodes.show:node2")
     page.filters.severity.setCurrentIndex(int(LogSeverity.CRITICAL))
-    qtbot.waitUntil(lambda: page.stack.showing() == "empty", timeout=5000)
+    qtbot.waitUntil(lambda: page.stack.current_view_name() == "empty", timeout=5000)
 
 
 def test_logs_at_action_resets_filters(page: LogsPage, qtbot: QtBot) -> None:
@@ -209,32 +211,32 @@ def test_logs_at_action_resets_filters(page: LogsPage, qtbot: QtBot) -> None:
     at = BEGAN // 10**6
     assert page.run_action(f"logs.at:{at}:node1,node3")
     query = page.filters.query()
-    assert (query.nodes, query.severity) == (("node1", "node3"), LogSeverity.DEBUG)
-    assert (query.since, query.until) == ((at - 60) * 10**6, (at + 60) * 10**6 + 999_999)
-    qtbot.waitUntil(lambda: {entry.node for entry in page.model.rows} == {"node1", "node3"}, timeout=5000)
+    assert (query.nodes, query.min_severity) == (("node1", "node3"), LogSeverity.DEBUG)
+    assert (query.since_us, query.until_us) == ((at - 60) * 10**6, (at + 60) * 10**6 + 999_999)
+    qtbot.waitUntil(lambda: {entry.node for entry in page.model.visible_entries} == {"node1", "node3"}, timeout=5000)
 
 
 def test_disconnected_node_is_shown_with_time(page: LogsPage, nodes: FakeNodes, qtbot: QtBot) -> None:
     """It is never shown as live, the other nodes continue, and it becomes live again on reconnecting."""
     nodes["node3"].leave(True)
-    qtbot.waitUntil(lambda: "node3: no connection since" in page.state.text(), timeout=5000)
-    assert "Live · 2 of 3 nodes" in page.state.text()
+    qtbot.waitUntil(lambda: "node3: no connection since" in page.status_label.text(), timeout=5000)
+    assert "Live · 2 of 3 nodes" in page.status_label.text()
     nodes["node1"].write("others go on", BEGAN + 10**9)
     qtbot.waitUntil(lambda: "others go on" in texts(page), timeout=5000)
     nodes.back("node3")
-    qtbot.waitUntil(lambda: "Live · 3 of 3 nodes" in page.state.text(), timeout=5000)
+    qtbot.waitUntil(lambda: "Live · 3 of 3 nodes" in page.status_label.text(), timeout=5000)
     for node in nodes.values():
         node.leave(True)
-    qtbot.waitUntil(lambda: page.state.text().startswith("Not live"), timeout=5000)
+    qtbot.waitUntil(lambda: page.status_label.text().startswith("Not live"), timeout=5000)
     page.restart()
     qtbot.waitUntil(lambda: "node1" in page.problems.toolTip(), timeout=5000)
-    assert page.model.rows == []
+    assert page.model.visible_entries == []
 
 
 def test_flood_is_bounded_and_skipped_lines_are_reported(page: LogsPage, nodes: FakeNodes, qtbot: QtBot) -> None:
     """While the page is paused the node is throttled, and nothing is lost."""
     page.toggle_pause()
-    assert page.state.text().startswith("Paused since")
+    assert page.status_label.text().startswith("Paused since")
     block = b"".join(
         b"j " + journal_line(1000 + n, f"flood {n}", BEGAN + 2 * 10**9 + n).encode() + b"\n" for n in range(500)
     )
@@ -247,8 +249,8 @@ def test_flood_is_bounded_and_skipped_lines_are_reported(page: LogsPage, nodes: 
     qtbot.wait(300)
     assert len(session._new_entries) <= MAX_QUEUED_ENTRIES + 20_000  # plus one batch
     page.toggle_pause()
-    qtbot.waitUntil(lambda: len(page.model.rows) == 20_030, timeout=20_000)
-    qtbot.waitUntil(lambda: "1,234 lines skipped" in page.state.text(), timeout=5000)
+    qtbot.waitUntil(lambda: len(page.model.visible_entries) == 20_030, timeout=20_000)
+    qtbot.waitUntil(lambda: "1,234 lines skipped" in page.status_label.text(), timeout=5000)
 
 
 def test_entry_detail_copy_and_save(page: LogsPage, qtbot: QtBot, tmp_path: Path) -> None:
@@ -274,16 +276,18 @@ def test_histogram_counts_severities_and_jumps_to_time(page: LogsPage, qtbot: Qt
     assert sum(page.histogram.bars[-1]) == 1
     with qtbot.waitSignal(page.histogram.bar_clicked) as chosen:
         QTest.mouseClick(page.histogram, Qt.MouseButton.LeftButton, pos=page.histogram.rect().center())
-    after = next(n for n, key in enumerate(page.model.keys) if key.timestamp_us >= chosen.args[0])
+    after = next(n for n, key in enumerate(page.model.sort_keys) if key.timestamp_us >= chosen.args[0])
     assert after in (14, 15)
     page.resize(1200, 400)
-    page.table.scroll_to_time(page.model.keys[5].timestamp_us)
+    page.table.scroll_to_time(page.model.sort_keys[5].timestamp_us)
     assert page.table.rowAt(0) == 5
 
 
 def test_glusterfs_message_ids_are_explained(page: LogsPage) -> None:
     """The meaning and advice appear below the message."""
-    entry = page.model.rows[0]._replace(message_id="106004", position=LogPosition("", 1, 1), text="Peer <node3> …")
+    entry = page.model.visible_entries[0]._replace(
+        message_id="106004", position=LogPosition("", 1, 1), text="Peer <node3> …"
+    )
     page.detail.show_entry(entry)
     assert "A peer disconnected" in page.detail.text.toPlainText()
     assert all(told is None for told in map(explain_message_id, ("", "7", "x", "999999999")))
@@ -291,7 +295,7 @@ def test_glusterfs_message_ids_are_explained(page: LogsPage) -> None:
 
 def test_severity_cell_has_icon_and_label(page: LogsPage) -> None:
     """Also, a multi-line entry shows its extra line count, and times before today include the date."""
-    error = page.model.rows[0]
+    error = page.model.visible_entries[0]
     shown = entry_cell(error, SEVERITY, error.at)
     assert (shown.text, shown.icon, shown.state) == ("Error", "circle-x", "critical")
     assert entry_cell(error._replace(text="a\nb\nc"), MESSAGE, 0).secondary_text == "+2"

@@ -18,7 +18,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.job import Job
-from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import NBSP
 from nasclustergui.machines.model import Link, NodesState, NodeState
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.totals import CARD_METRICS, TotalsRow, compute_trends
 from nasclustergui.ui.charts.rendering import SeriesByName, heat_map_colors
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.tokens import luminance
 
@@ -74,7 +74,7 @@ class SyntheticHistory:
 
 def nodes(count: int, lost: frozenset[int] = frozenset()) -> NodesState:
     disk = FileSystem("/dev/sdb1", "xfs", "/bricks/sdb", 8 * TIB, 3 * TIB)
-    sample = Sample(
+    sample = NodeMetricsSample(
         at=time.time(),
         uptime=9e5,
         load=1.0,
@@ -90,7 +90,13 @@ def nodes(count: int, lost: frozenset[int] = frozenset()) -> NodesState:
     return NodesState(
         read_at=time.time(),
         nodes=tuple(
-            NodeState(f"node{n + 1}", "", link=Link.LOST if n in lost else Link.ONLINE, sample=sample, cores=8)
+            NodeState(
+                f"node{n + 1}",
+                "",
+                connection_state=Link.LOST if n in lost else Link.ONLINE,
+                last_sample=sample,
+                cores=8,
+            )
             for n in range(count)
         ),
     )
@@ -109,7 +115,7 @@ def book() -> SeriesStore:
 @pytest.fixture
 def made(qtbot: QtBot, past: SyntheticHistory, book: SeriesStore) -> Callable[[NodesState], ChartsSection]:
     def make(state: NodesState, events: Sequence[Event] = ()) -> ChartsSection:
-        jobs = Jobs()
+        jobs = JobRunner()
         section = ChartsSection(BackgroundReader(jobs, lambda: past), jobs)
         section.jobs = jobs  # type: ignore[attr-defined]
         qtbot.addWidget(section)
@@ -192,7 +198,7 @@ def test_all_charts_zoom_and_pan_together(qtbot: QtBot, made: Callable[..., Char
     view = section.time_view
     middle = (view.since + view.until) / 2
     turn_wheel(section, "cpu_percent", 4, Qt.KeyboardModifier.ControlModifier)
-    assert view.seconds == pytest.approx(1800, rel=0.01)
+    assert view.span_seconds == pytest.approx(1800, rel=0.01)
     assert (view.since + view.until) / 2 == pytest.approx(middle, abs=5)
     assert not view.follows_newest
     wait_until_rendered(qtbot, section)
@@ -203,7 +209,7 @@ def test_all_charts_zoom_and_pan_together(qtbot: QtBot, made: Callable[..., Char
     qtbot.keyClick(section.charts["cpu_percent"], Qt.Key.Key_End)
     assert view.follows_newest
     section.range_buttons[3600].click()
-    assert view.seconds == 3600
+    assert view.span_seconds == 3600
     assert section.range_buttons[3600].isChecked()
     assert not section.range_buttons[900].isChecked()
 
@@ -232,7 +238,7 @@ def test_range_fits_the_data_until_the_user_chooses_one(
     section.range_buttons[900].click()
     section._shown_at = 0.0
     section.show_cluster(nodes(2), book, ())
-    assert (view.seconds, section.fit_button.isChecked()) == (900, False)
+    assert (view.span_seconds, section.fit_button.isChecked()) == (900, False)
     section.fit_button.click()
     qtbot.waitUntil(lambda: view.since == pytest.approx(past.began - 360, abs=15), timeout=20_000)
 
@@ -246,12 +252,12 @@ def test_range_is_at_least_a_minute_and_never_in_future(made: Callable[..., Char
     view = made(nodes(1)).time_view
     for _time in range(12):
         view.zoom(0.5)
-    assert view.seconds == pytest.approx(60)
+    assert view.span_seconds == pytest.approx(60)
     view.pan(1e6)
     assert view.until == view.newest_time
     for _time in range(40):
         view.zoom(2.0)
-    assert view.seconds == pytest.approx(view.max_seconds)
+    assert view.span_seconds == pytest.approx(view.max_seconds)
 
 
 def test_cursor_shows_values_in_every_chart(qtbot: QtBot, made: Callable[..., ChartsSection]) -> None:
@@ -279,7 +285,7 @@ def test_stale_values_show_when_last_seen(
     said = section.charts["cpu_percent"].accessibleName()
     assert "node2 Last seen " in said
     assert f"{NBSP}%" in said
-    assert "1 node missing" in section.totals.cards["memory"].detail.text()
+    assert "excluding 1 node" in section.totals.cards["memory"].detail.text()
 
 
 def test_heat_map_sorts_worst_first_and_hatches_gaps(
@@ -350,9 +356,9 @@ def test_disk_card_names_first_disk_to_fill_up(qtbot: QtBot, made: Callable[...,
 def test_totals_are_weighted_by_node_size() -> None:
     """A small busy node must not make the whole cluster look busy."""
     small, large = nodes(2).nodes
-    assert small.sample is not None
-    busy = replace(small, cores=2, sample=replace(small.sample, cpu_percent=100.0))
-    idle = replace(large, cores=30, sample=replace(small.sample, cpu_percent=20.0))
+    assert small.last_sample is not None
+    busy = replace(small, cores=2, last_sample=replace(small.last_sample, cpu_percent=100.0))
+    idle = replace(large, cores=30, last_sample=replace(small.last_sample, cpu_percent=20.0))
     totals = TotalsRow()
     totals.show_nodes(NodesState((busy, idle)))
     assert totals.cards["cpu"].value.text() == f"25{NBSP}%"
@@ -438,7 +444,7 @@ def test_subsystem_charts_share_the_time_axis(
     qtbot: QtBot, past: SyntheticHistory, book: SeriesStore, output: Path
 ) -> None:
     """Only groups with data are offered, and they use the time range selected for the nodes."""
-    jobs = Jobs()
+    jobs = JobRunner()
     now = time.time()
     heal = Chart("gluster.heal", "Files pending heal", "", lambda _state: {})
     size = Chart("etcd.size", "Database size", "MiB", lambda _state: {})
@@ -460,7 +466,7 @@ def test_subsystem_charts_share_the_time_axis(
     wait_until_rendered(qtbot, section)
     assert section.charts["etcd.size"].isVisible()
     assert not section.charts["cpu_percent"].isVisible()
-    assert section.time_view.seconds == 600
+    assert section.time_view.span_seconds == 600
     times, speed = section.charts["etcd.errors"].series["member"]
     assert len(times) > 100
     assert np.allclose(speed, 6.0, atol=0.1)

@@ -11,13 +11,13 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.cluster.grafana import read
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
 from nasclustergui.core.recipe import with_follow_ups
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.grafana_states import grafana_facts
 
 
 @pytest.fixture
 def flow(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[GrafanaFlow]:
-    jobs = Jobs()
+    jobs = JobRunner()
     window = QWidget()
     qtbot.addWidget(window)
     facts = grafana_facts()
@@ -35,7 +35,7 @@ def test_setup_needs_consent_and_adds_the_load_balancer(qtbot: QtBot, flow: Graf
     assert not dialog.review_button.isEnabled()
     dialog.source.add_repository.setChecked(True)
     dialog.bind.setText(":3000")
-    assert "needs port 3000" in dialog.fields["binds"].reason
+    assert "needs port 3000" in dialog.fields["binds"].error_text
     dialog.bind.setText(":3080")
     with qtbot.waitSignal(flow.plan_ready) as ready:
         dialog.accept()
@@ -43,7 +43,7 @@ def test_setup_needs_consent_and_adds_the_load_balancer(qtbot: QtBot, flow: Graf
 
 
 def test_missing_grafana_offers_the_setup(qtbot: QtBot, flow: GrafanaFlow) -> None:
-    with qtbot.waitSignal(flow.next_step) as suggestion:
+    with qtbot.waitSignal(flow.follow_up_suggested) as suggestion:
         flow.run_action("grafana.remove")
     assert suggestion.args[2] == "grafana.setup"
 
@@ -56,7 +56,7 @@ def test_open_reuses_its_port_and_offers_an_update(
     monkeypatch.setattr(read, "find_running_grafana", lambda _session, _job: outdated)
     monkeypatch.setattr(QDesktopServices, "openUrl", urls.append)
     for _click in range(2):
-        with qtbot.waitSignal(flow.next_step):
+        with qtbot.waitSignal(flow.follow_up_suggested):
             flow.run_action("grafana.open")
     assert urls[0] == urls[1]
     assert urls[0].host() == "127.0.0.1"

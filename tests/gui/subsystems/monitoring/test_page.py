@@ -25,10 +25,10 @@ from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState
 from nasclustergui.subsystems.monitoring.page import MonitoringPage
 from nasclustergui.subsystems.monitoring.page.query import series_names
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
-from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
+from nasclustergui.subsystems.monitoring.query_results import POINTS_PER_SERIES, PromqlResult
 from nasclustergui.subsystems.monitoring.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.cluster_scenes import PROFILE
 from tests.support.monitoring_states import PROBLEM_STATES, healthy_monitoring, no_monitoring
 
@@ -51,15 +51,17 @@ class FakeQueryManager:
         if query == "up{":
             raise ServiceDown("node1: parse error: unexpected end of input")
         now = time.time()
-        times = np.linspace(now - seconds, now, POINTS + 1, dtype=np.float64)[1:]
+        times = np.linspace(now - seconds, now, POINTS_PER_SERIES + 1, dtype=np.float64)[1:]
         labels = [{"__name__": query, "job": "node", "node": f"node{n}"} for n in (1, 2, 3)]
-        series = tuple(QuerySeries(each, times, np.full(POINTS, n, np.float32)) for n, each in enumerate(labels))
+        series = tuple(
+            QuerySeries(each, times, np.full(POINTS_PER_SERIES, n, np.float32)) for n, each in enumerate(labels)
+        )
         return PromqlResult(now, seconds, len(series), series)
 
 
 @pytest.fixture
 def page(qapp: QApplication) -> Iterator[MonitoringPage]:
-    jobs = Jobs()
+    jobs = JobRunner()
     answers = FakeQueryManager()
     made = MonitoringPage(PROFILE, BackgroundReader(jobs, Mock), BackgroundReader(jobs, lambda: answers), jobs)
     made.resize(1200, 800)
@@ -81,12 +83,12 @@ def test_missing_prometheus_leads_to_setup_dialog(page: MonitoringPage, qtbot: Q
     assert page.components.isVisible()
     dialog.central_node.setCurrentIndex(1)
     dialog.size_limit.setText("much")
-    assert dialog.fields["retention_size"].reason == "Enter a size such as 20G."
+    assert dialog.fields["retention_size"].error_text == "Enter a size such as 20G."
     dialog.size_limit.setText("20G")
     dialog.accept()
     assert {step.node for step in plans[0].steps} == {f"node{n}" for n in (1, 2, 3, 4)}
-    assert "retention.size=20480MB" in "".join(step.line for step in plans[0].steps)
-    assert [verb.id for one, verb in page.components.row_actions.items() if one.isEnabled()] == [
+    assert "retention.size=20480MB" in "".join(step.command_text for step in plans[0].steps)
+    assert [verb.id for one, verb in page.components.actions_by_button.items() if one.isEnabled()] == [
         "setup",
         "grafana.open",
         "grafana.setup",
@@ -105,7 +107,7 @@ def test_query_tab_offers_the_queries_of_a_recording(
     monkeypatch.setattr(FakeQueryManager, "recorded", ("node_load1", "up"))
     page.set_state(healthy_monitoring())
     page.tabs.show_tab("query")
-    qtbot.waitUntil(lambda: page.query.tree.rows.rowCount() == 3)
+    qtbot.waitUntil(lambda: page.query.tree.tree_model.rowCount() == 3)
     assert page.query.query_field.text() == "node_load1"
     assert page.query.recorded_combo.isVisible()
     assert not page.query.run_button.isVisible()
@@ -124,10 +126,10 @@ def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:
 
 def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
     page.set_state(replace(no_monitoring(), rules=(), silences=()))
-    assert {table.stack.showing() for table in (page.targets, page.rules, page.silences)} == {"empty"}
+    assert {table.stack.current_view_name() for table in (page.targets, page.rules, page.silences)} == {"empty"}
     _icon, _title, text, (setup_button,) = page.targets.empty_state()
     assert text.endswith("Prometheus is not running on any node.")
-    with qtbot.waitSignal(page.command) as command:
+    with qtbot.waitSignal(page.command_requested) as command:
         setup_button.click()
     assert command.args == ["monitoring.setup"]
 
@@ -142,7 +144,7 @@ def test_rules_show_condition_apart_from_advice(page: MonitoringPage) -> None:
         assert row is not None
         shown.append((row.cells[2].text, row.cells[-1].text[:10]))
     assert shown == [("node_load1 above 8", "Call Anna."), (f"I/O wait (%) above 60 for 10{NBSP}min", "Processes ")]
-    assert page.rules.facts.shown()["Advice"] == default_rules()["disk-waits"].note
+    assert page.rules.facts.values_by_name()["Advice"] == default_rules()["disk-waits"].note
     assert not page.run_action("monitoring.open-rule:gone")
 
 
@@ -151,9 +153,9 @@ def test_every_search_item_is_handled(page: MonitoringPage, monkeypatch: pytest.
     state = replace(healthy_monitoring(), rules=tuple(default_rules().values()))
     page.set_state(state)
     for item in search_items(state):
-        if GrafanaFlow(Mock(profile=Mock(recording_notice="Recording")), Mock(), page).run_action(item.command):
+        if GrafanaFlow(Mock(profile=Mock(playback_mode_message="Recording")), Mock(), page).run_action(item.action_id):
             continue
-        assert item.command == "notifications.setup" or page.run_action(item.command), item  # That one is a flow
+        assert item.action_id == "notifications.setup" or page.run_action(item.action_id), item  # That one is a flow
         for table in (page.rules, page.components):
             if table.dialog is not None:
                 table.dialog.reject()
@@ -165,9 +167,9 @@ def test_failing_target_is_listed_first_and_raises_problem(page: MonitoringPage)
     state = replace(state, targets=(*state.targets, *probes))
     page.set_state(state)
     page.run_action("monitoring.targets")
-    first = page.targets.tree.rows.index(0, 0)
-    assert page.targets.tree.rows.rowCount() == len(state.targets)
-    assert "node1" in page.targets.tree.rows.key(first)
+    first = page.targets.tree.tree_model.index(0, 0)
+    assert page.targets.tree.tree_model.rowCount() == len(state.targets)
+    assert "node1" in page.targets.tree.tree_model.key(first)
     (problem,) = health.problems(state, ())
     assert problem.title == "Prometheus on node1 cannot scrape node2"
     assert [event.title for event in health.changes(healthy_monitoring(), state)] == [f"Alert: {problem.title}"]
@@ -194,14 +196,14 @@ def test_query_is_completed_run_and_turned_into_rule(
     assert query.query_field.text() == "sum(node_load1"
     query.query_field.setText("node_load1")
     query.query_field.returnPressed.emit()
-    qtbot.waitUntil(lambda: query.tree.rows.rowCount() == 3)
+    qtbot.waitUntil(lambda: query.tree.tree_model.rowCount() == 3)
     assert set(query.chart.series) == {"node1", "node2", "node3"}
-    with qtbot.waitSignal(page.command) as asked:
+    with qtbot.waitSignal(page.command_requested) as asked:
         query.rule_button.click()
     assert asked.args == ["monitoring.rule:node_load1"]
     query.query_field.setText("up{")
     query.run_button.click()
-    qtbot.waitUntil(lambda: query._stack.showing() == "empty")
+    qtbot.waitUntil(lambda: query._stack.current_view_name() == "empty")
 
 
 def test_series_are_named_by_distinguishing_labels() -> None:

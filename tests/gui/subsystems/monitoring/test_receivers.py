@@ -38,23 +38,23 @@ def test_new_receiver_has_the_fields_of_its_type(table: ReceiversTable) -> None:
     assert dialog.fields["recipient"].label.text() == "Chat ID"
     dialog.editors["recipient"].setText("-7")
     dialog.editors["token"].setText(" 42:s3cr3t ")
-    assert dialog.fields["url"].reason.startswith("Bot API server")
+    assert dialog.fields["url"].error_text.startswith("Bot API server")
     dialog.editors["url"].clear()
     assert dialog.plan is not None
-    assert [step.node for step in dialog.plan.steps if step.command.secret == "42:s3cr3t"] == ["node1", "node2"]
+    assert [step.node for step in dialog.plan.steps if step.command.stdin_secret == "42:s3cr3t"] == ["node1", "node2"]
 
 
 def test_severity_changes_without_entering_the_url_again(table: ReceiversTable) -> None:
     table.tree.select_key("ops")
-    table.press("edit")
+    table.trigger_action("edit")
     (dialog,) = table.findChildren(NamedReceiverDialog)
     assert not dialog.review_button.isEnabled()
     dialog.fields["severity"].set_value("critical")
     assert dialog.plan is not None
-    assert not any(step.command.secret for step in dialog.plan.steps)
+    assert not any(step.command.stdin_secret for step in dialog.plan.steps)
 
 
 def test_webhook_without_a_name_opens_its_own_dialog(table: ReceiversTable) -> None:
     table.tree.select_key("https://example.org/")
-    table.press("edit")
+    table.trigger_action("edit")
     assert table.findChildren(ReceiversDialog)

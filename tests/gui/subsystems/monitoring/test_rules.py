@@ -43,12 +43,14 @@ from nasclustergui.subsystems.monitoring.model import (
 from nasclustergui.subsystems.monitoring.page.flow import AlertsFlow
 from nasclustergui.subsystems.monitoring.page.tables import AlertRulesTable, SilencesTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.tables.action_table import ActionTable
 from tests.support import cluster_scenes
 
 RULES = tuple((default_rules() | prometheus_only_rules()).values())
-ALERTMANAGER_NODE = MonitoringNode("node1", (MonitoringComponent(ALERTMANAGER, "0.25", running=True, managed=True),))
+ALERTMANAGER_NODE = MonitoringNode(
+    "node1", (MonitoringComponent(ALERTMANAGER, "0.25", running=True, is_managed_by_app=True),)
+)
 STATE = MonitoringState((ALERTMANAGER_NODE,), rules=RULES, alerts=(Alert("cpu", "node2", 96.0, 1.0),))
 BUSY = Problem("monitoring/cpu/node1", Severity.WARN, "node1: CPU is at 96 %", subject="node1")
 
@@ -77,7 +79,7 @@ def manager() -> FakePreviewManager:
 @pytest.fixture
 def here(qtbot: QtBot, manager: FakePreviewManager) -> Iterator[MonitoringDialogContext]:
     parent = QWidget()
-    jobs = Jobs()
+    jobs = JobRunner()
     qtbot.addWidget(parent)
     yield MonitoringDialogContext(STATE, cluster_scenes.PROFILE, parent, BackgroundReader[Any](jobs, lambda: manager))
     jobs.close()
@@ -101,13 +103,13 @@ def test_rule_dialog_previews_and_validates_rule(
     assert dialog.plan is not None
     assert b"/rules/hot" in dialog.plan.steps[0].command.stdin
     dialog.nodes.setText("node77")
-    assert dialog.fields["nodes"].reason == "There is no node node77."
+    assert dialog.fields["nodes"].error_text == "There is no node node77."
     dialog.nodes.clear()
     dialog.clear_threshold.setText("99")
-    assert dialog.fields["clear"].reason == "With this clear threshold, the alert would resolve before it fires."
+    assert dialog.fields["clear"].error_text == "With this clear threshold, the alert would resolve before it fires."
     dialog.clear_threshold.clear()
     dialog.threshold.setText("much")
-    assert dialog.fields["limit"].reason == "The threshold must be a number."
+    assert dialog.fields["limit"].error_text == "The threshold must be a number."
     dialog.reject()
 
 
@@ -135,12 +137,12 @@ def test_query_preview_without_prometheus_shows_hint(
     here: MonitoringDialogContext, manager: FakePreviewManager, qtbot: QtBot
 ) -> None:
     manager.error = ServiceDown(
-        "No Prometheus server is responding on any node.", hint="Set one up on the Metrics page."
+        "No Prometheus server is responding on any node.", hint="Set up Prometheus on the Metrics page."
     )
     dialog = RuleDialog(here, "disk-waits")
     dialog.show()
     assert dialog.query.isVisible()
-    qtbot.waitUntil(lambda: "Set one up on the Metrics page." in dialog.preview.text())
+    qtbot.waitUntil(lambda: "Set up Prometheus on the Metrics page." in dialog.preview.text())
 
 
 def test_silence_covers_only_its_own_problem(here: MonitoringDialogContext) -> None:
@@ -169,8 +171,8 @@ def test_nodes_can_be_silenced_for_future_maintenance(here: MonitoringDialogCont
 
 def _silence(plan: Plan | None) -> Silence:
     assert plan is not None
-    assert plan.recipe is not None
-    found = plan.recipe.args[1]
+    assert plan.rebuild_recipe is not None
+    found = plan.rebuild_recipe.args[1]
     assert isinstance(found, Silence)
     return found
 
@@ -178,7 +180,7 @@ def _silence(plan: Plan | None) -> Silence:
 def test_receivers_dialog_validates_email_and_webhooks(here: MonitoringDialogContext) -> None:
     dialog = ReceiversDialog(here)
     dialog.recipients.set_lines(["anna@example.org"])
-    assert dialog.fields["server"].reason == ""  # An empty field is not marked as invalid
+    assert dialog.fields["server"].error_text == ""  # An empty field is not marked as invalid
     assert not dialog.review_button.isEnabled()
     dialog.server.setText("mail.example.org:587")
     dialog.sender_address.setText("nas@example.org")
@@ -188,7 +190,7 @@ def test_receivers_dialog_validates_email_and_webhooks(here: MonitoringDialogCon
     assert dialog.plan is not None
     assert "s3cret-word" not in "".join(str(step) for step in dialog.plan.steps)
     dialog.webhook_urls.set_lines(["example.org"])
-    assert dialog.fields["hooks"].reason == "example.org is not a valid webhook URL."
+    assert dialog.fields["hooks"].error_text == "example.org is not a valid webhook URL."
 
 
 def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
@@ -202,7 +204,7 @@ def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
     over, lasts = (
         Silence(
             id=str(n),
-            key_prefixes=(),
+            problem_key_prefixes=(),
             nodes=("node3",),
             starts_at=1.0,
             ends_at=time.time() + n,
@@ -214,8 +216,8 @@ def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
     seen = Acknowledgement(BUSY.key, "ben", time.time()), Acknowledgement("gluster/data/full", "ben", 1.0)
     for table in (rules, quiet):
         table.show_state(replace(STATE, silences=(over, lasts), acknowledgements=seen))
-    assert rules.tree.rows.rowCount() == len(RULES)
-    assert quiet.tree.rows.rowCount() == 2  # Expired entries are not shown
+    assert rules.tree.tree_model.rowCount() == len(RULES)
+    assert quiet.tree.tree_model.rowCount() == 2  # Expired entries are not shown
     rules.tree.select_key("cpu")
     assert enabled_actions(rules) == {
         "new": True,
@@ -227,7 +229,7 @@ def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
     }
     for key in ("500", BUSY.key):
         quiet.tree.select_key(key)
-        quiet.press("remove")
+        quiet.trigger_action("remove")
     assert [plan.title for plan in plans] == [
         "End silence: New disks",
         "Remove the acknowledgement by ben: monitoring/cpu/node1",
@@ -239,14 +241,14 @@ def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
 
 
 def enabled_actions(table: ActionTable) -> dict[str, bool]:
-    return {verb.id: one.isEnabled() for one, verb in table.row_actions.items()}
+    return {verb.id: one.isEnabled() for one, verb in table.actions_by_button.items()}
 
 
 def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> None:
     page = AlertsPage()
     asked: list[str] = []
     qtbot.addWidget(page)
-    page.command.connect(asked.append)
+    page.command_requested.connect(asked.append)
     quiet = replace(BUSY, key="monitoring/cpu/node3", severity=Severity.INFO, silence_reason="Silenced")
     page.show()
     page.set_verdict(compute_verdict(cluster_scenes.healthy(), (BUSY, quiet)))
@@ -263,14 +265,14 @@ def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> 
     window = QWidget()
     session = Session(cluster_scenes.PROFILE)
     qtbot.addWidget(window)
-    jobs = Jobs()
+    jobs = JobRunner()
     flow = AlertsFlow(session, jobs, window)
     plans: list[Plan] = []
     flow.plan_ready.connect(plans.append)
     assert flow.run_action(asked[0])  # No state has been read yet
     assert flow.dialog is None
     state = replace(STATE, acknowledgements=(Acknowledgement(quiet.key, "ben", time.time()),))
-    flow.set_state(replace(cluster_scenes.cluster(), states={"monitoring": state}))
+    flow.set_state(replace(cluster_scenes.cluster(), states_by_subsystem={"monitoring": state}))
     assert all(flow.run_action(one) for one in asked)
     assert isinstance(flow.dialog, SilenceDialog)
     assert [plan.title for plan in plans] == [
@@ -304,4 +306,4 @@ def test_receivers_dialog_masks_and_keeps_webhook_url(here: MonitoringDialogCont
     dialog = ReceiversDialog(here._replace(state=replace(STATE, receivers=Receivers(webhooks=(url,)))))
     (line,) = dialog.webhook_urls.lines()
     assert line.startswith("https://chat.example.org/***#")
-    assert [step.command.secret for step in dialog.make_plan().steps if step.command.secret] == [url]
+    assert [step.command.stdin_secret for step in dialog.make_plan().steps if step.command.stdin_secret] == [url]

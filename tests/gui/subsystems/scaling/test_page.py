@@ -39,7 +39,9 @@ def page(host: DockerPage) -> ScalingPage:
 
 
 def is_enabled(page: ScalingPage, action_id: str) -> bool:
-    return next(button.isEnabled() for button, action in page.policies.row_actions.items() if action.id == action_id)
+    return next(
+        button.isEnabled() for button, action in page.policies.actions_by_button.items() if action.id == action_id
+    )
 
 
 @pytest.fixture
@@ -52,18 +54,18 @@ def proposed(page: ScalingPage) -> list[Plan]:
 def test_page_shows_policies_decisions_and_engines(host: DockerPage, page: ScalingPage, output: Path) -> None:
     assert host.grab().save(str(output / "scaling.png"))
     assert host.subtitle == "3 policies · leader: node1"
-    assert [tree.rows.rowCount() for tree in (page.policies.tree, page.decisions, page.engines.tree)] == [3, 3, 3]
+    assert [tree.tree_model.rowCount() for tree in (page.policies.tree, page.decisions, page.engines.tree)] == [3, 3, 3]
     page.set_state(ScalingState())
-    assert page.policies.stack.showing() == "empty"
+    assert page.policies.stack.current_view_name() == "empty"
     page.set_state(replace(active_scaling(), store_error="No endpoint answers."))
     assert not is_enabled(page, "create")
 
 
 def test_buttons_propose_plans(page: ScalingPage, proposed: list[Plan]) -> None:
-    assert page.policies.press("pause")
-    assert page.engines.press("uninstall")
+    assert page.policies.trigger_action("pause")
+    assert page.engines.trigger_action("uninstall")
     assert page.run_action("scaling.policy:web")
-    assert page.policies.press("remove")
+    assert page.policies.trigger_action("remove")
     assert [plan.title for plan in proposed] == [
         "Pause all scaling",
         "Remove the scaling engine",
@@ -92,7 +94,7 @@ def test_new_policy_starts_in_observe_mode(page: ScalingPage, proposed: list[Pla
     form.hours.set_lines(["Mon-Fri 08:00-18:00 2-6"])
     assert form.preview_label.text() == "", "that was another policy"
     form.review_button.click()
-    assert "shop" in proposed[0].steps[0].line
+    assert "shop" in proposed[0].steps[0].command_text
 
 
 def test_policy_cannot_be_created_without_a_service(host: DockerPage, page: ScalingPage) -> None:
@@ -108,25 +110,25 @@ def test_service_detail_page_shows_its_policy(host: DockerPage, page: ScalingPag
     assert host.detail is not None
     tab = host.detail.tabs.content("scaling")
     assert isinstance(tab, ServiceScalingTab)
-    assert tab.stack.showing() == "empty"
+    assert tab.stack.current_view_name() == "empty"
     tab.create_button.click()
     page.policies.dialog.review_button.click()
     page.set_state(replace(active_scaling(), policies=(ScalingPolicy("encode", maximum=8),)))
-    assert tab.limits_card.shown()["Limits"] == "1–8"
+    assert tab.limits_card.values_by_name()["Limits"] == "1–8"
     tab.delete_button.click()
     assert [plan.title for plan in proposed] == [
         "Save the scaling policy of encode",
         "Delete the scaling policy of encode",
     ]
     assert host.run_action("docker.open:agent")
-    assert (tab.stack.showing(), tab.create_button.isEnabled()) == ("empty", False)
+    assert (tab.stack.current_view_name(), tab.create_button.isEnabled()) == ("empty", False)
 
 
 def test_every_search_item_is_handled(page: ScalingPage) -> None:
     items = list(search_items(active_scaling()))
-    assert "scaling.policy:web" in [item.command for item in items]
+    assert "scaling.policy:web" in [item.action_id for item in items]
     for item in items:
-        assert page.run_action(item.command), item
+        assert page.run_action(item.action_id), item
         if page.policies.dialog is not None:
             page.policies.dialog.reject()
 

@@ -6,7 +6,7 @@ from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.subsystems.share.nfs.model import ForeignExport
+from nasclustergui.subsystems.share.nfs.model import UnmanagedExport
 from nasclustergui.subsystems.share.page.page import SharesPage
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.nfs import NOT_SET_UP, SERVING, with_servers
@@ -19,17 +19,17 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     window = show_with_header(page, "Shares", qtbot, QSize(1142, 420))
     table = page.tables["nfs"]
     page.run_action("share.nfs")
-    assert table.stack.showing() == "empty"
-    page.set_state(with_servers(SERVING, "node3", foreign_exports=(ForeignExport("/scans"),)))
+    assert table.stack.current_view_name() == "empty"
+    page.set_state(with_servers(SERVING, "node3", unmanaged_exports=(UnmanagedExport("/scans"),)))
     page.run_action("share.nfs:node3:/scans")
-    assert not table.press("remove")
+    assert not table.trigger_action("remove")
     page.run_action("share.nfs.copy:/builds")
     assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4 10.20.0.203:/builds /mnt"
     save_screenshot(window, output / "nfs-exports.png")
-    table.press("edit")
+    table.trigger_action("edit")
     assert not table.dialog.review_button.isEnabled()
     table.dialog.read_only.setText("*")
-    assert table.dialog.plan.recipe.args[2] == {"read_only": ("*",)}
+    assert table.dialog.plan.rebuild_recipe.args[2] == {"read_only": ("*",)}
     panel = table.dialog.consequences_panel
     qtbot.waitUntil(lambda: panel.height() > 100)
     save_screenshot(table.dialog, output / "nfs-export-dialog.png")

@@ -57,13 +57,15 @@ def test_unreadable_sessions_are_not_shown_as_none(page: SharesPage) -> None:
     page.set_state(with_nodes(replace(OFFICE, sessions=()), *NODES, sessions_error="timed out"))
     assert cells(page, "share.smb:sales")[-1] == "—"
     page.run_action("share.sessions")
-    assert page.tables["sessions"].stack.showing() != "empty"
+    assert page.tables["sessions"].stack.current_view_name() != "empty"
     assert "session" not in page.subtitle
 
 
 def test_domain_is_shown_and_standalone_samba_is_read_only(page: SharesPage) -> None:
     page.set_state(
-        with_nodes(STANDALONE, *NODES, settings={**NODE.settings, "security": "ADS", "realm": "EXAMPLE.ORG"})
+        with_nodes(
+            STANDALONE, *NODES, global_parameters={**NODE.global_parameters, "security": "ADS", "realm": "EXAMPLE.ORG"}
+        )
     )
     assert "member of the domain EXAMPLE.ORG" in page.subtitle
     assert "Set up clustered SMB first" in page.create_button.toolTip()
@@ -74,7 +76,7 @@ def test_edit_plans_only_what_was_changed(page: SharesPage) -> None:
     form = page.tables["smb"].dialog
     assert not form.review_button.isEnabled()
     form.switches["read_only"].setChecked(True)
-    assert form.plan.recipe.args[2] == {"read_only": True}
+    assert form.plan.rebuild_recipe.args[2] == {"read_only": True}
     form.comment.setText("100%")
     assert "“%”" in form.review_button.toolTip()
     form.reject()
@@ -91,10 +93,10 @@ def test_connection_text_follows_the_address(page: SharesPage) -> None:
 
 def test_search_items_lead_to_rows_and_dialogs(page: SharesPage) -> None:
     notices = []
-    page.notice.connect(lambda _state, text: notices.append(text))
+    page.toast_requested.connect(lambda _state, text: notices.append(text))
     for item in SHARE.search_items(OFFICE):
-        if item.command.startswith(("share.smb", "share.users", "share.nodes")):
-            assert page.run_action(item.command)
+        if item.action_id.startswith(("share.smb", "share.users", "share.nodes")):
+            assert page.run_action(item.action_id)
             if item.title.endswith("…"):
                 page.tables[page.tabs.current_id].dialog.reject()
     assert notices == []

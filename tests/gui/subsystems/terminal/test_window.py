@@ -169,12 +169,12 @@ def test_mouse_selection_is_copied_without_trailing_spaces(scene: TerminalScene)
 def test_selection_survives_scrolling_but_not_overwriting(scene: TerminalScene) -> None:
     scene.print("\x1b[2J\x1b[Hfirst\r\nsecond")
     view = scene.tab.view
-    view.selection.begin(CellPosition(view.frame.screen_top, 0), 1)
-    view.selection.extend(CellPosition(view.frame.screen_top, 5))
+    view.selection.begin(CellPosition(view.frame.live_screen_top_line, 0), 1)
+    view.selection.extend(CellPosition(view.frame.live_screen_top_line, 5))
     view.selection.finish()
     scene.print("\r\nmore" * 100)
     assert view.selection.text() == "first"
-    start = view.frame.screen_top
+    start = view.frame.live_screen_top_line
     view.selection.begin(CellPosition(start, 0), 3)
     view.selection.finish()
     scene.print("\x1b[HX")
@@ -207,17 +207,17 @@ def test_wheel_scrolls_back_and_new_output_keeps_the_position(scene: TerminalSce
     scene.print("".join(f"line {n}\r\n" for n in range(300)))
     view = scene.tab.view
     wheel(scene, 2)
-    assert view.frame.top == view.frame.screen_top - 6
+    assert view.frame.first_visible_line == view.frame.live_screen_top_line - 6
     top = view.frame.lines[0].text
     scene.print("more\r\n" * 20)
     assert view.frame.lines[0].text == top
-    assert scene.tab.scroll_bar.value() == view.frame.top - view.frame.oldest_line
+    assert scene.tab.scroll_bar.value() == view.frame.first_visible_line - view.frame.oldest_line
     scene.key(Key.Key_A, text="a")  # typing scrolls to the bottom
-    assert view.frame.top == view.frame.screen_top
+    assert view.frame.first_visible_line == view.frame.live_screen_top_line
     scene.key(Key.Key_PageUp, Mod.ShiftModifier)
-    assert view.frame.top < view.frame.screen_top
+    assert view.frame.first_visible_line < view.frame.live_screen_top_line
     scene.key(Key.Key_End, Mod.ShiftModifier)
-    assert view.frame.top == view.frame.screen_top
+    assert view.frame.first_visible_line == view.frame.live_screen_top_line
 
 
 def test_wheel_sends_arrow_keys_to_full_screen_programs(scene: TerminalScene) -> None:
@@ -334,7 +334,7 @@ def test_banner_warns_inside_a_brick(scene: TerminalScene, output: Path) -> None
 
 def test_closing_asks_only_if_a_program_is_running(scene: TerminalScene) -> None:
     scene.shell.process_report = "s 10 20\np 20 rsync\n"
-    scene.until(lambda: scene.tab.session.processes is not None and scene.tab.session.processes.running)
+    scene.until(lambda: scene.tab.session.processes is not None and scene.tab.session.processes.program_names)
     scene.window.close_tab(scene.tab)
     confirmation = scene.window.confirmation
     assert confirmation is not None
@@ -477,4 +477,4 @@ def test_current_match_stays_highlighted_without_scrolling_when_output_arrives(s
     scene.print("needle\r\n")
     scene.until(lambda: bar.count_label.text() == "1 of 2")
     assert scene.tab.view._current_match == bar.matches[0]
-    assert scene.tab.view.frame.top > bar.matches[0].start.line
+    assert scene.tab.view.frame.first_visible_line > bar.matches[0].start.line

@@ -14,7 +14,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.series import Series
 from nasclustergui.core.units import NBSP
 from nasclustergui.ui.charts import detail_chart
-from nasclustergui.ui.charts.axis import PERCENT, RATE, Quantity
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, PERCENT, Quantity
 from nasclustergui.ui.charts.detail_chart import DetailChart, DetailChartDialog, preload
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.theme import manager as theme
@@ -195,7 +195,9 @@ def test_accessible_name_includes_both_lines(qtbot: QtBot) -> None:
     for i in range(10):
         read.append(T0 + i, 1e6)
         write.append(T0 + i, 2e6)
-    chart = build_chart(qtbot, "Disk of node1", ChartLine(read, "read"), ChartLine(write, "write"), quantity=RATE)
+    chart = build_chart(
+        qtbot, "Disk of node1", ChartLine(read, "read"), ChartLine(write, "write"), quantity=BYTE_RATE_QUANTITY
+    )
     assert f"read 1.0{NBSP}MB/s, write 2.0{NBSP}MB/s" in chart.accessibleName()
 
 

@@ -15,7 +15,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.series import Series
 from nasclustergui.core.units import NBSP
-from nasclustergui.ui.charts.axis import PERCENT, RATE, memory_quantity
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, PERCENT, memory_quantity
 from nasclustergui.ui.charts.canvas import ChartCanvas, contiguous_runs, uncovered_spans
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.theme import manager as theme
@@ -95,7 +95,7 @@ def test_uncovered_spans() -> None:
 
 
 def test_new_samples_need_no_full_redraw(qtbot: QtBot, redraws: list[int]) -> None:
-    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(*[20.0] * 50))], seconds=100.0))
+    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(*[20.0] * 50))], span_seconds=100.0))
     redraws.clear()
     for _ in range(200):
         feed(strip, 40.0)
@@ -111,7 +111,7 @@ def test_scrolled_canvas_matches_full_redraw(qtbot: QtBot) -> None:
     for i in range(60):
         feed(strip, NAN if 20 < i < 30 else random.uniform(10, 90), step=7.3)
     color = theme.series_color(0)
-    times, values = strip.lines[0].series.since(strip._end_time() - 850.0)
+    times, values = strip.lines[0].series.points_since(strip._end_time() - 850.0)
     for _attempt in ("pulled", "redrawn"):
         paper = canvas_of(strip)
         image = paper.pixmap.toImage()
@@ -123,7 +123,7 @@ def test_scrolled_canvas_matches_full_redraw(qtbot: QtBot) -> None:
 
 
 def test_scrolling_does_not_drift(qtbot: QtBot) -> None:
-    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(10.0, 10.0))], seconds=300.0))
+    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(10.0, 10.0))], span_seconds=300.0))
     for _ in range(3000):
         feed(strip, 10.0, step=0.37)
     paper = canvas_of(strip)
@@ -147,7 +147,7 @@ def test_gap_is_hatched_and_has_no_line(qtbot: QtBot) -> None:
 
 def test_long_pause_between_samples_is_a_gap(qtbot: QtBot) -> None:
     """When the laptop sleeps, no NaN is stored."""
-    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(50.0, 50.0))], gap_after=15.0))
+    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(50.0, 50.0))], max_gap_seconds=15.0))
     feed(strip, 50.0, step=300.0)
     inside = {pixel(strip, T0 + 150 + k, 25.0).name() for k in range(20)}
     assert theme.role_color("unknown_bg").name() in inside
@@ -155,7 +155,7 @@ def test_long_pause_between_samples_is_a_gap(qtbot: QtBot) -> None:
 
 @pytest.mark.parametrize("count", [0, 1, 2, 3600])
 def test_handles_any_number_of_samples(qtbot: QtBot, count: int) -> None:
-    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(*[30.0] * count))], seconds=3600.0))
+    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(*[30.0] * count))], span_seconds=3600.0))
     assert not strip.grab().isNull()
     feed(strip, 31.0) if count else None
     assert not strip.grab().isNull()
@@ -229,7 +229,10 @@ def test_high_resolution_screen(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -
 
 def test_axis_grows_with_the_values(qtbot: QtBot, redraws: list[int]) -> None:
     strip = shown(
-        qtbot, StripChart("Disk", [ChartLine(series(1e6, 2e6), "read"), ChartLine(series(1e6, 1e6), "write")], RATE)
+        qtbot,
+        StripChart(
+            "Disk", [ChartLine(series(1e6, 2e6), "read"), ChartLine(series(1e6, 1e6), "write")], BYTE_RATE_QUANTITY
+        ),
     )
     redraws.clear()
     feed(strip, 3e6)
@@ -248,7 +251,9 @@ def test_threshold_is_drawn(qtbot: QtBot) -> None:
 
 
 def test_names_metric_and_value_for_screen_readers(qtbot: QtBot) -> None:
-    strip = shown(qtbot, StripChart("Disk", [ChartLine(series(1e6), "read"), ChartLine(series(2e6), "write")], RATE))
+    strip = shown(
+        qtbot, StripChart("Disk", [ChartLine(series(1e6), "read"), ChartLine(series(2e6), "write")], BYTE_RATE_QUANTITY)
+    )
     assert strip.accessibleName() == f"Disk: read 1.0{NBSP}MB/s, write 2.0{NBSP}MB/s"
     feed(strip, NAN)
     assert "Last seen" in strip.accessibleName()
@@ -281,7 +286,7 @@ def test_opens_by_mouse_and_keyboard(qtbot: QtBot) -> None:
 
 
 def test_short_range_has_relative_time_labels(qtbot: QtBot) -> None:
-    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(1.0))], seconds=120.0))
+    strip = shown(qtbot, StripChart("CPU", [ChartLine(series(1.0))], span_seconds=120.0))
     assert strip._time_labels() == (f"2{NBSP}min ago", f"1{NBSP}min ago", "now")
 
 
@@ -306,8 +311,8 @@ def test_screenshot(qtbot: QtBot, output: Path, theme_name: str) -> None:
     strips = [
         StripChart("CPU", [ChartLine(wave(3, 30, 9))], PERCENT, threshold=80.0),
         StripChart("Memory", [ChartLine(wave(5, 55, 3))], memory_quantity(32 * 2**30), threshold=85.0),
-        StripChart("Disk", disk, RATE),
-        StripChart("Network", network, RATE),
+        StripChart("Disk", disk, BYTE_RATE_QUANTITY),
+        StripChart("Network", network, BYTE_RATE_QUANTITY),
     ]
     grid = QGridLayout(board)
     grid.setSpacing(12)
@@ -328,7 +333,9 @@ def test_screenshot(qtbot: QtBot, output: Path, theme_name: str) -> None:
 @pytest.mark.parametrize(("width", "own_row"), [(400, False), (240, True)])
 def test_legend_moves_to_own_row_when_narrow(qtbot: QtBot, width: int, own_row: bool) -> None:
     strip = StripChart(
-        "Datenträger", [ChartLine(series(1e5, 4e8), "lesen"), ChartLine(series(2e5, 3e8), "schreiben")], RATE
+        "Datenträger",
+        [ChartLine(series(1e5, 4e8), "lesen"), ChartLine(series(2e5, 3e8), "schreiben")],
+        BYTE_RATE_QUANTITY,
     )
     qtbot.addWidget(strip)
     strip.resize(width, 130)

@@ -10,19 +10,19 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.ui.jobs.dock import JobsDock
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.widgets.layout import col, fixed_space
 
 
 @pytest.fixture
-def jobs(qtbot: QtBot) -> Iterator[Jobs]:
-    runner = Jobs()
+def jobs(qtbot: QtBot) -> Iterator[JobRunner]:
+    runner = JobRunner()
     yield runner
     runner.close()
 
 
 @pytest.fixture
-def dock(jobs: Jobs, monkeypatch: pytest.MonkeyPatch) -> Iterator[JobsDock]:
+def dock(jobs: JobRunner, monkeypatch: pytest.MonkeyPatch) -> Iterator[JobsDock]:
     monkeypatch.setattr("nasclustergui.ui.jobs.dock.AUTO_HIDE_MS", 1)
     window = QWidget()
     dock = JobsDock(jobs)
@@ -33,7 +33,7 @@ def dock(jobs: Jobs, monkeypatch: pytest.MonkeyPatch) -> Iterator[JobsDock]:
     window.close()
 
 
-def run_job(qtbot: QtBot, jobs: Jobs, dock: JobsDock, error: Exception | None = None) -> None:
+def run_job(qtbot: QtBot, jobs: JobRunner, dock: JobsDock, error: Exception | None = None) -> None:
     def work(_job: Job) -> None:
         if error is not None:
             raise error
@@ -44,24 +44,24 @@ def run_job(qtbot: QtBot, jobs: Jobs, dock: JobsDock, error: Exception | None = 
     qtbot.wait(30)
 
 
-def test_closes_after_success(qtbot: QtBot, jobs: Jobs, dock: JobsDock) -> None:
+def test_closes_after_success(qtbot: QtBot, jobs: JobRunner, dock: JobsDock) -> None:
     run_job(qtbot, jobs, dock)
     qtbot.waitUntil(dock.isHidden)
 
 
-def test_stays_after_a_failure_even_if_the_next_job_succeeds(qtbot: QtBot, jobs: Jobs, dock: JobsDock) -> None:
+def test_stays_after_a_failure_even_if_the_next_job_succeeds(qtbot: QtBot, jobs: JobRunner, dock: JobsDock) -> None:
     run_job(qtbot, jobs, dock, NasError("It failed."))
     run_job(qtbot, jobs, dock)
     assert dock.isVisible()
 
 
-def test_stays_if_the_user_opened_it(qtbot: QtBot, jobs: Jobs, dock: JobsDock) -> None:
+def test_stays_if_the_user_opened_it(qtbot: QtBot, jobs: JobRunner, dock: JobsDock) -> None:
     dock.toggle()
     run_job(qtbot, jobs, dock)
     assert dock.isVisible()
 
 
-def test_stays_while_another_job_runs(qtbot: QtBot, jobs: Jobs, dock: JobsDock) -> None:
+def test_stays_while_another_job_runs(qtbot: QtBot, jobs: JobRunner, dock: JobsDock) -> None:
     release = threading.Event()
     slow = jobs.submit(dock, Job("Rebalance"), lambda _job: release.wait(30))
     run_job(qtbot, jobs, dock)

@@ -16,14 +16,14 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job, JobState
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.ui.jobs.runner import MAX_LISTED_JOBS, Jobs, is_finished
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.ui.jobs.runner import MAX_LISTED_JOBS, JobRunner, is_finished
 from nasclustergui.ui.jobs.workers import WorkerPool
 
 
 @pytest.fixture
-def jobs(qtbot: QtBot) -> Iterator[Jobs]:
-    jobs = Jobs()
+def jobs(qtbot: QtBot) -> Iterator[JobRunner]:
+    jobs = JobRunner()
     yield jobs
     jobs.close()
 
@@ -33,11 +33,11 @@ def owner(qtbot: QtBot) -> QObject:
     return QObject()
 
 
-def wait_until_finished(qtbot: QtBot, jobs: Jobs, *waited: Job) -> None:
+def wait_until_finished(qtbot: QtBot, jobs: JobRunner, *waited: Job) -> None:
     qtbot.waitUntil(lambda: all(is_finished(job) and job not in jobs._tasks for job in waited), timeout=10_000)
 
 
-def test_done_callback_runs_in_gui_thread(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_done_callback_runs_in_gui_thread(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     seen: list[tuple[str, bool]] = []
     gui = QThread.currentThread()
     job = jobs.submit(
@@ -51,44 +51,44 @@ def test_done_callback_runs_in_gui_thread(jobs: Jobs, qtbot: QtBot, owner: QObje
     assert seen[0][1]
 
 
-def test_job_has_state_times_and_result(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_job_has_state_times_and_result(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     job = Job("t")
     assert job.state is JobState.WAITING
     with qtbot.waitSignal(jobs.finished):
         jobs.submit(owner, job, lambda job: 42)
     assert (job.state, job.result, job.error) == (JobState.DONE, 42, None)
-    assert job.started is not None
-    assert job.ended is not None
-    assert job.started <= job.ended
+    assert job.started_at is not None
+    assert job.ended_at is not None
+    assert job.started_at <= job.ended_at
 
 
-def test_error_is_passed_to_failed_callback(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_error_is_passed_to_failed_callback(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     failed: list[Exception] = []
 
     def work(job: Job) -> None:
         raise NasError("no")
 
-    job = jobs.submit(owner, Job("t"), work, failed=failed.append)
+    job = jobs.submit(owner, Job("t"), work, on_failed=failed.append)
     wait_until_finished(qtbot, jobs, job)
     assert [str(error) for error in failed] == ["no"]
     assert job.state is JobState.FAILED
     assert job.error is failed[0]
 
 
-def test_system_exit_only_fails_its_job(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_system_exit_only_fails_its_job(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     failed: list[Exception] = []
 
     def work(job: Job) -> None:
         sys.exit(3)
 
-    job = jobs.submit(owner, Job("t"), work, failed=failed.append)
+    job = jobs.submit(owner, Job("t"), work, on_failed=failed.append)
     after = jobs.submit(owner, Job("t"), lambda job: "goes on")
     wait_until_finished(qtbot, jobs, job, after)
     assert "SystemExit" in str(failed[0])
     assert after.result == "goes on"
 
 
-def test_cancel_calls_neither_done_nor_failed(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_cancel_calls_neither_done_nor_failed(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     called: list[object] = []
     stopped: list[str] = []
     job = Job("t")
@@ -100,7 +100,7 @@ def test_cancel_calls_neither_done_nor_failed(jobs: Jobs, qtbot: QtBot, owner: Q
     assert job.state is JobState.CANCELLED
 
 
-def test_error_after_cancel_is_reported(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_error_after_cancel_is_reported(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     """A failed rollback must be reported."""
     failed: list[Exception] = []
 
@@ -109,36 +109,36 @@ def test_error_after_cancel_is_reported(jobs: Jobs, qtbot: QtBot, owner: QObject
             job.sleep(30)
         raise NasError("undo failed")
 
-    job = jobs.submit(owner, Job("t"), work, failed=failed.append)
+    job = jobs.submit(owner, Job("t"), work, on_failed=failed.append)
     qtbot.waitUntil(lambda: job.state is JobState.RUNNING)
     job.cancel()
     wait_until_finished(qtbot, jobs, job)
     assert [str(error) for error in failed] == ["undo failed"]
 
 
-def test_unchanged_job_is_signalled_once_a_second(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_unchanged_job_is_signalled_once_a_second(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     job = jobs.submit(owner, Job("t"), lambda job: job.sleep(60))
     qtbot.waitUntil(lambda: job.state is JobState.RUNNING)
     signalled: list[Job] = []
     jobs.changed.connect(signalled.append)
-    job.report("first")
-    with patch("time.time", return_value=job.started) as clock:
-        news = (bool, lambda: job.write("node1", "a line"), lambda: job.report("next", 0.5))
-        for count, happen in enumerate((*news, lambda: setattr(clock, "return_value", job.started + 1)), 1):
+    job.report_progress("first")
+    with patch("time.time", return_value=job.started_at) as clock:
+        news = (bool, lambda: job.write_output("node1", "a line"), lambda: job.report_progress("next", 0.5))
+        for count, happen in enumerate((*news, lambda: setattr(clock, "return_value", job.started_at + 1)), 1):
             happen()
             for _look in range(3):
                 jobs._emit_progress()
             assert len(signalled) == count
 
 
-def test_progress_is_sampled(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_progress_is_sampled(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     seen: list[float | None] = []
     jobs.changed.connect(lambda job: seen.append(job.progress))
     job = Job("t")
 
     def work(job: Job) -> None:
         for i in range(100_000):  # Frequent reports cost the GUI thread nothing.
-            job.report("busy", i / 100_000)
+            job.report_progress("busy", i / 100_000)
         job.sleep(30)
 
     jobs.submit(owner, job, work)
@@ -146,16 +146,16 @@ def test_progress_is_sampled(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
     job.cancel()
     wait_until_finished(qtbot, jobs, job)
     assert len(seen) < 100
-    assert job.step == "busy"
+    assert job.activity_text == "busy"
 
 
-def test_sampling_stops_when_nothing_runs(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_sampling_stops_when_nothing_runs(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     job = jobs.submit(owner, Job("t"), lambda job: None)
     wait_until_finished(qtbot, jobs, job)
     qtbot.waitUntil(lambda: not jobs._progress_timer.isActive())
 
 
-def test_overlapping_jobs_run_one_at_a_time_in_order(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_overlapping_jobs_run_one_at_a_time_in_order(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     running = [0]
     peak = [0]
     order: list[int] = []
@@ -174,7 +174,7 @@ def test_overlapping_jobs_run_one_at_a_time_in_order(jobs: Jobs, qtbot: QtBot, o
     assert not jobs._queued
 
 
-def test_unrelated_jobs_do_not_wait(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_unrelated_jobs_do_not_wait(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     stuck = jobs.submit(owner, Job("stuck", ("a",)), lambda job: job.sleep(30))
     free = jobs.submit(owner, Job("free", ("b",)), lambda job: "ran")
     wait_until_finished(qtbot, jobs, free)
@@ -187,7 +187,7 @@ RESOURCE_PATHS = ("a", "a/b", "a/b/c", "a/d", "ab", "e", "e/f")
 
 @pytest.mark.parametrize("seed", range(12))
 def test_overlapping_jobs_never_run_concurrently_and_all_end(
-    jobs: Jobs, qtbot: QtBot, owner: QObject, seed: int
+    jobs: JobRunner, qtbot: QtBot, owner: QObject, seed: int
 ) -> None:
     """No job starts before an earlier overlapping one has ended, even when some are cancelled."""
     rng = random.Random(seed)
@@ -197,10 +197,16 @@ def test_overlapping_jobs_never_run_concurrently_and_all_end(
 
     def work(job: Job) -> None:
         with mutex:
-            faults.extend(f"{job.title} beside {o.title}" for o in running if overlap(job.touches, o.touches))
+            faults.extend(
+                f"{job.title} beside {o.title}"
+                for o in running
+                if resources_overlap(job.affected_resources, o.affected_resources)
+            )
             before = submitted[: int(job.title)]
             faults.extend(
-                f"{job.title} before {o.title}" for o in before if overlap(job.touches, o.touches) and not ended(o)
+                f"{job.title} before {o.title}"
+                for o in before
+                if resources_overlap(job.affected_resources, o.affected_resources) and not ended(o)
             )
             running.append(job)
         try:
@@ -222,33 +228,37 @@ def test_overlapping_jobs_never_run_concurrently_and_all_end(
     assert not jobs._queued
 
 
-def test_parent_and_child_paths_wait_for_each_other(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_parent_and_child_paths_wait_for_each_other(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     hold = threading.Event()
     part = jobs.submit(owner, Job("Rebalance data", ("gluster/data/bricks",)), lambda job: hold.wait(30))
     whole = jobs.submit(owner, Job("Remove node3", ("node/node3", "gluster/data")), lambda job: None)
     later = jobs.submit(owner, Job("Set an option of data", ("gluster/data/settings",)), lambda job: None)
     other = jobs.submit(owner, Job("Set an option of data2", ("gluster/data2/settings",)), lambda job: None)
     wait_until_finished(qtbot, jobs, other)
-    assert (part.waits_for, whole.waits_for, later.waits_for) == ("", "Rebalance data", "Remove node3")
+    assert (part.waiting_for_text, whole.waiting_for_text, later.waiting_for_text) == (
+        "",
+        "Rebalance data",
+        "Remove node3",
+    )
     hold.set()
     wait_until_finished(qtbot, jobs, part, whole, later)
 
 
-def test_waiting_job_names_what_it_waits_for(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_waiting_job_names_what_it_waits_for(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     hold = threading.Event()
     second_hold = threading.Event()
     first = jobs.submit(owner, Job("first", ("a",)), lambda job: hold.wait(30))
     second = jobs.submit(owner, Job("second", ("a",)), lambda job: second_hold.wait(30))
     third = jobs.submit(owner, Job("third", ("a",)), lambda job: None)
-    assert (first.waits_for, second.waits_for, third.waits_for) == ("", "first", "first")
+    assert (first.waiting_for_text, second.waiting_for_text, third.waiting_for_text) == ("", "first", "first")
     hold.set()
     wait_until_finished(qtbot, jobs, first)
-    assert (second.waits_for, third.waits_for) == ("", "second")
+    assert (second.waiting_for_text, third.waiting_for_text) == ("", "second")
     second_hold.set()
     wait_until_finished(qtbot, jobs, second, third)
 
 
-def test_cancelled_waiting_job_ends_without_starting(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_cancelled_waiting_job_ends_without_starting(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     ran: list[int] = []
     first = jobs.submit(owner, Job("first", ("gluster",)), lambda job: job.sleep(30))
     second = jobs.submit(owner, Job("second", ("gluster",)), lambda job: ran.append(1))
@@ -256,21 +266,21 @@ def test_cancelled_waiting_job_ends_without_starting(jobs: Jobs, qtbot: QtBot, o
     second.cancel()
     wait_until_finished(qtbot, jobs, second)
     assert second.state is JobState.CANCELLED
-    assert second.ended is not None
+    assert second.ended_at is not None
     assert not is_finished(first)
     first.cancel()
     wait_until_finished(qtbot, jobs, third)
     assert ran == [3]
 
 
-def test_many_tasks_do_not_crash(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_many_tasks_do_not_crash(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     done: list[object] = []
     for i in range(2000):
-        jobs.submit(owner, Job(str(i), quiet=True), lambda job: None, done.append)
+        jobs.submit(owner, Job(str(i), unlisted=True), lambda job: None, done.append)
     qtbot.waitUntil(lambda: len(done) == 2000, timeout=20_000)
 
 
-def test_no_callbacks_after_owner_is_deleted(jobs: Jobs, qtbot: QtBot) -> None:
+def test_no_callbacks_after_owner_is_deleted(jobs: JobRunner, qtbot: QtBot) -> None:
     dialog = QObject()
     called: list[object] = []
     hold = threading.Event()
@@ -282,7 +292,7 @@ def test_no_callbacks_after_owner_is_deleted(jobs: Jobs, qtbot: QtBot) -> None:
     assert job.state is JobState.DONE
 
 
-def test_failing_callback_does_not_affect_other_jobs(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_failing_callback_does_not_affect_other_jobs(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     seen: list[object] = []
 
     def fail(result: object) -> None:
@@ -296,7 +306,7 @@ def test_failing_callback_does_not_affect_other_jobs(jobs: Jobs, qtbot: QtBot, o
     assert seen == [2]
 
 
-def test_callback_can_submit_another_job(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_callback_can_submit_another_job(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     seen: list[object] = []
 
     def again(result: object) -> None:
@@ -306,31 +316,31 @@ def test_callback_can_submit_another_job(jobs: Jobs, qtbot: QtBot, owner: QObjec
     qtbot.waitUntil(lambda: seen == ["second"])
 
 
-def test_quiet_jobs_are_not_announced(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_quiet_jobs_are_not_announced(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     signalled: list[Job] = []
     for signal in (jobs.added, jobs.changed, jobs.finished):
         signal.connect(signalled.append)
-    job = jobs.submit(owner, Job("poll", quiet=True), lambda job: 1)
+    job = jobs.submit(owner, Job("poll", unlisted=True), lambda job: 1)
     wait_until_finished(qtbot, jobs, job)
     assert signalled == []
-    assert jobs.all == []
+    assert jobs.listed_jobs == []
     assert not jobs._progress_timer.isActive()
 
 
-def test_list_is_newest_first_and_bounded(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+def test_list_is_newest_first_and_bounded(jobs: JobRunner, qtbot: QtBot, owner: QObject) -> None:
     kept = jobs.submit(owner, Job("runs all the time"), lambda job: job.sleep(30))
     rest = [jobs.submit(owner, Job(str(i)), lambda job: None) for i in range(MAX_LISTED_JOBS)]
     wait_until_finished(qtbot, jobs, *rest)
     last = jobs.submit(owner, Job("last"), lambda job: None)
-    assert jobs.all[0] is last
-    assert len(jobs.all) == MAX_LISTED_JOBS
-    assert kept in jobs.all
+    assert jobs.listed_jobs[0] is last
+    assert len(jobs.listed_jobs) == MAX_LISTED_JOBS
+    assert kept in jobs.listed_jobs
     assert kept in jobs.running()
     kept.cancel()
 
 
 def test_close_cancels_running_jobs(qtbot: QtBot, owner: QObject) -> None:
-    jobs = Jobs()
+    jobs = JobRunner()
     called: list[object] = []
     for i in range(40):
         jobs.submit(owner, Job("t", (f"thing {i % 3}",)), lambda job: job.sleep(60), called.append)
@@ -339,7 +349,7 @@ def test_close_cancels_running_jobs(qtbot: QtBot, owner: QObject) -> None:
 
 
 def test_close_does_not_wait_for_stuck_job(qtbot: QtBot, owner: QObject) -> None:
-    jobs = Jobs()
+    jobs = JobRunner()
     release = threading.Event()
     job = Job("t")
     job.on_cancel(lambda: release.wait(60) and None)  # Even the cancel callback blocks.
@@ -353,7 +363,7 @@ def test_failing_cancel_callback_does_not_block_other_cancels(qtbot: QtBot, owne
     def fail() -> None:
         raise OSError("socket gone")
 
-    jobs = Jobs()
+    jobs = JobRunner()
     bad = Job("bad")
     good = Job("good")
     bad.on_cancel(fail)
@@ -365,7 +375,7 @@ def test_failing_cancel_callback_does_not_block_other_cancels(qtbot: QtBot, owne
 
 
 def test_submit_after_close_runs_nothing(qtbot: QtBot, owner: QObject) -> None:
-    jobs = Jobs()
+    jobs = JobRunner()
     jobs.close()
     ran: list[int] = []
     job = jobs.submit(owner, Job("late"), lambda job: ran.append(1))
@@ -374,7 +384,7 @@ def test_submit_after_close_runs_nothing(qtbot: QtBot, owner: QObject) -> None:
 
 
 def test_result_after_runner_is_deleted_is_ignored(qtbot: QtBot, owner: QObject) -> None:
-    jobs = Jobs()
+    jobs = JobRunner()
     release = threading.Event()
     ended = threading.Event()
 

@@ -13,12 +13,12 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.ui.jobs.poller import HIDDEN_FACTOR, MAX_BACKOFF_MS, Poller
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 
 
 @pytest.fixture
-def jobs(qtbot: QtBot) -> Iterator[Jobs]:
-    jobs = Jobs()
+def jobs(qtbot: QtBot) -> Iterator[JobRunner]:
+    jobs = JobRunner()
     yield jobs
     jobs.close()
 
@@ -54,7 +54,7 @@ class SignalLog:
     def __init__(self, poller: Poller) -> None:
         self.states: list[object] = []
         self.errors: list[Exception] = []
-        poller.state.connect(self.states.append)
+        poller.result_ready.connect(self.states.append)
         poller.failed.connect(self.errors.append)
 
 
@@ -66,7 +66,7 @@ def source() -> Iterator[FakeSource]:
     source.gate.set()
 
 
-def test_polls_repeatedly(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_polls_repeatedly(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 1)
     signals = SignalLog(poller)
     poller.start()
@@ -76,7 +76,7 @@ def test_polls_repeatedly(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
     assert source.peak == 1
 
 
-def test_starting_twice_polls_once(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_starting_twice_polls_once(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000)
     signals = SignalLog(poller)
     poller.start()
@@ -85,7 +85,7 @@ def test_starting_twice_polls_once(jobs: Jobs, qtbot: QtBot, source: FakeSource)
     poller.stop()
 
 
-def test_pokes_during_read_cause_one_more_read(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_pokes_during_read_cause_one_more_read(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000)
     signals = SignalLog(poller)
     source.gate.clear()
@@ -99,7 +99,7 @@ def test_pokes_during_read_cause_one_more_read(jobs: Jobs, qtbot: QtBot, source:
     poller.stop()
 
 
-def test_poke_reads_immediately(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_poke_reads_immediately(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000)
     signals = SignalLog(poller)
     poller.start()
@@ -109,7 +109,7 @@ def test_poke_reads_immediately(jobs: Jobs, qtbot: QtBot, source: FakeSource) ->
     poller.stop()
 
 
-def test_failures_are_reported_with_backoff_until_recovery(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_failures_are_reported_with_backoff_until_recovery(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 10)
     signals = SignalLog(poller)
     source.error = NasError("unreachable")
@@ -125,19 +125,19 @@ def test_failures_are_reported_with_backoff_until_recovery(jobs: Jobs, qtbot: Qt
     poller.stop()
 
 
-def test_backoff_is_capped(jobs: Jobs, source: FakeSource) -> None:
+def test_backoff_is_capped(jobs: JobRunner, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 1000)
     poller.failures = 50
     assert poller.interval_ms() == MAX_BACKOFF_MS
 
 
-def test_backoff_never_shortens_interval(jobs: Jobs, source: FakeSource) -> None:
+def test_backoff_never_shortens_interval(jobs: JobRunner, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 2 * MAX_BACKOFF_MS)
     poller.failures = 5
     assert poller.interval_ms() == 2 * MAX_BACKOFF_MS
 
 
-def test_slow_reads_take_at_most_half_the_time(jobs: Jobs, source: FakeSource) -> None:
+def test_slow_reads_take_at_most_half_the_time(jobs: JobRunner, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 1000)
     poller._last_duration_ms = 400.0
     assert poller.interval_ms() == 1000
@@ -145,7 +145,7 @@ def test_slow_reads_take_at_most_half_the_time(jobs: Jobs, source: FakeSource) -
     assert poller.interval_ms() == 8000
 
 
-def test_interval_is_measured_from_start_of_read(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_interval_is_measured_from_start_of_read(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     """Otherwise "every 5 s" would be every 6.5 s if a read takes 1.5 s."""
     poller = Poller(jobs, source.read, 100_000)
     signals = SignalLog(poller)
@@ -160,7 +160,7 @@ def test_interval_is_measured_from_start_of_read(jobs: Jobs, qtbot: QtBot, sourc
     poller.stop()
 
 
-def test_hidden_reads_less_often(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_hidden_reads_less_often(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 100_000)
     signals = SignalLog(poller)
     poller.start()
@@ -174,7 +174,7 @@ def test_hidden_reads_less_often(jobs: Jobs, qtbot: QtBot, source: FakeSource) -
     poller.stop()
 
 
-def test_showing_window_refreshes_stale_state_immediately(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_showing_window_refreshes_stale_state_immediately(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 100_000)
     signals = SignalLog(poller)
     poller.start()
@@ -186,7 +186,7 @@ def test_showing_window_refreshes_stale_state_immediately(jobs: Jobs, qtbot: QtB
     poller.stop()
 
 
-def test_hiding_before_the_start_changes_nothing(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_hiding_before_the_start_changes_nothing(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 1000)
     poller.set_visible(False)
     poller.poll_now()
@@ -197,7 +197,7 @@ def test_hiding_before_the_start_changes_nothing(jobs: Jobs, qtbot: QtBot, sourc
     poller.stop()
 
 
-def test_hanging_read_is_reported_once_and_cancelled(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_hanging_read_is_reported_once_and_cancelled(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000, deadline_ms=10)
     signals = SignalLog(poller)
     source.heeds_cancel = True
@@ -210,7 +210,7 @@ def test_hanging_read_is_reported_once_and_cancelled(jobs: Jobs, qtbot: QtBot, s
     poller.stop()
 
 
-def test_hurry_shortens_only_running_read(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_hurry_shortens_only_running_read(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000, deadline_ms=3_600_000)
     signals = SignalLog(poller)
     poller.shorten_deadline(1)  # No read is running.
@@ -226,7 +226,7 @@ def test_hurry_shortens_only_running_read(jobs: Jobs, qtbot: QtBot, source: Fake
     poller.stop()
 
 
-def test_uncancellable_read_does_not_pile_up(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_uncancellable_read_does_not_pile_up(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000, deadline_ms=500)  # Long enough for the read to start.
     signals = SignalLog(poller)
     source.gate.clear()
@@ -243,7 +243,7 @@ def test_uncancellable_read_does_not_pile_up(jobs: Jobs, qtbot: QtBot, source: F
     poller.stop()
 
 
-def test_error_after_deadline_is_not_reported_twice(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_error_after_deadline_is_not_reported_twice(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000, deadline_ms=10)
     signals = SignalLog(poller)
     source.gate.clear()
@@ -256,7 +256,7 @@ def test_error_after_deadline_is_not_reported_twice(jobs: Jobs, qtbot: QtBot, so
     poller.stop()
 
 
-def test_stop_during_a_read_ignores_its_outcome(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_stop_during_a_read_ignores_its_outcome(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 1)
     signals = SignalLog(poller)
     source.gate.clear()
@@ -268,7 +268,7 @@ def test_stop_during_a_read_ignores_its_outcome(jobs: Jobs, qtbot: QtBot, source
     assert not poller._next_timer.isActive()
 
 
-def test_start_again_after_stop(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_start_again_after_stop(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000)
     signals = SignalLog(poller)
     source.heeds_cancel = True
@@ -281,17 +281,19 @@ def test_start_again_after_stop(jobs: Jobs, qtbot: QtBot, source: FakeSource) ->
     poller.stop()
 
 
-def test_polls_are_not_listed_as_jobs(jobs: Jobs, qtbot: QtBot, source: FakeSource) -> None:
+def test_polls_are_not_listed_as_jobs(jobs: JobRunner, qtbot: QtBot, source: FakeSource) -> None:
     poller = Poller(jobs, source.read, 3_600_000)
     signals = SignalLog(poller)
     poller.start()
     qtbot.waitUntil(lambda: signals.states == [1])
-    assert jobs.all == []
+    assert jobs.listed_jobs == []
     poller.stop()
 
 
-def test_aligned_poller_reaches_the_common_times_without_ever_waiting_longer(jobs: Jobs, source: FakeSource) -> None:
-    poller = Poller(jobs, source.read, 100_000, aligned=True)
+def test_aligned_poller_reaches_the_common_times_without_ever_waiting_longer(
+    jobs: JobRunner, source: FakeSource
+) -> None:
+    poller = Poller(jobs, source.read, 100_000, align_to_interval=True)
     first_start = poller._started_at = (time.monotonic() // 100 + 1) * 100 + 73
     for _round in range(5):
         poller._schedule_next()

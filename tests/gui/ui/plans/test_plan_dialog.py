@@ -29,7 +29,7 @@ STOP = Step(
     driver="gluster",
     risk=Risk.CAUTION,
     undo_text="Reversible",
-    prompts=("Stopping volume will make its data inaccessible. Do you want to continue?",),
+    auto_confirmed_prompts=("Stopping volume will make its data inaccessible. Do you want to continue?",),
 )
 DELETE = Step(
     title="Delete volume scratch",
@@ -38,7 +38,7 @@ DELETE = Step(
     driver="gluster",
     risk=Risk.DESTRUCTIVE,
     undo_text="Cannot be undone",
-    prompts=("Deleting volume will erase all information about the volume. Do you want to continue?",),
+    auto_confirmed_prompts=("Deleting volume will erase all information about the volume. Do you want to continue?",),
 )
 PLAN = Plan(
     "Delete volume scratch",
@@ -50,11 +50,11 @@ PLAN = Plan(
         ),
         Consequence(Severity.OK, "Other volumes and nodes are not touched"),
     ),
-    undo="Step 1 can be undone by starting the volume again. From step 2 on there is no way back.",
+    undo_text="Step 1 can be undone by starting the volume again. From step 2 on there is no way back.",
     confirmation_name="scratch",
-    seconds=20,
+    estimated_seconds=20,
     icon="trash-2",
-    by="mara",
+    author="mara",
 )
 
 
@@ -124,18 +124,20 @@ def test_commands_unfold_by_click_and_key_and_all_at_once(qtbot: QtBot) -> None:
     model = dialog.steps.step_model
     assert [model.command_text(0), model.command_text(1)] == ["", ""]
     click_summary(qtbot, dialog.steps, 0)
-    assert model.command_text(0) == STOP.line
+    assert model.command_text(0) == STOP.command_text
     qtbot.keyClick(dialog.steps, Qt.Key.Key_Space)
     assert model.command_text(0) == ""
     dialog.all_commands_button.click()
-    assert [model.command_text(0), model.command_text(1)] == [STOP.line, DELETE.line]
+    assert [model.command_text(0), model.command_text(1)] == [STOP.command_text, DELETE.command_text]
     assert dialog.all_commands_button.text() == "Hide all commands"
     assert dialog.steps.height() == dialog.steps.content_height()
 
 
 def test_one_step_gets_a_small_dialog_that_shows_its_command(qtbot: QtBot) -> None:
-    dialog = show_dialog(qtbot, Plan("Heal data", "fra-storage", (replace(STOP, risk=Risk.SAFE, prompts=()),)))
-    assert dialog.steps.step_model.command_text(0) == STOP.line
+    dialog = show_dialog(
+        qtbot, Plan("Heal data", "fra-storage", (replace(STOP, risk=Risk.SAFE, auto_confirmed_prompts=()),))
+    )
+    assert dialog.steps.step_model.command_text(0) == STOP.command_text
     assert dialog.width() <= 660
     assert dialog.height() <= 420
     qtbot.wait(10)
@@ -159,7 +161,7 @@ def test_script_is_collapsed_until_expanded(qtbot: QtBot) -> None:
 
 
 def test_long_input_is_truncated_until_expanded(qtbot: QtBot) -> None:
-    step = replace(STOP, command=Command(("tee", "/etc/x"), stdin=b"line\n" * 500), args={"input": "shown"})
+    step = replace(STOP, command=Command(("tee", "/etc/x"), stdin=b"line\n" * 500), driver_args={"input": "shown"})
     model = show_dialog(qtbot, replace(PLAN, steps=(step,))).steps.step_model
     assert model.command_text(0).count("line") < 250
     assert model.link_text(0) == "Show all"
@@ -174,7 +176,7 @@ def test_control_characters_stay_visible(qtbot: QtBot) -> None:
 
 
 def test_only_harmless_bookkeeping_is_grouped() -> None:
-    note = replace(STOP, risk=Risk.SAFE, bookkeeping=True)
+    note = replace(STOP, risk=Risk.SAFE, is_bookkeeping=True)
     risky = replace(note, risk=Risk.CAUTION)
     assert list(group_steps([note, note, STOP, note, risky, note, note])) == [range(2), 2, 3, 4, range(5, 7)]
     assert list(group_steps([note, note])) == [0, 1]

@@ -25,7 +25,7 @@ def plan(state: SimpleNamespace, name: str, cluster: str) -> Plan:
 def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
     columns = (Column[str]("Bell", lambda bell: bell),)
     verbs = (
-        RowAction("new", "New…", "plus", table_wide=True),
+        RowAction("new", "New…", "plus", needs_no_selection=True),
         RowAction("edit", "Silence…", "bell-off", plan, lambda it: it != "hum"),
     )
     view = ActionTable(
@@ -33,7 +33,7 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
         profile=PROFILE,
         loading_text="Reading bells…",
         tree=build_table("Bells", columns),
-        rows=lambda now, old: build_rows(columns, now.bells, str, old),
+        rows_factory=lambda now, old: build_rows(columns, now.bells, str, old),
         actions=verbs,
         title="Bells",
     )
@@ -45,13 +45,14 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
 
     def offered() -> list[tuple[str, str]]:
         return [
-            (view.row_actions[one].id, "" if one.isEnabled() else one.toolTip()) for one in view.applicable_buttons()
+            (view.actions_by_button[one].id, "" if one.isEnabled() else one.toolTip())
+            for one in view.applicable_buttons()
         ]
 
     assert offered() == [("new", "Reading bells…"), ("edit", "Reading bells…")]
     view.show_state(SimpleNamespace(bells=(), read_at=1.0))
     assert offered() == [("new", "")]
-    view.press("new")
+    view.trigger_action("new")
     view.show_state(SimpleNamespace(bells=("ding", "hum", "still"), read_at=2.0))
     assert offered() == [("new", ""), ("edit", "")]
     view.tree.row_activated.emit("ding")
@@ -68,18 +69,18 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
 def test_buttons_stay_in_place_and_further_actions_are_in_the_menu(qtbot: QtBot) -> None:
     columns = (Column[str]("Bell", lambda bell: bell),)
     actions = (
-        RowAction("remove", "Remove…", "trash-2", kind="danger-quiet"),
+        RowAction("remove", "Remove…", "trash-2", button_kind="danger-quiet"),
         RowAction("ring", "Ring…", "bell", applies_to=lambda bell: bell == "still"),
         RowAction("edit", "Edit…", "pencil"),
-        RowAction("logs", "Logs", "scroll-text", group="inspect"),
-        RowAction("shell", "Shell", "terminal", group="inspect"),
+        RowAction("logs", "Logs", "scroll-text", menu_group="inspect"),
+        RowAction("shell", "Shell", "terminal", menu_group="inspect"),
     )
     view = ActionTable(
         reader=BackgroundReader(),
         profile=PROFILE,
         loading_text="Reading bells…",
         tree=build_table("Bells", columns),
-        rows=lambda state, stale: build_rows(columns, state.bells, str, stale),
+        rows_factory=lambda state, stale: build_rows(columns, state.bells, str, stale),
         actions=actions,
     )
     qtbot.addWidget(view)
@@ -88,7 +89,7 @@ def test_buttons_stay_in_place_and_further_actions_are_in_the_menu(qtbot: QtBot)
     view.show()
 
     def places() -> dict[str, int]:
-        return {button.text(): button.x() for button in view.row_actions if button.isVisible()}
+        return {button.text(): button.x() for button in view.actions_by_button if button.isVisible()}
 
     before = places()
     assert list(before) == ["Ring…", "Edit…", "Logs"]
@@ -97,4 +98,4 @@ def test_buttons_stay_in_place_and_further_actions_are_in_the_menu(qtbot: QtBot)
     view.tree.select_key("still")
     assert places() == before
     with qtbot.waitSignal(view.action_requested):
-        view.press("shell")
+        view.trigger_action("shell")

@@ -17,7 +17,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.column_choices import ColumnChoices
 from nasclustergui.core.i18n import _, set_language
 from nasclustergui.local.column_store import load_column_choices
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.menus import MenuEntry, build_row_menu
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.csv_export import spreadsheet_text
@@ -38,7 +38,9 @@ def volume(name: str, *children: Row) -> Row:
 
 def volume_tree(parent: MainWindow | None = None, width: int = 900) -> Tree:
     headers = [(_("Volume"), -1), (_("Type"), 200), (_("Status"), 90), (_("Size"), 80)]
-    tree = Tree(headers, right_aligned=(SIZE,), hide_below_width={TYPE: 1200}, name=_("Volumes"), parent=parent)
+    tree = Tree(
+        headers, right_aligned=(SIZE,), hide_below_width={TYPE: 1200}, accessible_name=_("Volumes"), parent=parent
+    )
     tree.resize(width, 300)
     tree.show()
     tree.update_rows([volume("data", volume("brick1"), volume("brick2")), volume("=media")])
@@ -62,14 +64,14 @@ def columns_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.fixture
-def jobs() -> Iterator[Jobs]:
-    runner = Jobs()
+def jobs() -> Iterator[JobRunner]:
+    runner = JobRunner()
     yield runner
     runner.close()
 
 
 @pytest.fixture
-def window(qtbot: QtBot, jobs: Jobs, columns_file: Path) -> MainWindow:
+def window(qtbot: QtBot, jobs: JobRunner, columns_file: Path) -> MainWindow:
     main_window = MainWindow()
     qtbot.addWidget(main_window)
     FileTableStorage(main_window, jobs)
@@ -108,7 +110,7 @@ def test_folded_rows_take_space_only_once_they_are_shown(qtbot: QtBot) -> None:
 
 
 def test_choices_survive_a_restart_in_another_language(
-    qtbot: QtBot, window: MainWindow, jobs: Jobs, columns_file: Path
+    qtbot: QtBot, window: MainWindow, jobs: JobRunner, columns_file: Path
 ) -> None:
     tree = volume_tree(window)
     handle = QPoint(tree.columnWidth(NAME) - 1, 10)
@@ -126,7 +128,7 @@ def test_choices_survive_a_restart_in_another_language(
     qtbot.addWidget(restarted)
     storage = FileTableStorage(restarted, jobs)
     restarted.show()
-    qtbot.waitUntil(lambda: bool(storage.choices(tree.columns.table_id)))
+    qtbot.waitUntil(lambda: bool(storage.column_choices(tree.columns.table_id)))
     set_language("de")
     try:
         german = volume_tree(restarted)
@@ -161,7 +163,7 @@ def test_choices_that_cannot_be_saved_still_apply(qtbot: QtBot, window: MainWind
     window.toasts.show = toast = Mock()  # type: ignore[method-assign]
     volume_tree(window).columns.set_visible(TYPE, False)
     qtbot.waitUntil(lambda: toast.called)
-    assert "will be forgotten" in toast.call_args.args[1]
+    assert "will be lost" in toast.call_args.args[1]
     assert volume_tree(window).isColumnHidden(TYPE)
 
 
@@ -169,7 +171,9 @@ def test_choices_that_cannot_be_saved_still_apply(qtbot: QtBot, window: MainWind
 def test_the_menu_key_reaches_the_table_menu_before_destructive_entries(qtbot: QtBot) -> None:
     tree = volume_tree()
     qtbot.addWidget(tree)
-    tree.set_menu(lambda _row: build_row_menu(tree, [[MenuEntry("trash-2", "Delete…", list, destructive=True)]]))
+    tree.set_context_menu_factory(
+        lambda _row: build_row_menu(tree, [[MenuEntry("trash-2", "Delete…", list, destructive=True)]])
+    )
     tree.select_key("data")
     QApplication.sendEvent(tree.viewport(), QContextMenuEvent(QContextMenuEvent.Reason.Keyboard, QPoint(), QPoint()))
     menu = QApplication.activePopupWidget()
@@ -212,6 +216,17 @@ def test_texts_that_a_spreadsheet_would_change_are_marked(text: str) -> None:
 @pytest.mark.parametrize("text", ["", "node1", "0", "42", "61.4\u00a0TiB", "2 of 3", "/bricks/a=b", "—"])
 def test_other_texts_are_exported_unchanged(text: str) -> None:
     assert spreadsheet_text(text) == text
+
+
+def test_clearing_an_empty_filter_does_not_repaint(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
+    tree = volume_tree()
+    qtbot.addWidget(tree)
+    repaints = []
+    monkeypatch.setattr(tree.viewport(), "update", lambda: repaints.append(True))
+    tree.set_filter("")
+    assert not repaints
+    tree.set_filter("data")
+    assert repaints
 
 
 def test_a_filter_that_hides_everything_says_so(qtbot: QtBot) -> None:

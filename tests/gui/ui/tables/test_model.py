@@ -75,7 +75,7 @@ def test_unchanged_rows_emit_no_signals(qtbot: Any) -> None:
 
 
 def test_rows_are_inserted_and_removed_precisely(qtbot: Any) -> None:
-    tree_model = model(severity_first=False)
+    tree_model = model(sort_by_severity=False)
     tree_model.update([row("a"), row("b", "", "ok", row("b1"), row("b2")), row("c")])
     kept = QPersistentModelIndex(tree_model.find("b2"))
     moves: list[tuple[str, int, int]] = []
@@ -111,7 +111,9 @@ def test_sorting_by_a_column_leaves_unmeasured_rows_at_the_end(qtbot: Any) -> No
 
 def test_explicit_sort_values_override_text(qtbot: Any) -> None:
     tree_model = model()
-    tree_model.update([row("a", "1 TiB", sort=("a", None, 2**40)), row("b", "9 GiB", sort=("b", None, 9 * 2**30))])
+    tree_model.update(
+        [row("a", "1 TiB", sort_values=("a", None, 2**40)), row("b", "9 GiB", sort_values=("b", None, 9 * 2**30))]
+    )
     tree_model.sort_by(2)
     assert shown(tree_model) == ["b", "a"]
 
@@ -120,10 +122,10 @@ def test_sorting_is_deferred_while_order_is_held(qtbot: Any) -> None:
     tree_model = model()
     tree_model.update([row("a", "1"), row("b", "2")])
     tree_model.sort_by(2)
-    tree_model.hold_order(True)
+    tree_model.set_sorting_suspended(True)
     tree_model.update([row("a", "3"), row("b", "2"), row("c", "2.5")])
     assert shown(tree_model) == ["a", "b", "c"]
-    tree_model.hold_order(False)
+    tree_model.set_sorting_suspended(False)
     assert shown(tree_model) == ["b", "c", "a"]
 
 
@@ -242,8 +244,8 @@ def test_any_sequence_of_polls_filters_and_sorts_keeps_the_model_sound(qtbot: An
         elif step[0] == "sort":
             tree_model.sort_by(step[1], step[2])
         else:
-            tree_model.hold_order(step[1])
-    tree_model.hold_order(False)
+            tree_model.set_sorting_suspended(step[1])
+    tree_model.set_sorting_suspended(False)
     tree_model.set_filter("")
     tree_model.sort_by(-2)
     expected = [key for r in rows for key in (r.key, *(">" + child.key for child in r.children))]

@@ -19,10 +19,10 @@ HEADS = [("Node", -1), ("Address", 112), ("Status", 140), ("CPU", 128), ("Networ
 
 def node(name: str, cpu: float = 0.3, state: str = "ok", *children: Row, stale: bool = False) -> Row:
     cells = (
-        Cell(name, CellKind.NAME, "server", secondary_text="manager", strong=True, stale=stale),
+        Cell(name, CellKind.NAME, "server", secondary_text="manager", bold=True, stale=stale),
         Cell("10.20.0.11", CellKind.MONO, stale=stale),
         Cell("Online" if state == "ok" else "Disk failed", CellKind.STATE, state=state),
-        Cell(f"{cpu:.0%}", CellKind.METER, value=cpu, state="warn" if cpu > 0.8 else "accent", stale=stale),
+        Cell(f"{cpu:.0%}", CellKind.METER, bar_fraction=cpu, state="warn" if cpu > 0.8 else "accent", stale=stale),
         Cell("412 MB/s", CellKind.NUMBER, stale=stale),
     )
     return Row(name, cells, children)
@@ -30,7 +30,7 @@ def node(name: str, cpu: float = 0.3, state: str = "ok", *children: Row, stale: 
 
 @pytest.fixture
 def tree(qtbot: QtBot) -> Tree:
-    out = Tree(HEADS, right_aligned=(4,), hide_below_width={1: 600, 4: 500}, name="Nodes")
+    out = Tree(HEADS, right_aligned=(4,), hide_below_width={1: 600, 4: 500}, accessible_name="Nodes")
     qtbot.addWidget(out)
     out.resize(900, 300)
     out.show()
@@ -49,7 +49,7 @@ def test_poll_preserves_selection_scroll_and_expansion(qtbot: QtBot, tree: Tree)
     tree.update_rows([node("new"), *rows(0.9)])
     assert tree.current_key() == "node40"
     assert tree.verticalScrollBar().value() == 500
-    assert tree.isExpanded(tree.rows.find("node3"))
+    assert tree.isExpanded(tree.tree_model.find("node3"))
 
 
 def test_reordered_rows_are_repainted(qtbot: QtBot, tree: Tree) -> None:
@@ -67,9 +67,9 @@ def test_reordered_rows_are_repainted(qtbot: QtBot, tree: Tree) -> None:
         tree.verticalScrollBar().setValue(11 * (turn % 3))
         before = on_screen()
         tree.resize(900 - 20 * (turn % 2), 300)
-        tree.rows.hold_order(False)  # Wherever the pointer happens to be
-        tree.update_rows([row._replace(rank=0 if row.key == key else None) for row in rows(turn / 20)])
-        assert tree.rows.key(tree.rows.index(0, 0)) == (key or "node0")
+        tree.tree_model.set_sorting_suspended(False)  # Wherever the pointer happens to be
+        tree.update_rows([row._replace(severity_rank=0 if row.key == key else None) for row in rows(turn / 20)])
+        assert tree.tree_model.key(tree.tree_model.index(0, 0)) == (key or "node0")
         shown = on_screen()
         assert shown != before
         tree.viewport().update()
@@ -77,12 +77,12 @@ def test_reordered_rows_are_repainted(qtbot: QtBot, tree: Tree) -> None:
 
 
 def test_open_flag_applies_only_when_row_first_appears(tree: Tree) -> None:
-    first = [Row("data", (Cell("data"),), (Row("set1", (Cell("set1"),)),), open=True)]
+    first = [Row("data", (Cell("data"),), (Row("set1", (Cell("set1"),)),), initially_expanded=True)]
     tree.update_rows(first)
-    assert tree.isExpanded(tree.rows.find("data"))
+    assert tree.isExpanded(tree.tree_model.find("data"))
     tree.expand_key("data", False)
     tree.update_rows([first[0]._replace(cells=(Cell("data", stale=True),))])
-    assert not tree.isExpanded(tree.rows.find("data"))
+    assert not tree.isExpanded(tree.tree_model.find("data"))
 
 
 def test_keys_act_on_the_current_row(qtbot: QtBot, tree: Tree) -> None:
@@ -95,7 +95,7 @@ def test_keys_act_on_the_current_row(qtbot: QtBot, tree: Tree) -> None:
     with qtbot.waitSignal(tree.properties_requested) as asked:
         qtbot.keyClick(tree, Qt.Key.Key_Return, Qt.KeyboardModifier.AltModifier)
     assert opened.args == deleted.args == asked.args == ["node1"]
-    with qtbot.waitSignal(tree.row_changed) as moved:
+    with qtbot.waitSignal(tree.current_row_changed) as moved:
         qtbot.keyClick(tree, Qt.Key.Key_Down)
     assert moved.args == ["node2"]
 
@@ -114,7 +114,7 @@ def test_narrow_view_hides_columns_and_shows_them_in_tooltip(tree: Tree) -> None
     tree.resize(380, 300)
     assert tree.isColumnHidden(1)
     assert tree.isColumnHidden(4)
-    index = tree.rows.find("node1")
+    index = tree.tree_model.find("node1")
     option = QStyleOptionViewItem()
     option.rect = tree.visualRect(index)
     event = QHelpEvent(QHelpEvent.Type.ToolTip, QPoint(5, 5), tree.mapToGlobal(QPoint(5, 5)))
@@ -133,7 +133,7 @@ def test_header_clicks_cycle_through_sort_orders(qtbot: QtBot, tree: Tree) -> No
     tree.update_rows([node("a", 0.2), node("b", 0.9), node("c", 0.5, "critical")])
 
     def order() -> list[str]:
-        return [tree.rows.key(tree.rows.index(n, 0)) for n in range(3)]
+        return [tree.tree_model.key(tree.tree_model.index(n, 0)) for n in range(3)]
 
     assert order() == ["c", "a", "b"]
     seen = []
@@ -142,17 +142,17 @@ def test_header_clicks_cycle_through_sort_orders(qtbot: QtBot, tree: Tree) -> No
         seen.append((order(), tree.header().isSortIndicatorShown()))
     assert seen == [(["b", "c", "a"], True), (["a", "c", "b"], True), (["c", "a", "b"], False)]
     tree.header().sectionClicked.emit(4)
-    assert tree.rows.sorted_by() == (4, True)
+    assert tree.tree_model.sorted_by() == (4, True)
 
 
 def test_filter_expands_matches_and_restores_expansion(tree: Tree) -> None:
     tree.update_rows(rows(count=5))
     tree.expand_key("node4")
     tree.set_filter("node2/brick")
-    assert tree.isExpanded(tree.rows.find("node2"))
+    assert tree.isExpanded(tree.tree_model.find("node2"))
     tree.set_filter("")
-    assert not tree.isExpanded(tree.rows.find("node2"))
-    assert tree.isExpanded(tree.rows.find("node4"))
+    assert not tree.isExpanded(tree.tree_model.find("node2"))
+    assert tree.isExpanded(tree.tree_model.find("node4"))
 
 
 @pytest.mark.qt_log_ignore("grabbing the keyboard", extend=True)
@@ -164,7 +164,7 @@ def test_context_menu_is_built_for_current_row(qtbot: QtBot, tree: Tree) -> None
         asked.append(row.key)
         return None
 
-    tree.set_menu(build)
+    tree.set_context_menu_factory(build)
     tree.select_key("node2")
     tree.customContextMenuRequested.emit(QPoint())
     from PySide6.QtGui import QContextMenuEvent
@@ -178,12 +178,12 @@ def test_context_menu_is_built_for_current_row(qtbot: QtBot, tree: Tree) -> None
 def test_only_visible_rows_are_signalled_when_thousands_change(qtbot: QtBot, tree: Tree) -> None:
     tree.update_rows(rows(0.3, 2000))
     told: list[int] = []
-    tree.rows.dataChanged.connect(lambda a, b: told.append(a.row()))
+    tree.tree_model.dataChanged.connect(lambda a, b: told.append(a.row()))
     tree.update_rows(rows(0.4, 2000))
     assert told
     assert max(told) < 15
-    tree.scrollTo(tree.rows.find("node1999"))
-    assert tree.rows.cell(tree.rows.index(1999, 3)).text == "40%"
+    tree.scrollTo(tree.tree_model.find("node1999"))
+    assert tree.tree_model.cell(tree.tree_model.index(1999, 3)).text == "40%"
 
 
 def test_every_cell_kind_is_painted_and_stale_values_are_grey(qtbot: QtBot, tree: Tree) -> None:
@@ -240,8 +240,8 @@ def test_context_menu_keeps_a_selection_that_includes_its_row(qtbot: QtBot, clic
     tree.selectAll()
     tree.update_rows(rows(count=3))
     menu = QMenu(tree)
-    tree.set_menu(lambda _row: menu)
-    position = tree.visualRect(tree.rows.find(clicked)).center()
+    tree.set_context_menu_factory(lambda _row: menu)
+    position = tree.visualRect(tree.tree_model.find(clicked)).center()
     with patch.object(menu, "popup"):
         tree.contextMenuEvent(QContextMenuEvent(QContextMenuEvent.Reason.Mouse, position, position))
     assert tree.current_key() == clicked

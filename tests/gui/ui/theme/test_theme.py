@@ -10,7 +10,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.ui.theme import icons, style, tokens
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.theme.manager import SEVERITY, STATES
+from nasclustergui.ui.theme.manager import STATE_ICON_AND_COLOR, STATE_SORT_RANK
 from nasclustergui.ui.widgets.parts import Badge, Button, Label, Panel, Tree, col
 
 
@@ -82,8 +82,8 @@ def test_system_theme_follows_desktop(monkeypatch: pytest.MonkeyPatch, qapp: QAp
 
 
 def test_every_state_has_an_icon_colours_and_a_rank() -> None:
-    assert set(STATES) == set(SEVERITY)
-    for state, (icon, role) in STATES.items():
+    assert set(STATE_ICON_AND_COLOR) == set(STATE_SORT_RANK)
+    for state, (icon, role) in STATE_ICON_AND_COLOR.items():
         assert icons.svg_source(icon)
         assert theme.state_color(state).isValid()
         assert theme.state_tint(state) != theme.state_color(state), role

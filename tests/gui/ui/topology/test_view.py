@@ -22,9 +22,9 @@ from tests.support import large_clusters
 
 Key = Qt.Key
 NODES = (
-    TopologyNode("n1", "node1", "10.0.0.1", group="Rack A", status_text="Online"),
-    TopologyNode("n2", "node2", "10.0.0.2", group="Rack B", state="critical", status_text="Brick offline"),
-    TopologyNode("n3", "node3", "10.0.0.3", group="Rack A", status_text="Online"),
+    TopologyNode("n1", "node1", "10.0.0.1", failure_domain="Rack A", status_text="Online"),
+    TopologyNode("n2", "node2", "10.0.0.2", failure_domain="Rack B", state="critical", status_text="Brick offline"),
+    TopologyNode("n3", "node3", "10.0.0.3", failure_domain="Rack A", status_text="Online"),
     TopologyNode("far", "far", state="unknown", status_text="Not monitored", in_profile=False),
 )
 DATA = TopologyRow(
@@ -36,13 +36,17 @@ DATA = TopologyRow(
         TopologyMember("n2", detail="/bricks/b"),
         TopologyMember("n2", "critical", "offline", "/bricks/c"),
     ),
-    kind="replica 3",
+    type_label="replica 3",
     state="warn",
     status_text="2 of 3 online",
-    action="gluster.open:data",
+    open_action_id="gluster.open:data",
 )
 ETCD = TopologyRow(
-    "etcd", Layer.COORDINATION, "etcd", (TopologyMember("n3", label="leader"), TopologyMember("far")), action="etcd"
+    "etcd",
+    Layer.COORDINATION,
+    "etcd",
+    (TopologyMember("n3", label="leader"), TopologyMember("far")),
+    open_action_id="etcd",
 )
 TOPOLOGY = Topology(NODES, rows=(ETCD, DATA))
 
@@ -74,7 +78,7 @@ def click(qtbot: QtBot, view: TopologyView, row: str, column: str = "") -> None:
 
 def signals(view: TopologyView) -> list[object]:
     emitted: list[object] = []
-    for signal in (view.node_opened, view.row_opened, view.picked):
+    for signal in (view.node_opened, view.row_opened, view.nodes_picked):
         signal.connect(emitted.append)
     return emitted
 

@@ -52,7 +52,7 @@ def expire(toast: Toast) -> None:
 
 def test_banner_announces_only_new_title_or_state(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
     announced: list[QWidget] = []
-    monkeypatch.setattr(banner, "announce", announced.append)
+    monkeypatch.setattr(banner, "announce_to_screen_reader", announced.append)
     b = Banner("warn", "2 of 3 etcd members online", "One more loss stops all changes.")
     qtbot.addWidget(b)
     b.set_message("warn", "2 of 3 etcd members online", "Tries again in 7 s.")
@@ -72,9 +72,9 @@ def test_toasts_expire_but_failures_stay(window: QWidget) -> None:
     assert done.findChild(QTimer).isActive()
     assert not failed.findChild(QTimer).isActive()
     expire(done)
-    assert toasts.shown == [failed]
+    assert toasts.visible_toasts == [failed]
     buttons(failed)["Close"].click()
-    assert toasts.shown == []
+    assert toasts.visible_toasts == []
 
 
 def test_toasts_do_not_cover_jobs_dock(window: QWidget) -> None:
@@ -116,7 +116,7 @@ def test_at_most_three_toasts_and_failures_close_last(window: QWidget) -> None:
     toasts = ToastManager(window)
     failed = toasts.show("critical", "Draining node6 failed")
     others = [toasts.show("ok", f"Job {n} is done") for n in range(3)]
-    assert toasts.shown == [failed, *others[1:]]
+    assert toasts.visible_toasts == [failed, *others[1:]]
 
 
 def test_toasts_stack_in_corner_above_status_bar(qtbot: QtBot, window: QWidget) -> None:
@@ -136,7 +136,7 @@ def test_toast_action_runs_and_closes_toast(window: QWidget) -> None:
     toast = toasts.show("critical", "Draining failed", ("Details", lambda: ran.append("details")))
     buttons(toast)["Details"].click()
     assert ran == ["details"]
-    assert toasts.shown == []
+    assert toasts.visible_toasts == []
     assert toast.accessibleName() == "Draining failed"
 
 
@@ -198,16 +198,16 @@ def test_stale_content_stays_below_error_banner(qtbot: QtBot) -> None:
     stack = ContentStack(content, "Reading volumes…")
     qtbot.addWidget(stack)
     stack.show()
-    assert stack.showing() == "loading"
+    assert stack.current_view_name() == "loading"
     stack.show_content()
-    assert stack.showing() == "content"
+    assert stack.current_view_name() == "content"
     stack.show_loading()
     stack.show_failed(Unreachable("node1"), read_at=1000.0)
-    assert stack.showing() == "content"
+    assert stack.current_view_name() == "content"
     notes = [b for b in stack.findChildren(Banner) if b.isVisible()]
     assert [n.title() for n in notes] == ["node1: unreachable"]
     assert "Values below are from" in notes[0].accessibleName()
-    with qtbot.waitSignal(stack.retry):
+    with qtbot.waitSignal(stack.retry_requested):
         buttons(notes[0])["Try again"].click()
     stack.show_content()
     assert not notes[0].isVisible()
@@ -218,14 +218,14 @@ def test_error_placeholder_is_shown_without_content(qtbot: QtBot) -> None:
     qtbot.addWidget(stack)
     stack.show()
     stack.show_failed(FAILED)
-    assert stack.showing() == "failed"
+    assert stack.current_view_name() == "failed"
     failed = stack.findChild(ErrorPlaceholder)
     assert failed is not None
     assert failed.title.text() == str(FAILED)
     assert not failed.details.isVisible()
-    failed.details.toggle.click()
+    failed.details.toggle_button.click()
     assert "exit status 1" in failed.details.console.toPlainText()
-    with qtbot.waitSignal(stack.retry):
+    with qtbot.waitSignal(stack.retry_requested):
         buttons(failed)["Try again"].click()
 
 
@@ -234,7 +234,7 @@ def test_empty_placeholder_updates_texts_and_keeps_buttons(qtbot: QtBot) -> None
     qtbot.addWidget(stack)
     stack.show_empty("database", "No volumes yet", "9 disks are free.", [button("Create volume…", "primary")])
     stack.show_empty("database", "No volumes yet", "8 disks are free.")
-    assert stack.showing() == "empty"
+    assert stack.current_view_name() == "empty"
     empty = stack.findChild(EmptyPlaceholder)
     assert empty is not None
     assert [w.text() for w in empty.findChildren(Label)] == ["No volumes yet", "8 disks are free."]
@@ -289,11 +289,11 @@ def test_field_shows_error_below_editor(qtbot: QtBot) -> None:
     qtbot.addWidget(field)
     field.show()
     assert field.label.buddy() is field.editor
-    field.set_invalid("A name is missing")
-    assert field.reason == "A name is missing"
+    field.set_error_text("A name is missing")
+    assert field.error_text == "A name is missing"
     assert field.editor.accessibleDescription() == "A name is missing"
-    field.set_invalid("")
-    assert field.reason == ""
+    field.set_error_text("")
+    assert field.error_text == ""
     assert "Lower case letters" in [w.text() for w in field.findChildren(Label)]
 
 

@@ -13,7 +13,7 @@ from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Badge,
     Button,
-    CopyLine,
+    CopyableLine,
     ElidedLabel,
     Icon,
     Label,
@@ -22,7 +22,7 @@ from nasclustergui.ui.widgets.parts import (
     OverflowButtonRow,
     Panel,
     Tag,
-    box,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -44,7 +44,7 @@ def test_row_and_column_take_widgets_layouts_gaps_and_stretch(qtbot: QtBot) -> N
     a = Label("a")
     b = Label("b")
     layout = row(a, fixed_space(12), stretched(col(b)), FLEXIBLE_SPACE, gap=4, margins=(1, 2, 3, 4))
-    widget = box(layout)
+    widget = as_widget(layout)
     qtbot.addWidget(widget)
     assert layout.count() == 4
     assert layout.stretch(2) == 1
@@ -56,7 +56,7 @@ def test_row_and_column_take_widgets_layouts_gaps_and_stretch(qtbot: QtBot) -> N
 def test_label_keeps_colour_role_across_themes(qtbot: QtBot) -> None:
     text = Label("61.4", "caption", "text_muted")
     qtbot.addWidget(text)
-    text.set_role("critical")
+    text.set_color_role("critical")
     theme.apply_theme("dark")
     assert text.palette().color(QPalette.ColorRole.WindowText) == theme.role_color("critical")
     assert text.font().pixelSize() == 12
@@ -85,10 +85,10 @@ def test_centred_text_has_balanced_lines(qtbot: QtBot) -> None:
 def test_page_stack_is_sized_for_visible_page_only(qtbot: QtBot) -> None:
     inner = PageStack()
     inner.addWidget(Label("small"))
-    high = box(col(Label("wrapped text " * 9, wrap=True)))
+    high = as_widget(col(Label("wrapped text " * 9, wrap=True)))
     high.setMinimumHeight(500)
     inner.addWidget(high)
-    page = box(col(stretched(inner)))
+    page = as_widget(col(stretched(inner)))
     show(qtbot, page, 300)
     assert page.minimumSizeHint().height() < 100
     inner.setCurrentWidget(high)
@@ -96,7 +96,7 @@ def test_page_stack_is_sized_for_visible_page_only(qtbot: QtBot) -> None:
 
 
 def test_elided_label_exposes_full_text(qtbot: QtBot) -> None:
-    path = ElidedLabel("/bricks/sdd/data", "mono", middle=True)
+    path = ElidedLabel("/bricks/sdd/data", "mono", elide_middle=True)
     show(qtbot, path)
     path.set_text("/bricks/sde/a-much-longer-name")
     assert path.toolTip() == path.accessibleName() == path.text() == "/bricks/sde/a-much-longer-name"
@@ -216,10 +216,10 @@ def test_absent_button_takes_no_space(flow: OverflowButtonRow) -> None:
     flow.resize(flow.sizeHint().width(), 26)
     heal = next(b for b in flow.findChildren(Button) if b.text() == "Heal")
     wide = flow.sizeHint().width()
-    flow.set_present(heal, False)
+    flow.set_button_available(heal, False)
     assert not heal.isVisible()
     assert flow.sizeHint().width() < wide
-    flow.set_present(heal, True)
+    flow.set_button_available(heal, True)
     assert heal.isVisible()
 
 
@@ -237,7 +237,7 @@ def test_output_view_follows_end_until_user_scrolls(qtbot: QtBot) -> None:
 
 
 def test_copy_line_copies_full_text(qtbot: QtBot) -> None:
-    line = CopyLine("gluster volume info", prompt="$")
+    line = CopyableLine("gluster volume info", prompt="$")
     show(qtbot, line)
     copy = line.findChild(Button)
     assert copy is not None

@@ -7,7 +7,7 @@ from PySide6.QtCore import QSize, Qt
 from PySide6.QtWidgets import QApplication, QWidget
 
 from nasclustergui.ui.widgets.labels import Label
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, box, col
+from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col
 from nasclustergui.ui.widgets.scrolling import PageScrollArea, PageStack
 
 WIDTH = 600
@@ -42,7 +42,7 @@ def resize(area: PageScrollArea, width: int, height: int) -> None:
 @pytest.mark.parametrize("align", [Qt.AlignmentFlag.AlignLeft, Qt.AlignmentFlag.AlignHCenter])
 def test_label_margins_do_not_increase_its_height(align: Qt.AlignmentFlag) -> None:
     text = Label("Every change is copied to another pool in the background, by SSH. " * 2, wrap=True, align=align)
-    area = shown(box(col(text, FLEXIBLE_SPACE)))
+    area = shown(as_widget(col(text, FLEXIBLE_SPACE)))
     resize(area, 400, HEIGHT)
     narrow = text.sizeHint()
     for width in range(500, 1600, 100):

@@ -9,11 +9,11 @@ import pytest
 
 from nasclustergui.cluster.alerts.grouping import group_problems
 from nasclustergui.cluster.maintenance.status import RunningMaintenance, others_maintenance, with_maintenance
-from nasclustergui.cluster.verdict import FirstSeenTracker, Verdict, compute_verdict, find_problems
+from nasclustergui.cluster.verdict import FirstSeenTracker, HealthVerdict, compute_verdict, find_problems
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Problem, Severity
-from nasclustergui.keyvalue.nodes.model import Drain
+from nasclustergui.keyvalue.nodes.model import DrainMarker
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.monitoring.model import Silence
 from tests.recorded.states import having
@@ -25,23 +25,23 @@ TROUBLES = dict(troubles())
 REBOOT = RunningMaintenance("node3", "node3 is rebooting, step 6 of 9", "", time.time(), may_be_down=True)
 
 
-def verdict_of(state: ClusterState, maintenance: RunningMaintenance | None = None, **ages: float) -> Verdict:
+def verdict_of(state: ClusterState, maintenance: RunningMaintenance | None = None, **ages: float) -> HealthVerdict:
     """Return the verdict. `ages` gives the age of the problems whose keys contain a word; all others are new."""
     problems = find_problems(state)
     now = time.time()
     starts = {
         problem.key: now - max([0, *(ages[word] for word in ages if word in problem.key)]) for problem in problems
     }
-    return compute_verdict(state, with_maintenance(FirstSeenTracker(starts).stamp(problems), maintenance))
+    return compute_verdict(state, with_maintenance(FirstSeenTracker(starts).record_first_seen(problems), maintenance))
 
 
-def grouped_keys(verdict: Verdict) -> dict[str, set[str]]:
+def grouped_keys(verdict: HealthVerdict) -> dict[str, set[str]]:
     return {alert.cause.key: {problem.key for problem in alert.consequences} for alert in verdict.alerts}
 
 
 def silenced(state: ClusterState, node: str) -> ClusterState:
     silence = Silence(f"maintenance-{node}", nodes=(node,), ends_at=time.time() + 3600, reason="Reboot")
-    return having(state, monitoring=replace(state.states["monitoring"], silences=(silence,)))
+    return having(state, monitoring=replace(state.states_by_subsystem["monitoring"], silences=(silence,)))
 
 
 @pytest.mark.parametrize("description", TROUBLES)
@@ -83,8 +83,10 @@ def test_brick_that_failed_before_its_node_stays_an_alert() -> None:
 
 def test_unreadable_subsystem_is_folded_only_if_no_node_responds() -> None:
     errors = {"gluster": ServiceDown("glusterd runs nowhere")}
-    assert "gluster/read" in grouped_keys(verdict_of(replace(with_failures((4,)), errors=errors)))
-    assert list(grouped_keys(verdict_of(replace(TROUBLES["all nodes are silent"], errors=errors)))) == ["nodes/all"]
+    assert "gluster/read" in grouped_keys(verdict_of(replace(with_failures((4,)), read_errors=errors)))
+    assert list(grouped_keys(verdict_of(replace(TROUBLES["all nodes are silent"], read_errors=errors)))) == [
+        "nodes/all"
+    ]
 
 
 def test_circular_causes_are_not_folded() -> None:
@@ -95,7 +97,7 @@ def test_circular_causes_are_not_folded() -> None:
 
 def test_silenced_outage_is_not_green() -> None:
     state = silenced(TROUBLES["a node is silent"], "node1")
-    assert (verdict_of(state).state, verdict_of(state).label) == ("stopped", "Silenced")
+    assert (verdict_of(state).display_state, verdict_of(state).label) == ("stopped", "Silenced")
 
 
 def test_silencing_a_node_does_not_hide_what_another_failure_adds() -> None:
@@ -107,25 +109,25 @@ def test_silencing_a_node_does_not_hide_what_another_failure_adds() -> None:
 def test_planned_reboot_shows_its_step_and_gives_no_advice(is_silenced: bool) -> None:
     state = with_failures((3,))
     verdict = verdict_of(silenced(state, "node3") if is_silenced else state, REBOOT)
-    assert (verdict.state, verdict.label, verdict.title) == ("maint", "In maintenance", REBOOT.title)
+    assert (verdict.display_state, verdict.label, verdict.title) == ("maint", "In maintenance", REBOOT.title)
     (alert,) = verdict.alerts
     assert verdict.alert_count == 0
-    assert not any("SSH" in line for problem in alert.problems for line in (problem.text, *problem.todo))
+    assert not any("SSH" in line for problem in alert.problems for line in (problem.text, *problem.advice))
 
 
 def test_fault_during_maintenance_wins() -> None:
     verdict = verdict_of(silenced(with_failures((3,), offline_bricks=(2,)), "node3"), REBOOT)
-    assert (verdict.state, verdict.alert_count) == ("critical", 1)
+    assert (verdict.display_state, verdict.alert_count) == ("critical", 1)
     assert REBOOT.title in [problem.title for problem in verdict.other_problems]
 
 
 def test_node_that_fails_before_the_work_begins_is_a_fault() -> None:
-    assert verdict_of(with_failures((3,)), replace(REBOOT, may_be_down=False)).state == "critical"
+    assert verdict_of(with_failures((3,)), replace(REBOOT, may_be_down=False)).display_state == "critical"
 
 
 def test_maintenance_of_another_administrator_needs_both_the_record_and_the_lock() -> None:
     healthy = cluster_scenes.healthy()
-    etcd = replace(cluster_scenes.etcd(), pending_maintenance={"node3": Drain("node3")})
+    etcd = replace(cluster_scenes.etcd(), pending_maintenance={"node3": DrainMarker("node3")})
     recorded = silenced(having(healthy, etcd=etcd), "node3")
     lock = LockStatus(LockState.HELD_BY_OTHER, LockHolder("anna@desk", "1", "Reboot node3", "node/node3"))
     maintenance = others_maintenance(lock, recorded)

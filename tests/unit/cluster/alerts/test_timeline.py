@@ -11,18 +11,18 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.alerts.history import _change_event
 from nasclustergui.cluster.alerts.incidents import group_events
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
 from nasclustergui.core.events import Event, Severity, TimelineEventKind
 from nasclustergui.local import timeline_store
 from nasclustergui.local.audit_reader import AuditedChange
-from nasclustergui.local.timeline_store import Segment, delete_old_segments, read_segments, write_segment
-from nasclustergui.recording.event_stream import EventBatch, read_batch, write_batch
+from nasclustergui.local.timeline_store import TimelineSegment, delete_old_segments, read_segments, write_segment
+from nasclustergui.recording.event_stream import EventBatch, read_batch, serialize_batch
 from tests.support import cluster_scenes
 
-NODES = EventNodes(cluster_scenes.PROFILE)
+NODES = EventNodeMatcher(cluster_scenes.PROFILE)
 ALL_RESOLVED = Event(20, Severity.OK, "Tous les problèmes sont résolus", kind=TimelineEventKind.ALL_RESOLVED)
 POWER_CUT = (
     Event(100, Severity.WARN, "Peer node3 disconnected", subject="node3"),
@@ -89,7 +89,7 @@ def test_only_gaps_between_all_windows_are_unwatched() -> None:
 
 
 def test_segment_is_private_and_read_back_whole(tmp_path: Path) -> None:
-    segment = Segment(
+    segment = TimelineSegment(
         "window", 0, 50.0, 9100.0, (ALL_RESOLVED, *POWER_CUT, Event(9050, Severity.INFO, "not UTF-8: \udcff"))
     )
     write_segment(tmp_path / "cluster", segment)
@@ -101,7 +101,7 @@ def test_segment_is_private_and_read_back_whole(tmp_path: Path) -> None:
     "content", ["", "[]", '{"events": 7}', '{"window": "a", "number": 1, "since": NaN, "until": 1, "events": []}']
 )
 def test_damaged_file_is_skipped(tmp_path: Path, content: str) -> None:
-    write_segment(tmp_path, Segment("good", 0, 1.0, 2.0))
+    write_segment(tmp_path, TimelineSegment("good", 0, 1.0, 2.0))
     (tmp_path / "bad-0.json").write_text(content)
     assert [segment.window for segment in read_segments(tmp_path)] == ["good"]
 
@@ -109,7 +109,7 @@ def test_damaged_file_is_skipped(tmp_path: Path, content: str) -> None:
 def test_oldest_files_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     now = time.time()
     for number, days in enumerate((40, 3, 2, 1)):
-        write_segment(tmp_path, Segment("window", number, number, number))
+        write_segment(tmp_path, TimelineSegment("window", number, number, number))
         os.utime(tmp_path / f"window-{number}.json", (now, now - days * 86400))
     delete_old_segments(tmp_path, now)
     assert [segment.number for segment in read_segments(tmp_path)] == [1, 2, 3]
@@ -144,5 +144,5 @@ def test_events_of_other_releases_get_a_kind(tmp_path: Path, fields: dict[str, s
 
 def test_recording_keeps_the_kind_of_an_event() -> None:
     events = (Event(20, Severity.OK, "HAProxy is back"), ALL_RESOLVED)
-    entry = Mock(at=20, data=write_batch(EventBatch(20, events)))
+    entry = Mock(at=20, data=serialize_batch(EventBatch(20, events)))
     assert read_batch(entry).events == events

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from nasclustergui.cluster.discovery import crawl as crawling
-from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, NodeCandidate, crawl, unused_node_name
+from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, NodeCandidate, discover_machines, unused_node_name
 from nasclustergui.cluster.discovery.survey import DiscoveryResult, build_discovery_result
 from nasclustergui.core import profile_validation
 from nasclustergui.core.command import Command, Result
@@ -23,13 +23,13 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile, SshDefaults, with_role
 from nasclustergui.local import profiles
 from nasclustergui.local.profile_edit import edit_profile_file
-from nasclustergui.machines.daemons.detection import Detection, Neighbour
+from nasclustergui.machines.daemons.detection import DetectedPeer, ServiceDetection
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.session.profile_driver import ProfileDriver, verified_in_profile
+from nasclustergui.session.profile_driver import ProfileDriver, with_profile_postconditions
 from nasclustergui.subsystems.etcd import discovery as etcd
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 FIRST = NodeProfile("nas1", "10.1.0.1", user="admin", port=2222, rack="A")
 PROFILE = Profile("office", (FIRST,), ssh=SshDefaults(config=""))
 ETCD_SCAN = NodeDaemons((Daemon("etcd", "etcd", pid=40),))
@@ -39,7 +39,7 @@ def machine(number: int, *candidates: NodeCandidate, services: Sequence[str] = (
     daemons = tuple(Daemon(service, service) for service in services)
     scan = NodeDaemons(daemons, addresses=(f"10.1.0.{number}",))
     return DiscoveredMachine(
-        FIRST, hostname=f"nas{number}.example.org", boot_id=str(number), scan=scan, neighbours=candidates, **more
+        FIRST, hostname=f"nas{number}.example.org", boot_id=str(number), daemon_scan=scan, neighbours=candidates, **more
     )
 
 
@@ -62,7 +62,7 @@ def survey_of(monkeypatch: pytest.MonkeyPatch) -> Any:
         monkeypatch.setattr(SshNodes, "connect_all", lambda _nodes: None)
         nodes = SshNodes(profile)
         try:
-            result = build_discovery_result(profile, crawl(profile, nodes, None, JOB))
+            result = build_discovery_result(profile, discover_machines(profile, nodes, None, JOB))
         finally:
             nodes.close()
         profile_validation.validate_profile(result.profile)
@@ -90,7 +90,7 @@ def test_peers_of_peers_are_found_with_the_same_login(survey_of: Any) -> None:
 def test_a_machine_on_two_networks_is_one_node(survey_of: Any) -> None:
     second = machine(2)
     first = machine(1, peer("10.1.0.2"), peer("10.9.0.2"), peer("10.8.0.2"))
-    with_storage_network = replace(second, scan=NodeDaemons(addresses=("10.1.0.2", "10.8.0.2")))
+    with_storage_network = replace(second, daemon_scan=NodeDaemons(addresses=("10.1.0.2", "10.8.0.2")))
     survey = survey_of({"10.1.0.1": first, "10.1.0.2": with_storage_network, "10.9.0.2": with_storage_network})
     assert [node.name for node in survey.profile.nodes] == ["nas1", "nas2"]
     assert survey.notes == ()
@@ -158,7 +158,7 @@ def test_etcd_flags_override_its_environment() -> None:
     node = etcd_node("etcd --advertise-client-urls https://10.1.0.1:4001 --client-cert-auth", environment)
     found = etcd.detect(node, ETCD_SCAN, JOB)
     assert (found.settings["endpoints"], found.settings["client_certificate"]) == ("https://10.1.0.1:4001", "required")
-    assert found.neighbours == (Neighbour(("10.1.0.2",), confirmed=False),)
+    assert found.peers == (DetectedPeer(("10.1.0.2",), is_current_member=False),)
 
 
 def test_etcd_with_a_configuration_file_ignores_its_environment() -> None:
@@ -183,7 +183,7 @@ def test_the_member_list_replaces_the_initial_cluster() -> None:
     members = json.dumps({"members": [{"peerURLs": ["http://10.1.0.7:2380"], "clientURLs": ["http://10.1.0.7:2379"]}]})
     node = etcd_node("etcd --initial-cluster a=http://10.1.0.2:2380", members=members)
     found = etcd.detect(node, ETCD_SCAN, JOB)
-    assert (found.neighbours, found.settings["endpoints"]) == ((Neighbour(("10.1.0.7",)),), "http://10.1.0.7:2379")
+    assert (found.peers, found.settings["endpoints"]) == ((DetectedPeer(("10.1.0.7",)),), "http://10.1.0.7:2379")
 
 
 @pytest.mark.parametrize(("listen", "endpoints"), [("0.0.0.0", "http://10.1.0.1:2379"), ("127.0.0.1", "")])
@@ -196,7 +196,7 @@ def test_only_one_etcd_cluster_goes_into_the_profile(survey_of: Any) -> None:
     def member(number: int, peers: str, *candidates: NodeCandidate) -> DiscoveredMachine:
         settings = {"endpoints": f"https://10.1.0.{number}:2379", "peer_urls": peers, "client_certificate": "required"}
         return machine(
-            number, *candidates, detections={"etcd": Detection(settings=settings | {"ca_file": "/pki/ca.pem"})}
+            number, *candidates, detections={"etcd": ServiceDetection(settings=settings | {"ca_file": "/pki/ca.pem"})}
         )
 
     network = {
@@ -226,8 +226,8 @@ def test_extending_a_profile_keeps_its_comments(tmp_path: Path) -> None:
 
 
 def test_profile_change_is_verified() -> None:
-    command = Command(("nasclustergui", "profile", "role", "nas1", "edge"), root=False)
-    step = verified_in_profile(Step("Change the role", "", command, "profile"))
+    command = Command(("nasclustergui", "profile", "role", "nas1", "edge"), needs_root=False)
+    step = with_profile_postconditions(Step("Change the role", "", command, "profile"))
     (condition,) = step.postconditions
     unchanged = ProfileDriver(lambda _change: None, lambda: PROFILE)
     assert unchanged.verify(condition, step, JOB) == "The profile file does not contain the change “role nas1 edge”."

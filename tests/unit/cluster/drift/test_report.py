@@ -44,7 +44,7 @@ from nasclustergui.subsystems.gluster import drift as gluster
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
 from nasclustergui.subsystems.logs.drift import collection_drifts
 from nasclustergui.subsystems.monitoring import drift as monitoring
-from nasclustergui.subsystems.monitoring.alerts.config_files import rules_file
+from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
 from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
 from nasclustergui.subsystems.scaling import drift as scaling
 from tests.recorded import pools
@@ -52,7 +52,7 @@ from tests.support import balancer_scenes, monitoring_states, scaling_states
 from tests.unit.subsystems.gluster.peers.test_plans import survey_with_node3_rejected
 from tests.unit.subsystems.logs.collect.test_plans import UNCONFIGURED, done
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 UNUSED: Any = None  # stands in for arguments that a subsystem does not use
 
 
@@ -67,17 +67,17 @@ def test_edited_haproxy_file_can_be_enforced_or_adopted() -> None:
     state = balancer_scenes.drifted()
     [drift] = balancer.drifts(state, None, UNUSED, JOB)
     assert (drift.node, drift.desired_value, drift.file_value) == ("node3", "same as on node1", "1 line differs")
-    assert drift.enforce
-    assert drift.adopt
-    assert {step.node for step in drift.enforce("lab").steps} == {"node3"}
-    assert {step.node for step in drift.adopt("lab").steps} == {"node1", "node2"}
+    assert drift.enforce_plan_factory
+    assert drift.adopt_plan_factory
+    assert {step.node for step in drift.enforce_plan_factory("lab").steps} == {"node3"}
+    assert {step.node for step in drift.adopt_plan_factory("lab").steps} == {"node1", "node2"}
     tried = replace(state, hosts=balancer_scenes.pending_confirmation(1000.0).hosts)
     assert list(balancer.drifts(tried, None, UNUSED, JOB)) == []
-    text = state.hosts[0].text
-    changed = replace(state.hosts[2], text=text.replace(text.splitlines()[1], b"    # by hand", 1))
+    text = state.hosts[0].raw_config
+    changed = replace(state.hosts[2], raw_config=text.replace(text.splitlines()[1], b"    # by hand", 1))
     [drift] = balancer.drifts(replace(state, hosts=(*state.hosts[:2], changed)), None, UNUSED, JOB)
     assert drift.file_value == "1 line differs", "one that was changed, not two"
-    two = state.hosts[1], replace(state.hosts[2], stale=True)
+    two = state.hosts[1], replace(state.hosts[2], needs_reload=True)
     [drift] = balancer.drifts(replace(state, hosts=two[::-1]), None, UNUSED, JOB)
     assert (drift.node, drift.desired_value) == ("node3", "same as on node2"), (
         "of two files the one that runs is wanted"
@@ -86,17 +86,21 @@ def test_edited_haproxy_file_can_be_enforced_or_adopted() -> None:
 
 def test_running_haproxy_that_differs_from_its_file() -> None:
     state = balancer_scenes.busy()
-    first = replace(state.hosts[0], stale=True)
+    first = replace(state.hosts[0], needs_reload=True)
     lighter = replace(balancer_scenes.web().servers[0], weight=20)
     web = replace(balancer_scenes.web(), servers=(lighter, *balancer_scenes.web().servers[1:]))
     state = replace(state, hosts=(first, *state.hosts[1:]), balancers=(web,))
     old, weight = balancer.drifts(state, None, UNUSED, JOB)
-    assert (old.key, old.running_value, old.adopt) == ("balancer/file/node1", "an older version of the file", None)
+    assert (old.key, old.running_value, old.adopt_plan_factory) == (
+        "balancer/file/node1",
+        "an older version of the file",
+        None,
+    )
     assert (weight.file_value, weight.running_value, weight.severity) == ("100", "20", Severity.INFO)
-    assert weight.adopt
-    assert weight.enforce
-    assert b"node1 10.20.0.11:8080 check weight 20" in weight.adopt("lab").steps[0].command.stdin
-    assert "weight 100" in str(weight.enforce("lab").steps[0].command)
+    assert weight.adopt_plan_factory
+    assert weight.enforce_plan_factory
+    assert b"node1 10.20.0.11:8080 check weight 20" in weight.adopt_plan_factory("lab").steps[0].command.stdin
+    assert "weight 100" in str(weight.enforce_plan_factory("lab").steps[0].command)
 
 
 def test_virtual_ip_that_differs_between_nodes() -> None:
@@ -110,22 +114,22 @@ def test_virtual_ip_that_differs_between_nodes() -> None:
         "10.20.0.100/24 (51)",
         "10.20.0.100/24 (52)",
     )
-    assert drift.enforce
-    assert "node2" in drift.enforce("lab").nodes
+    assert drift.enforce_plan_factory
+    assert "node2" in drift.enforce_plan_factory("lab").nodes
 
 
 def test_prometheus_rules_that_differ() -> None:
     now = monitoring_states.healthy_monitoring()
     chosen = tuple(default_rules().values())
-    right = Result(0, f"1000\n{rules_file(chosen)}")
+    right = Result(0, f"1000\n{render_rules_file(chosen)}")
     assert list(monitoring.rules_drift(now, "node1", right, 1000.0)) == []
     [old] = monitoring.rules_drift(now, "node1", right, 999.0)
     assert (old.file_value, old.running_value) == ("", "an older version of the file")
-    for text in (rules_file(chosen[1:]), "", "groups: 3", "{"):
+    for text in (render_rules_file(chosen[1:]), "", "groups: 3", "{"):
         [other] = monitoring.rules_drift(now, "node1", Result(0, f"1000\n{text}"), 1000.0)
         assert chosen[0].name in other.file_value
-        assert other.enforce
-        assert other.enforce("lab").nodes == ("node1",)
+        assert other.enforce_plan_factory
+        assert other.enforce_plan_factory("lab").nodes == ("node1",)
 
 
 def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
@@ -145,7 +149,7 @@ def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
     old = state.engines[1]._replace(up_to_date=False)
     [drift] = scaling.drifts(replace(state, engines=(state.engines[0], old)), None, UNUSED, JOB)
     assert drift.node == "node2"
-    newer = old._replace(version=10**6)
+    newer = old._replace(installed_version=10**6)
     assert list(scaling.drifts(replace(state, engines=(newer,)), None, UNUSED, JOB)) == []
 
     pool = pools.state(pools.volume(), peers=tuple(pools.peer(n) for n in (1, 2, 3)))
@@ -181,21 +185,21 @@ def test_time_zones_are_compared_with_etcd_by_their_rules() -> None:
         ("node2", "Europe/Berlin", "Etc/UTC"),
         ("node3", "Europe/Berlin", "UTC"),
     ]
-    assert found[0].enforce
-    assert found[0].adopt
-    command = found[0].enforce("lab").steps[0].command
+    assert found[0].enforce_plan_factory
+    assert found[0].adopt_plan_factory
+    command = found[0].enforce_plan_factory("lab").steps[0].command
     assert command.argv[-1] == "Europe/Berlin"
     assert "timedatectl" not in str(command), "it may move the clock of a machine that others share"
-    assert "Etc/UTC" in found[0].adopt("lab").steps[0].line
+    assert "Etc/UTC" in found[0].adopt_plan_factory("lab").steps[0].command_text
     [alone] = node_settings._timezone_drift(nodes, CentralConfig({}, None))
     assert (alone.node, alone.desired_value) == ("node1", "Etc/UTC")
     [wrong] = node_settings._timezone_drift(
         {"node1": NodeSettings("UTC", "u"), "node2": NodeSettings("X", "x")},
         CentralConfig({TIMEZONE_KEY: replace(berlin, value=b"../x")}, StoreKind.ETCD),
     )
-    assert wrong.enforce
+    assert wrong.enforce_plan_factory
     with pytest.raises(InvalidInput):
-        wrong.enforce("lab")
+        wrong.enforce_plan_factory("lab")
 
 
 def test_packages_are_compared_where_they_are_installed() -> None:
@@ -244,8 +248,8 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     toy.found = (one._replace(key="toy/small", severity=Severity.INFO), one)
     first = read_drift(session, state, JOB)
     assert keys(first.drifts) == ["toy/bell/node1", "toy/small"]
-    assert first.get(one.key).since
-    assert first.get(one.key).since == read_drift(session, state, JOB).get(one.key).since
+    assert first.get(one.key).first_seen_at
+    assert first.get(one.key).first_seen_at == read_drift(session, state, JOB).get(one.key).first_seen_at
 
     with pytest.raises(InvalidInput):
         plan_ignore(first, one.key, "anna", " ", "lab")
@@ -253,19 +257,24 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     FilesDriver().run("", plan.steps[0].command, JOB)
     ignored = read_drift(session, state, JOB)
     assert keys(ignored.drifts) == ["toy/small", "toy/bell/node1"]
-    assert keys(ignored.unignored) == ["toy/small"]
+    assert keys(ignored.unignored_drifts) == ["toy/small"]
     toy.found = (one._replace(running_value="broken"),)
-    assert keys(read_drift(session, state, JOB).unignored) == [one.key]
+    assert keys(read_drift(session, state, JOB).unignored_drifts) == [one.key]
     FilesDriver().run("", plan_unignore(ignored, one.key, "lab").steps[0].command, JOB)
     toy.found = (one,)
-    assert keys(read_drift(session, state, JOB).unignored) == [one.key]
+    assert keys(read_drift(session, state, JOB).unignored_drifts) == [one.key]
 
 
 def test_recent_comparison_is_played_back_with_its_plans_and_without_secrets(cluster: Cluster, tmp_path: Path) -> None:
     session, toy = cluster
     state = ClusterState(session.profile)
     bell = Drift(
-        "toy/bell", "Bell", "node1", "loud", running_value="silent", enforce=lambda name: Plan("Ring", name, ())
+        "toy/bell",
+        "Bell",
+        "node1",
+        "loud",
+        running_value="silent",
+        enforce_plan_factory=lambda name: Plan("Ring", name, ()),
     )
     toy.found = (bell, Drift("toy/login", "db_password", "node1", "hunter2"))
     file = RecordingFile.create(tmp_path / "a.nasrec", recording_metadata(session.profile))
@@ -274,13 +283,13 @@ def test_recent_comparison_is_played_back_with_its_plans_and_without_secrets(clu
     session.recorder = None
     toy.found = (bell, Unreachable("node1"))
     with closing(Playback([file.path])) as session.playback:
-        session.playback.clock.last += 3600
-        session.playback.clock.set(session.playback.clock.first + 60)
+        session.playback.clock.end_time += 3600
+        session.playback.clock.seek(session.playback.clock.start_time + 60)
         report = read_drift(session, state, JOB)
         assert keys(report.drifts) == ["toy/bell", "toy/login"]
-        assert report.get("toy/bell").enforce is bell.enforce
+        assert report.get("toy/bell").enforce_plan_factory is bell.enforce_plan_factory
         assert report.get("toy/login").desired_value == "***"
-        session.playback.clock.set(session.playback.clock.last)
+        session.playback.clock.seek(session.playback.clock.end_time)
         assert keys(read_drift(session, state, JOB).drifts) == ["toy/bell", "unread/toy"]
 
 

@@ -146,7 +146,7 @@ def test_node_whose_components_are_down_can_be_rebooted() -> None:
     """Rebooting it takes nothing away and may repair it."""
     dead = with_bricks(with_backlogs(volume()), {}, {"online": False}, {"online": False})
     cluster_state = cluster(
-        gluster=state(dead), etcd=voters(True, False, False), docker=swarm(reachable_managers=1, quorum=False)
+        gluster=state(dead), etcd=voters(True, False, False), docker=swarm(reachable_managers=1, has_quorum=False)
     )
     assert (reboot_answer(cluster_state, 1), reboot_answer(cluster_state, 2), reboot_answer(cluster_state, 2, 3)) == (
         NO,
@@ -156,12 +156,12 @@ def test_node_whose_components_are_down_can_be_rebooted() -> None:
 
 
 def test_heal_that_cannot_finish_gives_no() -> None:
-    split = with_bricks(with_backlogs(volume(nodes=(1, 2)), 3, 3), {"split_brain": 3})
+    split = with_bricks(with_backlogs(volume(nodes=(1, 2)), 3, 3), {"split_brain_count": 3})
     assert reboot_answer(cluster(gluster=state(split)), 1) is NO
     five = with_bricks(with_backlogs(volume(nodes=(1, 2, 3, 4, 5)), 7, 7, 7, 2, 0), {}, {}, {}, {}, {"online": False})
     pool = state(five, peers=[peer(n) for n in range(1, 6)])
     (first, *_rest) = decide_reboot(cluster(5, gluster=pool), ["node1"], LockStatus()).reasons
-    assert (reboot_answer(cluster(5, gluster=pool), 1), first.effect.todo) == (
+    assert (reboot_answer(cluster(5, gluster=pool), 1), first.effect.advice) == (
         NO,
         "Bring node5:/bricks/d1/data0 back online first.",
     )
@@ -181,13 +181,13 @@ def titles(cluster_state: ClusterState, *nodes: str) -> list[str]:
 
 def test_running_rebalance_or_heal_gives_wait_with_an_estimate() -> None:
     moving = work(TaskKind.REBALANCE, TaskState.RUNNING, lookups=3000, moved=2000)
-    moving = replace(moving, nodes=(replace(moving.nodes[0], seconds=100.0),))
+    moving = replace(moving, node_progress=(replace(moving.node_progress[0], run_time_seconds=100.0),))
     sized = [{"inodes": 100_000, "inodes_free": 40_000, "heal_pending": 0}] * 4
     spread = with_bricks(volume(nodes=(1, 2, 3, 4), size=2, tasks=(moving,)), *sized)
     found = decide_reboot(cluster(gluster=state(spread)), ["node2"], LockStatus())
     assert found.answer is WAIT
-    assert found.time_left is not None
-    assert found.time_left[0] < found.time_left[1] < found.time_left[2]
+    assert found.seconds_left_range is not None
+    assert found.seconds_left_range[0] < found.seconds_left_range[1] < found.seconds_left_range[2]
     assert found.title.startswith("Wait about")
     healing = replace(with_backlogs(volume(), 0, 60, 60), heal_seconds_left=(50.0, 60.0, 80.0))
     found = decide_reboot(cluster(gluster=state(healing)), ["node2"], LockStatus())
@@ -212,10 +212,10 @@ def test_running_rebalance_or_heal_gives_wait_with_an_estimate() -> None:
         (cluster(gluster=state(with_backlogs(volume(nodes=(1, 2), thin_arbiter="node9:/ta")))), NO),
         (cluster(silent=["node1"]), NO),
         # its brick cannot be relied on
-        (cluster(silent=["node2"], gluster=state(with_backlogs(volume()), status_at=2.0)), NO),
+        (cluster(silent=["node2"], gluster=state(with_backlogs(volume()), status_read_at=2.0)), NO),
         (cluster(silent=["node2"], gluster=state(with_backlogs(volume()))), GO),  # the other nodes see its brick online
         (replace(cluster(gluster=state(with_backlogs(volume()))), read_at={"gluster": 1.0}), WAIT),
-        (cluster(etcd=replace(voters(), members_hidden=True)), NO),
+        (cluster(etcd=replace(voters(), members_require_root=True)), NO),
         (
             cluster(
                 etcd=replace(

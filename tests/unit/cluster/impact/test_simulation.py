@@ -8,7 +8,7 @@ import pytest
 
 from nasclustergui.cluster.impact.simulation import disk_contents, fault_tolerance, simulate_failure, simulation_data
 from nasclustergui.core.errors import ServiceDown
-from nasclustergui.core.impact import Harm, tolerance_text
+from nasclustergui.core.impact import Harm, tolerated_failures_text
 from nasclustergui.subsystems.gluster.model import VolumeType
 from tests.recorded.pools import state, volume, with_bricks
 from tests.support.impact_states import cluster, voters, with_backlogs
@@ -31,7 +31,7 @@ def node_sets(*names: str) -> tuple[frozenset[str], ...]:
     ],
 )
 def test_fault_tolerance_is_summarized_in_one_line(broken: tuple[str, ...], nodes: int, said: str) -> None:
-    assert tolerance_text(node_sets(*broken), nodes) == said
+    assert tolerated_failures_text(node_sets(*broken), nodes) == said
 
 
 def test_nodes_that_become_critical_are_named() -> None:
@@ -65,12 +65,14 @@ def test_lost_disk_of_a_distributed_volume_loses_data() -> None:
 def test_fault_tolerance_reports_what_is_unknown() -> None:
     cluster_state = cluster(gluster=state(with_backlogs(volume(nodes=(1, 2, 3)))))
     found = fault_tolerance(cluster_state)
-    assert (found.state, found.text, len(found.critical_sets)) == (
+    assert (found.display_state, found.text, len(found.critical_node_sets)) == (
         "ok",
         "Tolerates 1 node failure, but not always 2",
         3,
     )
-    old = fault_tolerance(replace(cluster_state, errors={"gluster": ServiceDown("glusterd does not run on node1")}))
-    assert (old.state, old.unknown) == ("unknown", "GlusterFS status is unavailable")
+    old = fault_tolerance(
+        replace(cluster_state, read_errors={"gluster": ServiceDown("glusterd does not run on node1")})
+    )
+    assert (old.display_state, old.undetermined_text) == ("unknown", "GlusterFS status is unavailable")
     assert old.text.endswith("as far as is known")
-    assert fault_tolerance(replace(cluster_state, states={})).text == ""
+    assert fault_tolerance(replace(cluster_state, states_by_subsystem={})).text == ""

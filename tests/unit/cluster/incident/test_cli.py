@@ -44,7 +44,7 @@ def test_anonymized_bundle_without_logs(source: Path, tmp_path: Path, capsys: py
     assert result["size"] == target.stat().st_size
     with closing(RecordingFile(target)) as file:
         assert file.requests() == [("node1", "uptime")]
-        assert file.streams() == ["metrics node1"]
+        assert file.stream_names() == ["metrics node1"]
 
 
 def test_name_mapping_is_printed(source: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -79,7 +79,7 @@ def test_range_may_end_after_the_playback_time(source: Path, tmp_path: Path) -> 
     words = ["--recording", str(source), "--at", time.strftime("%H:%M", time.localtime(NOW - 300)), "incident"]
     assert main([*words, str(target), "--to", last]) == 0
     with closing(RecordingFile(target)) as file:
-        assert file.span()[1] == NOW
+        assert file.time_span()[1] == NOW
 
 
 def test_words_that_cannot_be_replaced_are_reported(

@@ -27,17 +27,17 @@ from nasclustergui.cluster.maintenance.plans import (
     plan_maintenance,
     plan_resume_maintenance,
 )
-from nasclustergui.cluster.reboot.checks import LiveChecks
+from nasclustergui.cluster.reboot.checks import LiveCheckResults
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.recipe import with_follow_ups
-from nasclustergui.keyvalue.nodes.drain import DrainKey
-from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.machines.model import Link
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState
+from nasclustergui.keyvalue.nodes.model import DrainMarker
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Silence
 from tests.recorded.pools import state, volume
 from tests.support.docker_states import service, task
@@ -67,11 +67,11 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
         f"Undo: {drain}",
         "Remove the maintenance record of node2 from etcd",
     ]
-    begun = {step.undo for step in plan.steps if step.undo_text == "Reverted when this node's maintenance ends"}
+    begun = {step.undo_command for step in plan.steps if step.undo_text == "Reverted when this node's maintenance ends"}
     assert begun == {step.command for step in plan.steps if step.is_cleanup}
     reboot = next(step for step in plan.steps if step.title == "Reboot node2")
-    assert (reboot.check, reboot.follow, reboot.args["boot"]) == ("go", "back", "boot2")
-    assert plan.follow_up is None
+    assert (reboot.precondition, reboot.background_task, reboot.driver_args["boot"]) == ("go", "back", "boot2")
+    assert plan.follow_up_recipe is None
 
 
 def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
@@ -82,7 +82,7 @@ def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
         "Reboot node2", "Reboot node3", "Reboot node4", "Reboot node1",
     ]  # fmt: skip
     assert "Transfer leadership from node1 to node2" in titles(with_follow_ups(plan))
-    assert plan_maintenance(FACTS, BOOTS, REBOOT, pause=True).follow_up is None
+    assert plan_maintenance(FACTS, BOOTS, REBOOT, pause_after_first=True).follow_up_recipe is None
 
 
 def test_plan_shows_the_current_reboot_decisions() -> None:
@@ -105,7 +105,7 @@ def test_plan_begins_with_the_effect_on_clients(work: MaintenanceWork) -> None:
 
 def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
     fresh = cluster(gluster=state(with_backlogs(volume())), etcd=voters(True, True, True))
-    disabled = SubsystemEffect("nodes", Effect(Harm.OUTAGE, "glusterd.service would not start again on node2"))
+    disabled = SubsystemEffect("nodes", FailureEffect(Harm.OUTAGE, "glusterd.service would not start again on node2"))
     reported = plan_maintenance(
         replace(FACTS, state=fresh, live_check_effects={"node2": (disabled,)}), ["node2", "node3"], REBOOT
     ).consequences
@@ -117,20 +117,21 @@ def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
 
 def test_command_upgrade_and_reboot_run_in_this_order() -> None:
     plan = plan_maintenance(FACTS, ["node4"], MaintenanceWork("sync; true", True, True))
-    work = [step for step in plan.steps if step.node == "node4" and step.check]
+    work = [step for step in plan.steps if step.node == "node4" and step.precondition]
     assert [step.command.argv[0] for step in work] == ["sh", "env", "env", "systemctl"]
-    assert [bool(step.follow) for step in work] == [False, False, False, True]
+    assert [bool(step.background_task) for step in work] == [False, False, False, True]
 
 
 def test_interrupted_maintenance_is_resumed() -> None:
     notes = {name: MaintenanceRecord(REBOOT, 1000.0, BOOTS[name]) for name in ("node2", "node3")}
-    drain = DrainKey(Drain("node3", "anna@desk", 1005.0, "Reboot node3"), 7, "{}")
+    drain = DrainKeyState(DrainMarker("node3", "anna@desk", 1005.0, "Reboot node3"), 7, "{}")
     interrupted = replace(FACTS, records=notes, drains={"node3": drain}, boot_ids=BOOTS | {"node3": "another"})
     plan = plan_resume_maintenance(interrupted)
     assert plan.title == "Reboot node3, then node2"
-    assert (plan.risk, plan_resume_maintenance(interrupted, pause=True).risk) == (Risk.CAUTION, Risk.SAFE), (
-        "node2 is agreed to as well"
-    )
+    assert (plan.risk, plan_resume_maintenance(interrupted, pause_after_first=True).risk) == (
+        Risk.CAUTION,
+        Risk.SAFE,
+    ), "node2 is agreed to as well"
     assert titles(plan) == [
         "Wait until node3 has fully recovered",
         "Remove the drain mark of node3 from etcd",
@@ -140,7 +141,7 @@ def test_interrupted_maintenance_is_resumed() -> None:
         "Remove the drain mark of node3 from etcd",
         "Remove the maintenance record of node2, node3 from etcd",
     ]
-    older = replace(drain, drain=Drain("node3", "ben@desk", 900.0, "new disks"))
+    older = replace(drain, drain=DrainMarker("node3", "ben@desk", 900.0, "new disks"))
     assert len(plan_resume_maintenance(replace(interrupted, drains={"node3": older})).steps) == 2, (
         "somebody else drained it before"
     )
@@ -151,7 +152,7 @@ def test_leftover_silence_ends_with_the_maintenance() -> None:
     silences = tuple(
         Silence(
             id=f"maintenance-{n}",
-            key_prefixes=(),
+            problem_key_prefixes=(),
             nodes=(n,),
             starts_at=1e3,
             ends_at=9e9,
@@ -160,7 +161,9 @@ def test_leftover_silence_ends_with_the_maintenance() -> None:
         )
         for n in ("node1", "node3")
     )
-    now = replace(STATE, states=STATE.states | {"monitoring": MonitoringState(silences=silences)})
+    now = replace(
+        STATE, states_by_subsystem=STATE.states_by_subsystem | {"monitoring": MonitoringState(silences=silences)}
+    )
     interrupted = replace(FACTS, state=now, records=notes, boot_ids=BOOTS | {"node3": "another"})
     assert titles(plan_resume_maintenance(interrupted))[:2] == [
         "Wait until node3 has fully recovered",
@@ -193,7 +196,7 @@ def test_record_round_trips_without_the_command() -> None:
 
 
 def test_working_components_exclude_offline_bricks() -> None:
-    down = replace(STATE.states["gluster"].volumes[0].bricks[1], online=False)
+    down = replace(STATE.states_by_subsystem["gluster"].volumes[0].bricks[1], online=False)
     pool = state(replace(volume(), bricks=(volume().bricks[0], down, volume().bricks[2])))
     lost = (
         working_components(STATE).keys()
@@ -214,15 +217,17 @@ def test_driver_waits_while_no_node_responds(monkeypatch: pytest.MonkeyPatch) ->
     """If this workstation loses its network, that says nothing about the nodes."""
     # built here, because an old reading never gives a GO
     fresh = cluster(gluster=state(with_backlogs(volume())), etcd=voters(True, True, True))
-    lost = tuple(replace(node, link=Link.LOST) for node in fresh.nodes.nodes)
+    lost = tuple(replace(node, connection_state=LinkState.LOST) for node in fresh.nodes.nodes)
     silent = replace(fresh, nodes=replace(fresh.nodes, nodes=lost))
     looks = iter((silent, silent, fresh))
     reported: list[str] = []
-    session = SimpleNamespace(expire=lambda: None, read_in_full=lambda _job: next(looks))
+    session = SimpleNamespace(invalidate_cache=lambda: None, read_all_with_details=lambda _job: next(looks))
     monkeypatch.setattr(
-        "nasclustergui.cluster.maintenance.driver.run_live_checks", lambda *_args, **_more: LiveChecks()
+        "nasclustergui.cluster.maintenance.driver.run_live_checks", lambda *_args, **_more: LiveCheckResults()
     )
-    job = Job("maintenance", quiet=True)
-    monkeypatch.setattr(job, "sleep", lambda _seconds: reported.append(job.step))
-    MaintenanceDriver(session).check(Step("", "", Command(("true",)), "", check="go", args={"node": "node2"}), job)
+    job = Job("maintenance", unlisted=True)
+    monkeypatch.setattr(job, "sleep", lambda _seconds: reported.append(job.activity_text))
+    MaintenanceDriver(session).check_precondition(
+        Step("", "", Command(("true",)), "", precondition="go", driver_args={"node": "node2"}), job
+    )
     assert reported == ["No node is responding"] * 2

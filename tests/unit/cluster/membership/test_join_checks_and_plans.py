@@ -12,7 +12,7 @@ from nasclustergui.cluster.membership.join.checks import run_checks
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding, JoinReport
 from nasclustergui.cluster.membership.join.network_checks import required_inbound_ports, required_outbound_ports
 from nasclustergui.cluster.membership.join.plans import (
-    missing_parts,
+    describe_missing_parts,
     plan_heartbeat,
     plan_join,
     plan_remove_heartbeat,
@@ -55,8 +55,8 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
     found = run_checks(inspection())
     assert {finding.severity for finding in found} == {Severity.OK}
     assert {finding.check for finding in found} == set(JoinCheck) - {JoinCheck.SSH, JoinCheck.SUDO}
-    assert missing_parts(inspection()) == ("not in the pool", "no heartbeat")
-    assert missing_parts(inspection(role="manager"))[-1] == "no etcd member"
+    assert describe_missing_parts(inspection()) == ("not in the pool", "no heartbeat")
+    assert describe_missing_parts(inspection(role="manager"))[-1] == "no etcd member"
 
 
 # ---- Evaluation
@@ -132,52 +132,58 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
             False,
         ),
         (
-            JoinCheck.NAMES,
+            JoinCheck.NAME_RESOLUTION,
             {"resolved_by_machine": {"node1": (), "node2": ("10.0.0.2",)}},
             Severity.INFO,
             "cannot resolve node1",
             False,
         ),
         (
-            JoinCheck.NAMES,
+            JoinCheck.NAME_RESOLUTION,
             {"resolved_by_nodes": {"node1": ()}},
             Severity.INFO,
             "node5 cannot be resolved on node1",
             False,
         ),
         (
-            JoinCheck.NAMES,
+            JoinCheck.NAME_RESOLUTION,
             {"resolved_by_nodes": {"node1": ("127.0.1.1",)}},
             Severity.CRITICAL,
             "node1 resolves node5 to 127.0.1.1",
             True,
         ),
         (
-            JoinCheck.NAMES,
+            JoinCheck.NAME_RESOLUTION,
             {"resolved_by_machine": {"node1": ("10.0.0.99",)}},
             Severity.CRITICAL,
             "The machine resolves node1 to 10.0.0.99",
             True,
         ),
-        (JoinCheck.NAMES, {"node_errors": {"node3": "off"}}, Severity.WARN, "Cannot check how node3 resolves", False),
-        (JoinCheck.NAMES, {"address": "192.168.1.5"}, Severity.CRITICAL, "instead of 192.168.1.5", True),
+        (
+            JoinCheck.NAME_RESOLUTION,
+            {"node_errors": {"node3": "off"}},
+            Severity.WARN,
+            "Cannot check how node3 resolves",
+            False,
+        ),
+        (JoinCheck.NAME_RESOLUTION, {"address": "192.168.1.5"}, Severity.CRITICAL, "instead of 192.168.1.5", True),
         (
             JoinCheck.PORTS,
-            {"outbound_ports": {("10.0.0.1", 24007): PortStatus.SILENT}},
+            {"outbound_ports": {("10.0.0.1", 24007): PortStatus.TIMED_OUT}},
             Severity.CRITICAL,
             "24007 on node1",
             True,
         ),
         (
             JoinCheck.PORTS,
-            {"inbound_ports": {"node2": {("x", 49152): PortStatus.SILENT}}},
+            {"inbound_ports": {"node2": {("x", 49152): PortStatus.TIMED_OUT}}},
             Severity.CRITICAL,
             "unreachable from node2",
             True,
         ),
         (
             JoinCheck.PORTS,
-            {"inbound_ports": {"node2": {("x", 22): PortStatus.SILENT}}},
+            {"inbound_ports": {"node2": {("x", 22): PortStatus.TIMED_OUT}}},
             Severity.WARN,
             "Port 22",
             False,
@@ -210,19 +216,31 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
             "is unavailable: gone",
             True,
         ),
-        (JoinCheck.ETCD, {"has_etcd": False}, Severity.INFO, "no etcd", False),
-        (JoinCheck.ETCD, {"etcd": None, "etcd_error": "away"}, Severity.CRITICAL, "is unavailable: away", True),
+        (JoinCheck.CLUSTER_STORE, {"has_etcd": False}, Severity.INFO, "no etcd", False),
         (
-            JoinCheck.ETCD,
+            JoinCheck.CLUSTER_STORE,
+            {"etcd": None, "etcd_error": "away"},
+            Severity.CRITICAL,
+            "is unavailable: away",
+            True,
+        ),
+        (
+            JoinCheck.CLUSTER_STORE,
             {"machine": machine("node5", versions={"gluster": "10.3"})},
             Severity.CRITICAL,
             "etcdctl is not installed",
             True,
         ),
-        (JoinCheck.ETCD, {"login_error": "etcdserver: permission denied"}, Severity.INFO, "requires a user", False),
-        (JoinCheck.ETCD, {"login_error": "no such file"}, Severity.WARN, "no such file", False),
         (
-            JoinCheck.ETCD,
+            JoinCheck.CLUSTER_STORE,
+            {"heartbeat_login_error": "etcdserver: permission denied"},
+            Severity.INFO,
+            "requires a user",
+            False,
+        ),
+        (JoinCheck.CLUSTER_STORE, {"heartbeat_login_error": "no such file"}, Severity.WARN, "no such file", False),
+        (
+            JoinCheck.CLUSTER_STORE,
             {"etcd": EtcdState((member("node1", True),), (Registration("node5", "10.0.0.9"),))},
             Severity.WARN,
             "registered in etcd by something else",
@@ -244,7 +262,7 @@ def test_check_reports_expected_finding(
 ) -> None:
     found = worst(inspection(**more), check)
     assert text in found.text
-    assert (found.severity, found.blocks) == (severity, blocks)
+    assert (found.severity, found.is_blocking) == (severity, blocks)
 
 
 def old(**more: object) -> NodeConfig:
@@ -270,13 +288,13 @@ def test_old_glusterd_state_is_moved_aside_unless_in_use(more: dict[str, object]
     look = inspection(**more)
     found = worst(look, JoinCheck.LEFTOVERS)
     assert text in found.text
-    assert found.blocks is not planned
+    assert found.is_blocking is not planned
     if planned:
         plan = join(look)
         step = next(step for step in plan.steps if "old glusterd state" in step.title)
         assert step.risk is Risk.CAUTION
         assert step.command.argv[-1] == "/var/lib/glusterd.before-join-S"
-        assert step.undo is not None
+        assert step.undo_command is not None
     else:
         with pytest.raises(InvalidInput, match="node5"):
             join(look)
@@ -298,10 +316,10 @@ def test_member_known_by_another_name_is_not_a_clone() -> None:
     etcd = EtcdState((member("node1", True), strange))
     mine = machine("node5", etcd_data_dir="/var/lib/etcd/default", unit_states={"glusterd": "active", "etcd": "active"})
     look = inspection(gluster=pool, etcd=etcd, machine=mine)
-    assert look.peer is by_address
+    assert look.gluster_peer is by_address
     assert look.etcd_member is strange
     assert worst(look, JoinCheck.LEFTOVERS).severity is Severity.OK
-    assert "not in the pool" not in missing_parts(look)
+    assert "not in the pool" not in describe_missing_parts(look)
 
 
 @pytest.mark.parametrize(
@@ -310,21 +328,24 @@ def test_member_known_by_another_name_is_not_a_clone() -> None:
 def test_old_etcd_data_is_renamed_unless_from_another_cluster(runs: bool, initial: str, planned: bool) -> None:
     units = {"glusterd": "active", "etcd": "active" if runs else "inactive"}
     mine = machine(
-        "node5", etcd_data_dir="/var/lib/etcd/default", unit_states=units, etcd={"ETCD_INITIAL_CLUSTER": initial}
+        "node5",
+        etcd_data_dir="/var/lib/etcd/default",
+        unit_states=units,
+        etcd_settings={"ETCD_INITIAL_CLUSTER": initial},
     )
     look = inspection(machine=mine)
-    assert worst(look, JoinCheck.LEFTOVERS).blocks is not planned
+    assert worst(look, JoinCheck.LEFTOVERS).is_blocking is not planned
     if planned:
         step = join(look).steps[0]
         assert step.command.argv[-2:] == ("/var/lib/etcd/default", "/var/lib/etcd/default.before-join-S")
-        assert step.undo is not None
-        assert ("ran" in step.undo.argv) is runs
+        assert step.undo_command is not None
+        assert ("ran" in step.undo_command.argv) is runs
 
 
 def test_edge_node_does_not_become_a_peer() -> None:
     look = inspection(role="edge", glusterd_config=old(peers=("far",)), connected_peers=("far",), disks=())
-    assert missing_parts(look) == ("no heartbeat",)
-    assert not verdict(look).obstacles
+    assert describe_missing_parts(look) == ("no heartbeat",)
+    assert not verdict(look).blocking_findings
     assert "Add node5 to the pool" not in titles(join(look))
     assert required_inbound_ports(look) == [22]
     assert 24007 not in {port for _host, port in required_outbound_ports(look)}
@@ -337,7 +358,7 @@ def test_probed_ports() -> None:
     assert ("10.0.0.2", 24007) in required_outbound_ports(look)
 
 
-@pytest.mark.parametrize("status", [PortStatus.SILENT, PortStatus.UNREACHABLE, PortStatus.REFUSED])
+@pytest.mark.parametrize("status", [PortStatus.TIMED_OUT, PortStatus.UNREACHABLE, PortStatus.REFUSED])
 def test_join_is_refused_if_a_firewall_blocks_the_swarm(status: PortStatus) -> None:
     manager = ("10.0.0.1", 2377)
     facts = inspection(lifecycle_steps=LifecycleSteps(required_ports=(manager,)))
@@ -349,7 +370,7 @@ def test_join_is_refused_if_a_firewall_blocks_the_swarm(status: PortStatus) -> N
 
 
 def test_names_do_not_pass_while_a_node_cannot_be_asked() -> None:
-    (finding,) = run_checks(inspection(node_errors={"node3": "connection timeout"}), (JoinCheck.NAMES,))
+    (finding,) = run_checks(inspection(node_errors={"node3": "connection timeout"}), (JoinCheck.NAME_RESOLUTION,))
     assert (finding.severity, finding.hint) == (Severity.WARN, "connection timeout")
 
 
@@ -370,12 +391,12 @@ def test_join_plan_contains_only_missing_steps() -> None:
         "Start the heartbeat and wait until node5 is registered",
         "Add node5 to the pool",
     ]
-    assert not plan.rollback
+    assert not plan.rollback_on_failure
     assert plan.risk is Risk.SAFE
-    assert all(step.undo for step in plan.steps)
-    assert plan.steps[-1].follow == "peer_joined"
+    assert all(step.undo_command for step in plan.steps)
+    assert plan.steps[-1].background_task == "peer_joined"
     assert plan.steps[-2].driver == "etcd"
-    assert plan.steps[-2].follow == "node_registered"
+    assert plan.steps[-2].background_task == "node_registered"
     inside = replace(look.gluster, peers=(*look.gluster.peers, peer("node5")))  # type: ignore[type-var, union-attr]
     later = replace(look, gluster=inside, resolved_by_machine={}, resolved_by_nodes={})
     assert titles(join(later)) == titles(plan)[2:-1]
@@ -389,7 +410,7 @@ def test_fully_joined_node_needs_no_plan() -> None:
         etcd=EtcdState((member("node1", True),), (Registration("node5"),)),
         heartbeat=HeartbeatStatus(1, True, "active", True, settings=settings_of(look)),
     )
-    assert missing_parts(whole) == ()
+    assert describe_missing_parts(whole) == ()
     with pytest.raises(InvalidInput, match="has already joined the cluster"):
         join(whole)
     with pytest.raises(InvalidInput, match="is running and up to date"):
@@ -400,19 +421,19 @@ def test_fully_joined_node_needs_no_plan() -> None:
 
 
 def settings_of(look: JoinFacts) -> dict[str, str]:
-    return settings_values(HeartbeatSettings("node5", look.address, "worker", look.endpoints, LOGIN))
+    return settings_values(HeartbeatSettings("node5", look.address, "worker", look.etcd_endpoints, LOGIN))
 
 
 def test_manager_registers_as_worker_until_promoted() -> None:
     plan = join(inspection(role="manager"))
-    assert "NODE_ROLE=worker" in next(step for step in plan.steps if step.title.startswith("Write")).line
+    assert "NODE_ROLE=worker" in next(step for step in plan.steps if step.title.startswith("Write")).command_text
     assert any("Promote to manager" in meaning.title for meaning in plan.consequences)
     promoted = inspection(role="manager", etcd=EtcdState((member("node1", True), member("node5"))))
-    assert "NODE_ROLE=manager" in next(s for s in join(promoted).steps if s.title.startswith("Write")).line
+    assert "NODE_ROLE=manager" in next(s for s in join(promoted).steps if s.title.startswith("Write")).command_text
 
 
 def test_ca_certificate_is_installed_where_missing() -> None:
-    plan = join(inspection(needs_ca_certificate=True, login_error=None), ca="-----BEGIN CERTIFICATE-----\n")
+    plan = join(inspection(needs_ca_certificate=True, heartbeat_login_error=None), ca="-----BEGIN CERTIFICATE-----\n")
     step = next(step for step in plan.steps if "CA certificate" in step.title)
     assert step.command.stdin == b"-----BEGIN CERTIFICATE-----\n"
 
@@ -420,7 +441,7 @@ def test_ca_certificate_is_installed_where_missing() -> None:
 def test_etcd_user_is_created_for_heartbeat_if_permitted() -> None:
     login = replace(LOGIN, user="heartbeat-node5", password=Secret("s3cret"))
     assert not any("etcd user" in title for title in titles(join(inspection(), login)))
-    plan = join(inspection(etcd_users=(frozenset({"root"}), frozenset({"root"}))), login)
+    plan = join(inspection(etcd_users_and_roles=(frozenset({"root"}), frozenset({"root"}))), login)
     made = [step for step in plan.steps if not step.node]
     assert [str(step.command) for step in made] == [
         "etcdctl role add heartbeat",
@@ -431,11 +452,11 @@ def test_etcd_user_is_created_for_heartbeat_if_permitted() -> None:
     assert "s3cret" not in repr(plan)
     with pytest.raises(InvalidInput, match="password"):
         to_script(replace(plan, steps=tuple(made)), Profile("lab", (NodeProfile("node5", "h"),)))
-    again = join(inspection(etcd_users=(frozenset({"heartbeat-node5"}), frozenset({"heartbeat"}))), login)
+    again = join(inspection(etcd_users_and_roles=(frozenset({"heartbeat-node5"}), frozenset({"heartbeat"}))), login)
     assert titles(again)[1] == "Set a new password for etcd user heartbeat-node5"
     beat = HeartbeatStatus(1, True, "active", True, settings={"ETCDCTL_USER": "heartbeat-node5"})
     out = plan_remove_heartbeat(
-        inspection(heartbeat=beat, etcd_users=(frozenset({"heartbeat-node5"}), frozenset())), "lab"
+        inspection(heartbeat=beat, etcd_users_and_roles=(frozenset({"heartbeat-node5"}), frozenset())), "lab"
     )
     assert str(out.steps[-1].command) == "etcdctl user delete heartbeat-node5"
 
@@ -451,7 +472,7 @@ def test_heartbeat_is_removed_only_if_installed() -> None:
     with pytest.raises(InvalidInput, match="no heartbeat service"):
         plan_remove_heartbeat(inspection(), "lab")
     plan = plan_remove_heartbeat(inspection(heartbeat=HeartbeatStatus(1, True, "active", True)), "lab")
-    assert [step.follow for step in plan.steps] == ["node_unregistered", ""]
+    assert [step.background_task for step in plan.steps] == ["node_unregistered", ""]
 
 
 def test_join_is_undone_in_reverse_order() -> None:
@@ -488,9 +509,12 @@ def test_join_is_not_undone_while_bricks_or_membership_are_unknown() -> None:
 def test_unreadable_subsystem_blocks_join_without_hiding_pool(monkeypatch: pytest.MonkeyPatch) -> None:
     pool = inspection().gluster
     node = NodeProfile("node5", "node5")
-    session = Mock(profile=Profile("lab", (node,)), has=lambda subsystem: subsystem.id == "gluster")
-    session.require_manager().pool.read_info.return_value = pool
-    monkeypatch.setattr(preflight, "read_lifecycle_steps", Mock(side_effect=NasError("HAProxy is not responding.")))
+    session = Mock(profile=Profile("lab", (node,)), has_subsystem=lambda subsystem: subsystem.id == "gluster")
+    session.require_manager().pool.read_volumes_and_peers.return_value = pool
+    monkeypatch.setattr(
+        "nasclustergui.cluster.membership.join.read.read_lifecycle_steps",
+        Mock(side_effect=NasError("HAProxy is not responding.")),
+    )
     monkeypatch.setattr(preflight, "_test_access", Mock(side_effect=NasError("The login failed.")))
     facts = preflight.inspect_machine(session, node, Mock(), Job("inspect"), preflight.ignore_findings).facts
     assert facts.gluster == pool
@@ -529,7 +553,7 @@ def test_recorded_machine_facts_are_parsed() -> None:
     assert found.ntp_synchronised is False
     assert found.versions == VERSIONS
     assert found.is_unit_active("etcd")
-    assert found.etcd == {"ETCD_NAME": "node1", "ETCD_CERT_FILE": "/etc/etcd/pki/node.crt"}
+    assert found.etcd_settings == {"ETCD_NAME": "node1", "ETCD_CERT_FILE": "/etc/etcd/pki/node.crt"}
     assert found.etcd_data_dir == "/var/lib/etcd/default"
     assert found.existing_files == {"/etc/etcd/pki/ca.crt"}
     assert found.leftover_bricks == {"/bricks/d1/my data": "0123"}
@@ -542,7 +566,7 @@ def test_names_ports_and_clocks_are_parsed() -> None:
     names = read.parse_names("n", Result(0, "@name node1 10.0.0.1 \n@name node2 \n@end\n"))
     assert names == {"node1": ("10.0.0.1",), "node2": ()}
     ports = read.parse_ports("n", Result(0, "@port 10.0.0.1 24007 open\n@port ::1 22 silent\n@end\n"))
-    assert ports == {("10.0.0.1", 24007): PortStatus.OPEN, ("::1", 22): PortStatus.SILENT}
+    assert ports == {("10.0.0.1", 24007): PortStatus.OPEN, ("::1", 22): PortStatus.TIMED_OUT}
     clock = read.parse_clock("n", Result(0, "103.5\n"), 100.0, 101.0)
     assert clock == ClockOffset(3.0, 0.5)
     with pytest.raises(UnexpectedOutput):
@@ -567,10 +591,10 @@ def test_names_are_added_to_and_removed_from_hosts_file(tmp_path: Path) -> None:
     file = tmp_path / "node_addresses"
     before = "127.0.0.1 localhost\n10.0.0.9 node9 # by hand"
     file.write_text(before)
-    edited(prepare.add_hosts({"node1": "10.0.0.99", "node2": "10.0.0.2"}).argv, file)
-    edited(prepare.add_hosts({"node1": "10.0.0.1"}).argv, file)
+    edited(prepare.add_hosts_command({"node1": "10.0.0.99", "node2": "10.0.0.2"}).argv, file)
+    edited(prepare.add_hosts_command({"node1": "10.0.0.1"}).argv, file)
     assert file.read_text() == before + "\n10.0.0.2 node2 # nascluster\n10.0.0.1 node1 # nascluster\n"
-    edited(prepare.remove_hosts(["node1", "node2", "node9"]).argv, file)
+    edited(prepare.remove_hosts_command(["node1", "node2", "node9"]).argv, file)
     assert file.read_text() == before + "\n"
 
 

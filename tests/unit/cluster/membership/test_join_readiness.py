@@ -19,12 +19,12 @@ from nasclustergui.cluster.membership.join.client_certificate import (
     with_issued_certificate,
 )
 from nasclustergui.cluster.membership.join.model import JoinFacts
-from nasclustergui.cluster.membership.join.plans import missing_parts, plan_join
+from nasclustergui.cluster.membership.join.plans import describe_missing_parts, plan_join
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_json import plan_data
 from nasclustergui.core.profile import EtcdProfile
-from nasclustergui.local.certificates import is_signed_by, read_certificate
+from nasclustergui.local.certificates import is_signed_by, parse_certificate
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
@@ -32,7 +32,7 @@ from tests.plans.lifecycle import examples
 from tests.recorded.joining import LOGIN, NODES, inspection, machine, peer, verdict
 
 WITHOUT_CERTIFICATE = inspection(
-    heartbeat_login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True
+    heartbeat_login=HeartbeatLogin("/pki/ca.crt"), heartbeat_login_error=None, certificate_required=True
 )
 
 
@@ -57,12 +57,12 @@ def join(facts: JoinFacts, login: HeartbeatLogin = LOGIN) -> Plan:
 
 
 def test_missing_client_certificate_blocks_until_one_is_given() -> None:
-    (obstacle,) = verdict(WITHOUT_CERTIFICATE).obstacles
+    (obstacle,) = verdict(WITHOUT_CERTIFICATE).blocking_findings
     assert "--ca-key" in obstacle.hint
     with pytest.raises(InvalidInput, match="requires a client certificate"):
         join(WITHOUT_CERTIFICATE, WITHOUT_CERTIFICATE.heartbeat_login)
     assert join(WITHOUT_CERTIFICATE, LOGIN).steps
-    assert verdict(replace(WITHOUT_CERTIFICATE, certificate_required=False)).obstacles == ()
+    assert verdict(replace(WITHOUT_CERTIFICATE, certificate_required=False)).blocking_findings == ()
 
 
 def test_issued_certificate_is_installed_and_its_key_never_shown(tmp_path: Path) -> None:
@@ -71,13 +71,13 @@ def test_issued_certificate_is_installed_and_its_key_never_shown(tmp_path: Path)
     issued = issue_certificate_for(login, "node5", EtcdProfile(ca=authority.certificate_path))
     assert issued is not None
     assert is_signed_by(issued.certificate.encode(), Path(authority.certificate_path).read_bytes())
-    assert read_certificate(issued.certificate.encode()).usages == ("clientAuth",)
+    assert parse_certificate(issued.certificate.encode()).usages == ("clientAuth",)
 
     plan = plan_join(verdict(WITHOUT_CERTIFICATE), login, "lab", "stamp", issued_certificate=issued)
     (key_step,) = (step for step in plan.steps if step.command.stdin == issued.key.encode())
     assert key_step.command.argv[-3:-1] == (KEY_PATH, "600")
     assert any(f"ETCDCTL_KEY={KEY_PATH}".encode() in step.command.stdin for step in plan.steps)
-    shown = repr(plan) + json.dumps(plan_data(plan)) + "".join(step.line for step in plan.steps)
+    shown = repr(plan) + json.dumps(plan_data(plan)) + "".join(step.command_text for step in plan.steps)
     assert issued.key.splitlines()[1] not in shown
 
 
@@ -98,7 +98,7 @@ def test_untrusted_ca_is_rejected(tmp_path: Path) -> None:
 )
 def test_a_running_glusterd_is_enabled(situation: dict[str, object]) -> None:
     facts = inspection(glusterd_enabled=False, **situation)
-    assert missing_parts(facts) != ("no heartbeat",)
+    assert describe_missing_parts(facts) != ("no heartbeat",)
     (step,) = (step for step in join(facts).steps if step.command.argv == ("systemctl", "enable", "glusterd"))
     assert [condition.description for condition in step.postconditions] == ["glusterd starts at boot"]
     assert step.title not in [each.title for each in join(replace(facts, glusterd_enabled=True)).steps]
@@ -106,10 +106,10 @@ def test_a_running_glusterd_is_enabled(situation: dict[str, object]) -> None:
 
 def test_undoing_glusterd_start_keeps_it_enabled_if_it_was() -> None:
     facts = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}), glusterd_enabled=True)
-    assert str(join(facts).steps[0].undo) == "systemctl stop glusterd"
+    assert str(join(facts).steps[0].undo_command) == "systemctl stop glusterd"
 
 
 def test_joining_and_leaving_verify_each_step() -> None:
     steps = [step for plan in examples() for step in plan.steps]
     assert len(steps) > 30
-    assert [step.title for step in steps if not step.postconditions and not step.unverified] == []
+    assert [step.title for step in steps if not step.postconditions and not step.unverified_reason] == []

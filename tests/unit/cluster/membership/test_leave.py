@@ -21,11 +21,12 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, parse_drains, serialize_drain
-from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState, parse_drain, parse_drains, serialize_drain
+from nasclustergui.keyvalue.nodes.model import DrainMarker
+from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.remote.keyvalue.types import KeyValue
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.etcd.events import events_between
@@ -61,12 +62,12 @@ def refusal(facts: NodeRemovalFacts) -> InvalidInput:
 
 
 def test_drain_record_has_user_time_and_reason_and_any_value_counts() -> None:
-    drain = Drain("node3", "anna@desk", 1_700_000_000.0, "neue Lüfter")
+    drain = DrainMarker("node3", "anna@desk", 1_700_000_000.0, "neue Lüfter")
     text = serialize_drain(drain)
     assert text == '{"who": "anna@desk", "when": "2023-11-14T22:13:20Z", "why": "neue Lüfter"}'
     assert parse_drain("node3", text) == drain
-    assert parse_drain("node3", "by hand") == Drain("node3", reason="by hand")
-    assert parse_drain("node3", '{"when": "soon", "who": null}') == Drain("node3")
+    assert parse_drain("node3", "by hand") == DrainMarker("node3", reason="by hand")
+    assert parse_drain("node3", '{"when": "soon", "who": null}') == DrainMarker("node3")
     assert parse_drain("node3", "[1]").reason == "[1]"
 
 
@@ -99,17 +100,19 @@ def test_only_keys_named_drain_drain_a_node() -> None:
 
 def test_draining_node_is_reported_and_its_disks_are_unavailable() -> None:
     etcd = drained("node3")
-    before = ClusterState(PROFILE, NodesState((NodeState("node3", "10.0.0.3", link=Link.ONLINE),)), {"etcd": ETCD})
-    after = replace(before, states={"etcd": etcd})
+    before = ClusterState(
+        PROFILE, NodesState((NodeState("node3", "10.0.0.3", connection_state=LinkState.ONLINE),)), {"etcd": ETCD}
+    )
+    after = replace(before, states_by_subsystem={"etcd": etcd})
     node = after.nodes.nodes[0]
     assert node_status_label(before, node).label == "Online"
     word = node_status_label(after, node)
-    assert (word.state, word.label) == ("drain", "Draining")
+    assert (word.display_state, word.label) == ("drain", "Draining")
     assert word.detail.endswith(", anna@desk")
     facts = next(p for p in find_problems(after) if p.key == "etcd/drain/node3")
     assert (facts.severity, facts.since) == (Severity.INFO, 1000.0)
     assert "By anna@desk since" in facts.text
-    maintained = replace(after, states={"etcd": replace(etcd, pending_maintenance=etcd.drains)})
+    maintained = replace(after, states_by_subsystem={"etcd": replace(etcd, pending_maintenance=etcd.drains)})
     # not reported twice
     assert [p.key for p in find_problems(maintained) if "node3" in p.title] == ["etcd/maintenance"]
     assert not any(p.subject for p in find_problems(maintained) if p.key == "etcd/maintenance"), "node3 may be silenced"
@@ -124,7 +127,7 @@ def test_draining_node_is_reported_and_its_disks_are_unavailable() -> None:
 
 def drain_facts(node: str = "node3", etcd: EtcdState = ETCD, gluster: GlusterState | None = None) -> DrainFacts:
     drain = etcd.drains.get(node)
-    key = DrainKey(drain, 7, serialize_drain(drain)) if drain is not None else DrainKey()
+    key = DrainKeyState(drain, 7, serialize_drain(drain)) if drain is not None else DrainKeyState()
     return DrainFacts(node, etcd, key, gluster or state(DATA), ("node5",))
 
 
@@ -137,7 +140,7 @@ def test_drain_is_recorded_and_leadership_transferred() -> None:
     assert consequences[0] == "node5 has mounted volumes through node3"
     assert "Its bricks stay online and keep serving files: data" in consequences
     assert "While the node is down, clients can access all files through the other nodes" in consequences
-    leader = replace(ETCD, drains={"node2": Drain("node2")})
+    leader = replace(ETCD, drains={"node2": DrainMarker("node2")})
     plan = plan_drain(drain_facts("node1", leader), "", "", "lab")
     assert titles(plan)[1] == "Transfer leadership from node1 to node4"  # node2 is draining too
 
@@ -167,12 +170,18 @@ def test_undrain_only_deletes_the_record_that_was_read() -> None:
 
 
 def test_destination_is_outside_the_set_has_space_and_is_not_draining() -> None:
-    facts = leaving(disks=(disk("node1"), disk("node3"), disk("node4", free=10), disk("node5", used_by=("x",))))
+    facts = leaving(disks=(disk("node1"), disk("node3"), disk("node4", free=10), disk("node5", used_by_volumes=("x",))))
     assert [place.key for place in facts.bricks[0].destinations] == ["node5:/bricks/d1/data"]
     facts = leaving(etcd=drained("node4"))
     assert [place.spec.node for place in facts.bricks[0].destinations] == ["node5"]
-    facts = leaving(disks=(disk("node4", rack="a", used_by=("x",)), disk("node5", "d2", 60), disk("node5", "d3", 90)))
-    assert [place.spec.mount for place in facts.bricks[0].destinations] == ["/bricks/d3", "/bricks/d2", "/bricks/d1"]
+    facts = leaving(
+        disks=(disk("node4", rack="a", used_by_volumes=("x",)), disk("node5", "d2", 60), disk("node5", "d3", 90))
+    )
+    assert [place.spec.mount_point for place in facts.bricks[0].destinations] == [
+        "/bricks/d3",
+        "/bricks/d2",
+        "/bricks/d1",
+    ]
 
 
 def test_two_bricks_go_to_two_disks() -> None:
@@ -230,7 +239,7 @@ def test_bricks_go_first_and_the_profile_last() -> None:
 
 def test_only_the_remaining_steps_are_planned() -> None:
     facts = leaving(volume(nodes=(1, 2, 4)), etcd=drained("node3"))
-    facts = replace(facts, drain_record=DrainKey(Drain("node3"), 7, ""))
+    facts = replace(facts, drain_record=DrainKeyState(DrainMarker("node3"), 7, ""))
     assert titles(removal(facts)) == [
         "Remove the etcd endpoint https://10.0.0.3:2379 from the profile",  # left by an interrupted demotion
         "Remove node3 from the pool",
@@ -260,7 +269,7 @@ def test_files_without_replicas_are_migrated_first() -> None:
         "lone: Migrate the files",
         "lone: Remove the bricks",
     ]
-    assert "node4:/bricks/d1/lone" in plan.steps[3].args["shape"]
+    assert "node4:/bricks/d1/lone" in plan.steps[3].driver_args["shape"]
     busy = replace(DISTRIBUTED, tasks=(replace(task(TaskKind.REMOVE_BRICK), bricks=("node3:/bricks/d1/spread1",)),))
     assert titles(removal(leaving(busy)))[1:3] == [
         "spread: Wait until all files are migrated",
@@ -276,14 +285,17 @@ def test_files_without_replicas_are_migrated_first() -> None:
     ("found", "reason"),
     [
         (leaving(only={BRICK: "1 entry has no good copy but this."}), "1 entry has no good copy but this."),
-        (leaving(with_bricks(DATA, {"split_brain": 1})), "1 file of data is in split-brain."),
+        (leaving(with_bricks(DATA, {"split_brain_count": 1})), "1 file of data is in split-brain."),
         (leaving(with_bricks(DATA, {"online": False})), "Without node3:/bricks/d1/data0, clients could not use data"),
         (leaving(replace(DATA, snapshot_count=2)), "Volume data has snapshots"),
         (leaving(disks=(disk("node1"), disk("node4", free=3))), "No disk on another node is suitable for node3:"),
         (leaving(SINGLE_BRICK, disks=()), "No disk on another node is suitable for node3:"),
         (leaving(peers=(*PEERS[:4], peer(5, PeerState.DISCONNECTED))), "Disconnected: node5"),
         (leaving(alive=False), "node3 is running, but login failed"),
-        (leaving(etcd=replace(ETCD, members=tuple(replace(m, leader=False) for m in MEMBERS))), "etcd has no leader"),
+        (
+            leaving(etcd=replace(ETCD, members=tuple(replace(m, is_leader=False) for m in MEMBERS))),
+            "etcd has no leader",
+        ),
         (leaving(replace(DATA, tasks=(task(),))), "A rebalance of data is running"),
     ],
 )
@@ -299,7 +311,9 @@ def test_all_blocking_problems_are_reported_at_once() -> None:
 
 
 def test_removing_the_last_healthy_voter_is_refused() -> None:
-    two = replace(ETCD, members=tuple(replace(m, healthy=m.node == "node4", leader=m.node == "node4") for m in MEMBERS))
+    two = replace(
+        ETCD, members=tuple(replace(m, healthy=m.node == "node4", is_leader=m.node == "node4") for m in MEMBERS)
+    )
     assert "node4 must remain a manager" in str(refusal(leaving(node="node4", etcd=two)))
 
 
@@ -325,11 +339,11 @@ def test_dead_node_that_may_have_bricks_under_another_name_is_kept() -> None:
     stranger = replace(peer(3, PeerState.DISCONNECTED), node="", hostnames=("store3",))
     theirs = with_bricks(SINGLE_BRICK, {"host": "store3", "node": "", "online": False})
     facts = leaving(alive=False, peers=(*PEERS[:2], stranger, *PEERS[3:]))
-    facts = replace(facts, state=replace(facts.state, volumes=(theirs,)), bricks=())
+    facts = replace(facts, gluster=replace(facts.gluster, volumes=(theirs,)), bricks=())
     doubt = "It is unknown whether node3 hosts bricks. GlusterFS may know it as store3."
-    assert str(refusal(facts)) == describe_file_impact(facts.state, NodeState("node3", ""), {"node3"}) == doubt
-    assert not facts.state.possible_hosts("node1")
-    assert not replace(facts.state, volumes=()).possible_hosts("node3")
+    assert str(refusal(facts)) == describe_file_impact(facts.gluster, NodeState("node3", ""), {"node3"}) == doubt
+    assert not facts.gluster.candidate_brick_hosts("node1")
+    assert not replace(facts.gluster, volumes=()).candidate_brick_hosts("node3")
 
 
 def test_no_etcd_steps_without_etcd() -> None:
@@ -340,10 +354,18 @@ def test_removal_is_serialized_with_changes_to_affected_volumes() -> None:
     plan = removal(leaving())
     other = volume(name="other")
     for change in (plans.plan_stop, plans.plan_heal):
-        assert overlap(plan.touches, change(DATA, state(DATA), "lab").touches)
-        assert not overlap(plan.touches, change(other, state(other), "lab").touches)
+        assert resources_overlap(plan.affected_resources, change(DATA, state(DATA), "lab").affected_resources)
+        assert not resources_overlap(plan.affected_resources, change(other, state(other), "lab").affected_resources)
     for node, waits in (("node3", True), ("node1", False)):
         spec = VolumeSpec("new", VolumeType.DISTRIBUTE, (BrickSpec(node, "/bricks/new"),))
-        assert overlap(plan.touches, plans.plan_create_volume(spec, state(DATA), "lab").touches) is waits
-    assert overlap(plan.touches, plan_detach(peer(4), state(), "lab").touches)
-    assert overlap(plan.touches, plan_drain(DrainFacts("node3", ETCD, DrainKey(), state()), "", "", "lab").touches)
+        assert (
+            resources_overlap(
+                plan.affected_resources, plans.plan_create_volume(spec, state(DATA), "lab").affected_resources
+            )
+            is waits
+        )
+    assert resources_overlap(plan.affected_resources, plan_detach(peer(4), state(), "lab").affected_resources)
+    assert resources_overlap(
+        plan.affected_resources,
+        plan_drain(DrainFacts("node3", ETCD, DrainKeyState(), state()), "", "", "lab").affected_resources,
+    )

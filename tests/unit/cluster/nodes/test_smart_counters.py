@@ -8,7 +8,7 @@ import pytest
 from nasclustergui.cluster.nodes.machine import status_text
 from nasclustergui.cluster.nodes.machine.health import machine_problems
 from nasclustergui.machines.details.model import MachineDetails
-from nasclustergui.machines.details.smart import DiskHealth, Smart, parse_smart
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, parse_smart
 from nasclustergui.session.state import ClusterState
 from tests.support.cluster_scenes import PROFILE
 
@@ -27,7 +27,7 @@ def smartctl_json(protocol: str, **more: Any) -> str:
     )
 
 
-def sata(*attributes: Attribute, failed: str = "", **more: Any) -> Smart:
+def sata(*attributes: Attribute, failed: str = "", **more: Any) -> SmartData:
     table = [
         {
             "id": number,
@@ -43,8 +43,8 @@ def sata(*attributes: Attribute, failed: str = "", **more: Any) -> Smart:
     return parse_smart("/dev/sda", smartctl_json("ATA", ata_smart_attributes={"revision": 16, "table": table}, **more))
 
 
-def titles(smart: Smart) -> list[str]:
-    state = ClusterState(PROFILE, machines={"node1": MachineDetails(smart=(smart,), smart_at=1.0)})
+def titles(smart: SmartData) -> list[str]:
+    state = ClusterState(PROFILE, machine_details={"node1": MachineDetails(smart=(smart,), smart_at=1.0)})
     return [problem.title for problem in machine_problems(state)]
 
 
@@ -62,7 +62,7 @@ def titles(smart: Smart) -> list[str]:
 def test_packed_and_renamed_reallocations(attribute: Attribute, reallocated: int | None) -> None:
     found = sata(attribute)
     assert found.reallocated == reallocated
-    assert found.health is (DiskHealth.WATCH if reallocated else DiskHealth.GOOD)
+    assert found.health is (DiskHealth.WARNING if reallocated else DiskHealth.GOOD)
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_pending_sectors_are_an_alert(name: str) -> None:
 def test_ssd_unknown_to_smartctl_gets_a_warning_but_no_alert() -> None:
     counters = (198, "Offline_Uncorrectable", 51234, "51234"), (233, "Media_Wearout_Indicator", 0, "0")
     found = sata(*counters, in_smartctl_database=False, rotation_rate=0)
-    assert (found.uncorrectable, found.wear, found.health) == (None, None, DiskHealth.WATCH)
+    assert (found.uncorrectable, found.wear, found.health) == (None, None, DiskHealth.WARNING)
     assert titles(found) == []
     assert status_text.warning_signs(found) == [
         "Offline_Uncorrectable may be misinterpreted because smartctl does not know this model"
@@ -106,7 +106,7 @@ def test_ssd_unknown_to_smartctl_gets_a_warning_but_no_alert() -> None:
 
 def test_attribute_at_its_threshold_is_reported_except_temperature() -> None:
     found = sata((184, "End-to-End_Error", 4, "4"), (190, "Airflow_Temperature_Cel", 51, "51"), failed="now")
-    assert (found.at_limit, found.health) == (("End-to-End_Error",), DiskHealth.WATCH)
+    assert (found.at_limit, found.health) == (("End-to-End_Error",), DiskHealth.WARNING)
     assert status_text.warning_signs(found) == ["End-to-End_Error reached the vendor's threshold"]
     assert sata((184, "End-to-End_Error", 4, "4"), failed="past").health is DiskHealth.GOOD
 

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from nasclustergui.cluster.reboot import checks
-from nasclustergui.cluster.reboot.boot_readiness import boot_effects
+from nasclustergui.cluster.reboot.boot_readiness import boot_readiness_effects
 from nasclustergui.cluster.reboot.decision import RebootAnswer, answer_for_effect, decide_reboot
 from nasclustergui.cluster.reboot.probe import NodeProbe, ScheduledShutdown, UnitState, parse_probe
 from nasclustergui.cluster.reboot.reservation import Reservation, parse_reservation
@@ -103,19 +103,19 @@ def test_daemon_that_would_not_start_gives_no_with_a_fix_where_possible():
         )
     )
     units = probe("@unit glusterd.service disabled", "@unit haproxy.service masked")
-    effects = list(boot_effects("node1", scan, units, "lab"))
-    assert [(effect.title, effect.remedy is not None) for effect in effects] == [
+    effects = list(boot_readiness_effects("node1", scan, units, "lab"))
+    assert [(effect.title, effect.remedy_plan_factory is not None) for effect in effects] == [
         ("etcd would not start again on node1", False),
         ("glusterd.service would not start again on node1", True),
         ("haproxy.service would not start again on node1", False),
     ]
     assert {answer_for_effect(effect) for effect in effects} == {RebootAnswer.NO}
-    assert str(effects[1].remedy().steps[0].command) == "systemctl enable -- glusterd.service"
+    assert str(effects[1].remedy_plan_factory().steps[0].command) == "systemctl enable -- glusterd.service"
 
 
 def test_without_systemd_boot_readiness_is_unknown():
     scan = NodeDaemons((Daemon("gluster", "glusterd"),))
-    (effect,) = boot_effects("node1", scan, NodeProbe("b1"), "lab")
+    (effect,) = boot_readiness_effects("node1", scan, NodeProbe("b1"), "lab")
     assert answer_for_effect(effect) is RebootAnswer.NO
 
 
@@ -123,7 +123,7 @@ def test_reservation_expires_by_uptime_and_counts_even_if_garbled():
     line = "1600 token " + json.dumps({"who": "admin@desk", "boot_ids": {"node1": "b1"}})
     assert parse_reservation(line, uptime=1000) == Reservation("token", "admin@desk", {"node1": "b1"}, 600)
     assert parse_reservation(line, uptime=1600) is None
-    assert not parse_reservation("1600 token {", uptime=1000).is_fulfilled({"node1": "b2"})
+    assert not parse_reservation("1600 token {", uptime=1000).all_nodes_rebooted({"node1": "b2"})
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_reservation_expires_by_uptime_and_counts_even_if_garbled():
     [({"node1": "b1"}, False), ({}, False), ({"node1": "b2"}, True), ({"node1": "x", "store1": "b1"}, False)],
 )
 def test_reservation_is_fulfilled_once_its_node_has_rebooted(boot_ids, fulfilled):
-    assert Reservation("token", "admin@desk", {"node1": "b1"}, 600).is_fulfilled(boot_ids) is fulfilled
+    assert Reservation("token", "admin@desk", {"node1": "b1"}, 600).all_nodes_rebooted(boot_ids) is fulfilled
 
 
 def answer(monkeypatch, node2: NodeProbe | Exception) -> RebootAnswer:
@@ -176,7 +176,7 @@ def test_other_nodes_probes_affect_the_answer(monkeypatch, node2, expected):
         ({1: {2}, 2: set()}, 2, ["etcd would lose quorum"]),
         ({1: {2}, 2: {1}, 3: {4}, 4: {3}}, 3, ["etcd would lose quorum"]),
         ({1: {2, 3}, 2: {1}, 3: {1}, 4: StoreError("down")}, 3, []),
-        ({1: {2}, 2: StoreError("down")}, 2, ["Unknown whether the other etcd members can reach each other"]),
+        ({1: {2}, 2: StoreError("down")}, 2, ["It is unknown whether the other etcd members can reach each other"]),
     ],
 )
 def test_remaining_etcd_members_must_reach_each_other(peers, majority, titles):

@@ -21,16 +21,16 @@ ITEMS = [
     SearchItem("Timeline", "page:timeline", SearchKind.PAGE),
     *(SearchItem(name, f"open:{name}", keywords="node") for name in ("node30", "node3", "node13")),
     *(
-        SearchItem("Neu starten…", f"reboot:{name}", ACTION, subject=name, keywords="reboot")
+        SearchItem("Neu starten…", f"reboot:{name}", ACTION, parent_name=name, keywords="reboot")
         for name in ("node30", "node3", "node13")
     ),
     *(SearchItem(name, f"open:{name}", category="Volume") for name in ("vm-images", "projects", "data")),
-    SearchItem("Delete…", "delete:data", ACTION, subject="data", destructive=True),
-    SearchItem("Stop rebalance…", "stop-rebalance:data", ACTION, subject="data"),
-    SearchItem("Stop…", "stop:data", ACTION, subject="data", unavailable_reason="data is already stopped."),
-    SearchItem("Defragment…", "defragment:data", ACTION, subject="data"),
+    SearchItem("Delete…", "delete:data", ACTION, parent_name="data", destructive=True),
+    SearchItem("Stop rebalance…", "stop-rebalance:data", ACTION, parent_name="data"),
+    SearchItem("Stop…", "stop:data", ACTION, parent_name="data", unavailable_reason="data is already stopped."),
+    SearchItem("Defragment…", "defragment:data", ACTION, parent_name="data"),
     SearchItem("Snapshots", "snapshots", SearchKind.PAGE),
-    SearchItem("performance.cache-size", "option:data", SearchKind.SETTING, subject="data"),
+    SearchItem("performance.cache-size", "option:data", SearchKind.SETTING, parent_name="data"),
     SearchItem("/proj/data", "key:proj", SearchKind.SETTING),
     SearchItem("/config/timezone", "key:timezone", SearchKind.SETTING),
     SearchItem("/config/Straße", "key:street", SearchKind.SETTING),
@@ -48,7 +48,7 @@ def index_of(items: Iterable[SearchItem]) -> SearchIndex:
 
 
 def found(index: SearchIndex, text: str, recent: tuple[str, ...] = ()) -> list[str]:
-    return [item.command for item in index.search(text, pacer(), recent).items]
+    return [item.action_id for item in index.search(text, pacer(), recent).items]
 
 
 def keys(count: int) -> Iterator[SearchItem]:
@@ -110,7 +110,7 @@ def test_empty_query_offers_recent_items_and_then_the_first_ones(text: str) -> N
 def test_best_of_many_matches_is_found_wherever_it_is() -> None:
     index = index_of([*keys(1000), SearchItem("/keys", "folder", SearchKind.SETTING)])
     results = index.search("keys", pacer())
-    assert (results.items[0].command, len(results.items), results.total) == ("folder", MAX_RESULTS, 1001)
+    assert (results.items[0].action_id, len(results.items), results.total) == ("folder", MAX_RESULTS, 1001)
 
 
 def test_cancelled_search_stops() -> None:

@@ -75,8 +75,8 @@ def test_error_names_its_line(old: str, new: str, message: str) -> None:
     line = TEXT.partition(old)[0].count("\n") + 1
     with pytest.raises(InvalidInput, match=f"^file, line {line}: ") as caught:
         parse_description(TEXT.replace(old, new, 1).replace("\n", "\r\n"), "file")
-    assert message in caught.value.with_hint
-    assert "hunter2" not in caught.value.with_hint
+    assert message in caught.value.message_with_hint
+    assert "hunter2" not in caught.value.message_with_hint
 
 
 @pytest.mark.parametrize(

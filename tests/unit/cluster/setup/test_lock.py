@@ -23,7 +23,7 @@ from nasclustergui.core.errors import LockHeld, NasError
 from nasclustergui.core.job import Job
 from tests.support.setup_surveys import DESCRIPTION
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 HOLDER = """from nasclustergui.cluster.setup.lock import acquire_setup_lock
 with acquire_setup_lock("web"):
     print("locked", flush=True)
@@ -75,7 +75,7 @@ def test_wizard_holds_the_lock_until_its_plan_has_run_or_it_is_closed(workflow: 
     proposal = workflow.propose(DESCRIPTION, JOB)
     with pytest.raises(LockHeld):
         SetupWorkflow(Mock()).propose(DESCRIPTION, JOB)
-    workflow.run(proposal.plan, JOB, confirmed="", outcomes=[])
+    workflow.run(proposal.plan, JOB, typed_confirmation="", outcomes=[])
     assert not is_locked()
     workflow.propose(DESCRIPTION, JOB)
     assert is_locked()

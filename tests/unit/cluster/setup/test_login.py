@@ -10,7 +10,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.cluster.setup.login import SetupCredentials
-from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.plan import Plan
@@ -63,7 +63,7 @@ def test_key_steps_are_exportable_and_create_a_key_only_if_there_is_none(has_key
     credentials = SetupCredentials()
     credentials.password_logins.add(("admin", "192.0.2.2"))
     with closing(Session(profile)) as session:
-        script = to_script(Plan("Keys", profile.name, key_steps(session, credentials)), profile)
+        script = to_script(Plan("Keys", profile.name, prepare_ssh_key_steps(session, credentials)), profile)
     assert script.count("ssh-copy-id") == 1
     assert "-p 2222 admin@192.0.2.2" in script
     assert ("ssh-keygen" in script) != has_key

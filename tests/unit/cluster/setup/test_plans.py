@@ -8,7 +8,7 @@ import pytest
 
 from nasclustergui.cluster.setup.model import SetupFacts, SystemFacts
 from nasclustergui.cluster.setup.plans import plan_setup
-from nasclustergui.cluster.setup.profile import described_profile, save_merged_profile, with_current_roles
+from nasclustergui.cluster.setup.profile import profile_from_description, save_merged_profile, with_current_roles
 from nasclustergui.cluster.setup.read import parse_system_facts
 from nasclustergui.cluster.setup.session import SetupSession
 from nasclustergui.cluster.setup.steps.firewall import port_rules
@@ -18,7 +18,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.profile import NodeProfile, Profile, with_role, without_node
 from nasclustergui.core.script import to_script
 from nasclustergui.local import profiles
-from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind
+from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey
 from nasclustergui.machines.firewall.model import PortRule
 from tests.support.setup_facts import ALL_SERVICES, BLANK_DISK, completed_facts, fresh_facts
 
@@ -71,9 +71,9 @@ def test_removed_node_is_not_brought_back() -> None:
 
 
 def test_used_disk_prevents_the_plan() -> None:
-    used = replace(BLANK_DISK, evidence=(Evidence(EvidenceKind.SIGNATURE, "ext4"),))
+    used = replace(BLANK_DISK, findings=(DiskFinding(DiskFindingKind.SIGNATURE, "ext4"),))
     with pytest.raises(InvalidInput, match="/dev/sdb on nas1 is not blank"):
-        plan_setup(with_first_machine(fresh_facts(), disks=DiskSurvey("nas1", (used,))))
+        plan_setup(with_first_machine(fresh_facts(), disk_survey=DiskSurvey("nas1", (used,))))
 
 
 def test_volume_of_an_interrupted_run_is_only_started() -> None:
@@ -83,7 +83,7 @@ def test_volume_of_an_interrupted_run_is_only_started() -> None:
 
 
 def test_clone_loses_the_loopback_entry_of_its_original() -> None:
-    system = SystemFacts(hosts=frozenset({("127.0.0.1", "localhost"), ("127.0.1.1", "nas2")}))
+    system = SystemFacts(etc_hosts_entries=frozenset({("127.0.0.1", "localhost"), ("127.0.1.1", "nas2")}))
     removals = [title for title in titles(with_first_machine(fresh_facts(), system=system), "nas1") if "loop" in title]
     assert removals == ["Remove nas2 from the loopback addresses in /etc/hosts"]
 
@@ -131,6 +131,6 @@ def test_later_changes_to_the_profile_are_kept() -> None:
     file.write_text("# my note\n" + file.read_text())
     current = with_current_roles(description, stored)
     assert [machine.name for machine in current.managers] == ["nas1", "nas2"]
-    assert save_merged_profile(described_profile(current, stored)) == file
+    assert save_merged_profile(profile_from_description(current, stored)) == file
     assert profiles.load_profile(file) == changed
     assert file.read_text().startswith("# my note\n")

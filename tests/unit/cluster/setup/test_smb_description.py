@@ -16,7 +16,7 @@ def test_addresses_are_saved_and_read_again() -> None:
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ('volume = "data"', "", "needs the first volume"),
+        ('volume = "data"', "", "requires the setup to create a first volume"),
         ("10.0.0.201", "nas", "not an IPv4 address"),
         ('# virtual_ip = "10.0.0.100', 'virtual_ip = "10.0.0.201', "listed twice"),
     ],

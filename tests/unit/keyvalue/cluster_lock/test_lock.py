@@ -13,7 +13,7 @@ from nasclustergui.core.cluster_lock import LockState
 from nasclustergui.core.errors import Cancelled, LockHeld, LockLost, NasError, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
-from nasclustergui.execution.guard import NoGuard
+from nasclustergui.execution.guard import NullLockGuard
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock, LockObserver
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, parse_holder, plan_break_lock
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
@@ -50,7 +50,7 @@ def bert(store: MemoryStore) -> Iterator[ClusterLock]:
 
 
 def plan(title: str = "Heal volume data", touches: str = "gluster") -> Plan:
-    return Plan(title, "lab", (), touches=(touches,))
+    return Plan(title, "lab", (), affected_resources=(touches,))
 
 
 def lock_value(store: MemoryStore) -> dict[str, Any]:
@@ -58,48 +58,48 @@ def lock_value(store: MemoryStore) -> dict[str, Any]:
 
 
 def test_lock_is_acquired_with_a_lease_and_released(store: MemoryStore, anna: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     assert store.calls == ["get", "lease", "txn"]
     assert store.leases == {store.keys[LOCK_KEY_BYTES].lease: 15}
     said = lock_value(store)
     assert (said["who"], said["title"], said["lane"], said["more"]) == ("anna@desk-3", "Heal volume data", "gluster", 0)
-    assert (len(said["plan"]), said["instance"]) == (12, anna.instance)
+    assert (len(said["plan"]), said["instance"]) == (12, anna.instance_id)
     hold.release()
     assert LOCK_KEY_BYTES not in store.keys
     assert not store.leases
-    assert not anna.held
+    assert not anna.is_held
     assert store.calls[3:] == ["revoke"]
 
 
 def test_conflict_names_the_holder_and_its_plan(store: MemoryStore, anna: ClusterLock, bert: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     with pytest.raises(LockHeld, match=r"anna@desk-3 is running “Heal volume data” \(since [0-9:]+") as caught:
-        bert.hold(plan("Stop volume data"), Job("y"), 0.0)
+        bert.acquire(plan("Stop volume data"), Job("y"), 0.0)
     assert "nothing was done" in caught.value.hint
     assert len(store.leases) == 1  # no lease is left behind
     hold.release()
-    bert.hold(plan("Stop volume data"), Job("y"), 0.0).release()
+    bert.acquire(plan("Stop volume data"), Job("y"), 0.0).release()
 
 
 def test_plans_of_one_instance_share_the_lock(store: MemoryStore, anna: ClusterLock, bert: ClusterLock) -> None:
-    first = anna.hold(plan(), Job("x"), 0.0)
-    second = anna.hold(plan("Save a key", "etcd"), Job("y"), 0.0)
+    first = anna.acquire(plan(), Job("x"), 0.0)
+    second = anna.acquire(plan("Save a key", "etcd"), Job("y"), 0.0)
     assert (lock_value(store)["title"], lock_value(store)["more"]) == ("Heal volume data", 1)
     first.release()
     assert (lock_value(store)["title"], lock_value(store)["more"]) == ("Save a key", 0)
     with pytest.raises(LockHeld, match="Save a key"):
-        bert.hold(plan(), Job("z"), 0.0)
+        bert.acquire(plan(), Job("z"), 0.0)
     second.release()
     assert LOCK_KEY_BYTES not in store.keys
 
 
 def test_waiter_acquires_the_lock_after_release(store: MemoryStore, anna: ClusterLock, bert: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     job = Job("y")
     got = []
-    thread = threading.Thread(target=lambda: got.append(bert.hold(plan("Stop volume data"), job, None)))
+    thread = threading.Thread(target=lambda: got.append(bert.acquire(plan("Stop volume data"), job, None)))
     thread.start()
-    wait_until(lambda: job.waits_for.startswith("anna@desk-3 is running"))
+    wait_until(lambda: job.waiting_for_text.startswith("anna@desk-3 is running"))
     store.down = DOWN  # an etcd outage does not end the wait, since the other change may still be running
     wait_until(lambda: store.calls[-1] == "get" and store.calls.count("get") > 2)
     assert not got
@@ -107,19 +107,19 @@ def test_waiter_acquires_the_lock_after_release(store: MemoryStore, anna: Cluste
     hold.release()
     thread.join(5)
     assert lock_value(store)["who"] == "bert@desk-4"
-    assert job.waits_for == ""
-    assert not job.remarks
+    assert job.waiting_for_text == ""
+    assert not job.notices
     got[0].release()
 
 
 def test_waiting_ends_on_cancel_or_timeout(anna: ClusterLock, bert: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     job = Job("y")
     threading.Timer(0.1, job.cancel).start()
     with pytest.raises(Cancelled):
-        bert.hold(plan(), job, None)
+        bert.acquire(plan(), job, None)
     with pytest.raises(LockHeld):
-        bert.hold(plan(), Job("z"), 0.1)
+        bert.acquire(plan(), Job("z"), 0.1)
     hold.release()
 
 
@@ -132,21 +132,21 @@ def test_race_for_the_lock_is_lost(store: MemoryStore, anna: ClusterLock) -> Non
 
     store.before_txn = race
     with pytest.raises(LockHeld, match="carla@desk-5 is running “Add node5” \\(since 1970-01-01"):
-        anna.hold(plan(), Job("x"), 0.0)
+        anna.acquire(plan(), Job("x"), 0.0)
     assert not store.leases
 
 
 def test_acquisition_succeeds_if_only_the_reply_was_lost(store: MemoryStore, anna: ClusterLock) -> None:
     def broken() -> None:
         store.before_txn = lambda: None
-        store.put(LOCK_KEY, f'{{"instance": "{anna.instance}"}}', lease=store.keys_lease())  # type: ignore[attr-defined]
-        raise StoreError("etcd did not respond in time.", ambiguous=True)
+        store.put(LOCK_KEY, f'{{"instance": "{anna.instance_id}"}}', lease=store.keys_lease())  # type: ignore[attr-defined]
+        raise StoreError("etcd did not respond in time.", outcome_unknown=True)
 
     store.keys_lease = lambda: next(iter(store.leases))  # type: ignore[attr-defined]
     store.before_txn = broken
-    hold = anna.hold(plan(), Job("x"), 0.0)
-    assert anna.held
-    hold.check(Job("x"))
+    hold = anna.acquire(plan(), Job("x"), 0.0)
+    assert anna.is_held
+    hold.ensure_held(Job("x"))
     hold.release()
     assert LOCK_KEY_BYTES not in store.keys
 
@@ -154,20 +154,20 @@ def test_acquisition_succeeds_if_only_the_reply_was_lost(store: MemoryStore, ann
 def test_plan_runs_with_a_remark_if_etcd_is_down(store: MemoryStore, anna: ClusterLock) -> None:
     store.down = DOWN
     job = Job("x")
-    hold = anna.hold(plan(), job, None)
-    hold.check(job)
-    assert job.remarks == ["Cluster lock unavailable. No etcd endpoint is reachable."]
-    assert [line for _at, _node, line in job.output] == job.remarks
+    hold = anna.acquire(plan(), job, None)
+    hold.ensure_held(job)
+    assert job.notices == ["Cluster lock unavailable. No etcd endpoint is reachable."]
+    assert [line for _at, _node, line in job.output] == job.notices
     hold.release()
-    NoGuard("The heartbeat is not installed.").hold(plan(), other := Job("y"), 0.0).release()
-    assert other.remarks == ["Cluster lock unavailable. The heartbeat is not installed."]
+    NullLockGuard("The heartbeat is not installed.").acquire(plan(), other := Job("y"), 0.0).release()
+    assert other.notices == ["Cluster lock unavailable. The heartbeat is not installed."]
 
 
 def test_unlocked_plan_acquires_the_lock_when_etcd_returns(store: MemoryStore, anna: ClusterLock) -> None:
     store.down = DOWN
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     store.down = None
-    hold.check(Job("x"))
+    hold.ensure_held(Job("x"))
     assert lock_value(store)["title"] == "Heal volume data"
     hold.release()
     assert LOCK_KEY_BYTES not in store.keys
@@ -179,24 +179,24 @@ def test_unlocked_plan_continues_if_another_holds_the_lock(
     """The plan may be the one that repaired etcd."""
     store.down = DOWN
     job = Job("x")
-    hold = anna.hold(plan(), job, 0.0)
+    hold = anna.acquire(plan(), job, 0.0)
     store.down = None
-    other = bert.hold(plan("Stop volume data"), Job("y"), 0.0)
-    hold.check(job)
-    assert "bert@desk-4 is running “Stop volume data”" in job.remarks[-1]
+    other = bert.acquire(plan("Stop volume data"), Job("y"), 0.0)
+    hold.ensure_held(job)
+    assert "bert@desk-4 is running “Stop volume data”" in job.notices[-1]
     hold.release()
     assert lock_value(store)["who"] == "bert@desk-4"
     other.release()
 
 
 def test_expired_lock_is_reacquired_if_free(store: MemoryStore, anna: ClusterLock) -> None:
-    both = [anna.hold(plan(), Job("x"), 0.0), anna.hold(plan("Save a key"), Job("y"), 0.0)]
+    both = [anna.acquire(plan(), Job("x"), 0.0), anna.acquire(plan("Save a key"), Job("y"), 0.0)]
     lost = store.keys[LOCK_KEY_BYTES].lease
     store.expire(lost)
     job = Job("x")
     for hold in both:
-        hold.check(job)
-    assert any("acquired again" in remark for remark in job.remarks)
+        hold.ensure_held(job)
+    assert any("acquired again" in remark for remark in job.notices)
     assert store.keys[LOCK_KEY_BYTES].lease != lost
     assert lock_value(store)["more"] == 1
     for hold in both:
@@ -208,50 +208,50 @@ def test_expired_lock_is_reacquired_if_free(store: MemoryStore, anna: ClusterLoc
 def test_plan_stops_if_another_held_the_expired_lock_in_between(
     store: MemoryStore, anna: ClusterLock, bert: ClusterLock
 ) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     store.expire(store.keys[LOCK_KEY_BYTES].lease)
-    bert.hold(plan("Stop volume data"), Job("y"), 0.0).release()  # bert acquires and releases the lock
+    bert.acquire(plan("Stop volume data"), Job("y"), 0.0).release()  # bert acquires and releases the lock
     with pytest.raises(LockLost, match="bert@desk-4 ran “Stop volume data” in the meantime"):
-        hold.check(Job("x"))
+        hold.ensure_held(Job("x"))
     hold.release()
     assert LOCK_KEY_BYTES not in store.keys
     assert not store.leases
-    anna.hold(plan(), Job("z"), 0.0).release()  # a new plan is based on the current state, so it may run
+    anna.acquire(plan(), Job("z"), 0.0).release()  # a new plan is based on the current state, so it may run
 
 
 def test_plan_stops_if_another_holds_the_expired_lock(store: MemoryStore, anna: ClusterLock, bert: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     store.expire(store.keys[LOCK_KEY_BYTES].lease)
-    other = bert.hold(plan("Stop volume data"), Job("y"), 0.0)
+    other = bert.acquire(plan("Stop volume data"), Job("y"), 0.0)
     with pytest.raises(LockLost, match="bert@desk-4 is running “Stop volume data”"):
-        hold.check(Job("x"))
+        hold.ensure_held(Job("x"))
     hold.release()
     assert lock_value(store)["who"] == "bert@desk-4"
     other.release()
 
 
 def test_etcd_outage_between_steps_does_not_stop_the_plan(store: MemoryStore, anna: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     job = Job("x")
     store.down = DOWN
     asked = len(store.calls)
-    hold.check(job)
-    hold.check(job)
+    hold.ensure_held(job)
+    hold.ensure_held(job)
     assert len(store.calls) == asked + 1  # not retried at every step
-    assert "Cluster lock unavailable" in job.remarks[0]
+    assert "Cluster lock unavailable" in job.notices[0]
 
 
 def test_breaking_the_lock(store: MemoryStore, anna: ClusterLock, bert: ClusterLock) -> None:
-    hold = anna.hold(plan(), Job("x"), 0.0)
-    second = anna.hold(plan("Save a key"), Job("y"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
+    second = anna.acquire(plan("Save a key"), Job("y"), 0.0)
     broke = plan_break_lock(parse_holder(store.keys[LOCK_KEY_BYTES]), "lab")
     assert (broke.confirmation_name, broke.risk, broke.takes_cluster_lock) == ("anna@desk-3", Risk.DESTRUCTIVE, False)
     run_txn(_ClientOnlyStore(store), broke.steps[0].command, Job("z"))  # type: ignore[arg-type]
     with pytest.raises(LockLost, match="broke"):
-        hold.check(Job("x"))
-    other = bert.hold(plan("Stop volume data"), Job("z"), 0.0)
+        hold.ensure_held(Job("x"))
+    other = bert.acquire(plan("Stop volume data"), Job("z"), 0.0)
     with pytest.raises(LockLost):
-        second.check(Job("y"))
+        second.ensure_held(Job("y"))
     with pytest.raises(NasError):  # an old plan cannot break a newer lock
         run_txn(_ClientOnlyStore(store), broke.steps[0].command, Job("z"))  # type: ignore[arg-type]
     hold.release(), second.release()
@@ -271,7 +271,7 @@ class _ClientOnlyStore:
 )  # fmt: skip
 def test_foreign_lock_values_are_parsed_safely(raw: bytes, who: str) -> None:
     holder = parse_holder(KeyValue(LOCK_KEY_BYTES, raw, 7))
-    assert (holder.user, holder.started, holder.other_plan_count, holder.create_revision) == (who, 0.0, 0, 7)
+    assert (holder.user, holder.started_at, holder.other_plan_count, holder.create_revision) == (who, 0.0, 0, 7)
     assert "since —" in holder.description
 
 
@@ -279,12 +279,12 @@ def test_observer_reads_the_lock_state(store: MemoryStore, anna: ClusterLock) ->
     observer = LockObserver("me")
     assert observer.status.state is LockState.UNKNOWN
     assert observer.read(store).state is LockState.FREE  # type: ignore[arg-type]
-    hold = anna.hold(plan(), Job("x"), 0.0)
+    hold = anna.acquire(plan(), Job("x"), 0.0)
     view = observer.read(store)  # type: ignore[arg-type]
     assert view.state is LockState.HELD_BY_OTHER
     assert view.holder is not None
     assert view.holder.user == "anna@desk-3"
-    assert LockObserver(anna.instance).read(store).state is LockState.OURS  # type: ignore[arg-type]
+    assert LockObserver(anna.instance_id).read(store).state is LockState.HELD_BY_US  # type: ignore[arg-type]
     store.down = DOWN
     assert (observer.read(store).state, observer.status.unavailable_reason) == (LockState.UNAVAILABLE, str(DOWN))  # type: ignore[arg-type]
     store.down = None
@@ -301,7 +301,7 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
 
     store = Watching()
     observer = LockObserver("me")
-    observer.follow(store, lambda: told.append("changed"), lambda: told.append("ask"))  # type: ignore[arg-type]
+    observer.start_watch(store, lambda: told.append("changed"), lambda: told.append("ask"))  # type: ignore[arg-type]
     store.on_state(WatchState(WatchKind.CONNECTED, "u", 1))
     store.on_state(WatchState(WatchKind.LOST, "u", 1))
     store.on_events((WatchEvent(EventKind.PUT, KeyValue(LOCK_KEY_BYTES, b'{"who": "a"}', 5, 5)),))
@@ -317,7 +317,7 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
 
 def test_observer_accepts_the_lower_revision_of_a_restored_etcd(store: MemoryStore, anna: ClusterLock) -> None:
     observer = LockObserver("me")
-    anna.hold(plan(), Job("x"), 0.0)
+    anna.acquire(plan(), Job("x"), 0.0)
     assert observer.read(store).state is LockState.HELD_BY_OTHER  # type: ignore[arg-type]
     restored = MemoryStore()
     assert observer.read(restored).state is LockState.FREE  # type: ignore[arg-type]

@@ -30,7 +30,7 @@ from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from tests.support.etcd_range_client import RangeClient
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 CONFIG = b"/cluster/config/"
 LINES = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "d\n"]), max_size=12).map("".join)
 
@@ -181,11 +181,11 @@ def test_save_is_conditional_and_undoable() -> None:
     wanted = parse_txn(step.command.stdin.decode())
     assert [(c.target.value, c.operand) for c in wanted.compare] == [("mod", 7)]
     assert wanted.success == (Put(OLD.key, b"NEW"),)
-    assert step.undo is not None
-    undo = parse_txn(step.undo.stdin.decode())
+    assert step.undo_command is not None
+    undo = parse_txn(step.undo_command.stdin.decode())
     assert [(c.target.value, c.operand) for c in undo.compare] == [("value", b"NEW")]
     assert undo.success == (Put(OLD.key, b"OLD"),)
-    assert 'put -- "/cluster/config/smb/workgroup" "NEW"' in step.line
+    assert 'put -- "/cluster/config/smb/workgroup" "NEW"' in step.command_text
     with pytest.raises(InvalidInput, match="already"):
         plans.plan_save(OLD.key, OLD, b"OLD", "lab")
     with pytest.raises(InvalidInput, match="16 characters"):
@@ -256,7 +256,7 @@ def test_levels_are_read_completely_for_arbitrary_keys() -> None:
         start = b""
         while True:
             page = read_children(store(client), prefix, (ALL_KEYS,), JOB, start=start, min_entries=1)
-            got += [(child.path, child.folder) for child in page.children]
+            got += [(child.path, child.is_folder) for child in page.children]
             if page.next_start is None:
                 break
             start = page.next_start
@@ -318,13 +318,13 @@ def test_list_and_search_report_their_limits() -> None:
     client = RangeClient({f"/k/{n:04}".encode(): b"x" * 50 + b"Needle" * (n == 7) for n in range(3000)})
     items, more = list_keys(store(client), [ALL_KEYS], JOB, limit=10)
     assert (len(items), more) == (10, True)
-    items, more = list_keys(store(client), [ALL_KEYS], JOB, values=True)
+    items, more = list_keys(store(client), [ALL_KEYS], JOB, with_values=True)
     assert (len(items), more, items[7].value[-6:]) == (3000, False, b"Needle")
     told: list[SearchProgress] = []
     found = search_keys(store(client), "K/00", (ALL_KEYS,), JOB, on_progress=told.append)
-    assert (len(found.hits), found.done, found.limit) == (100, True, "")
+    assert (len(found.hits), found.done, found.exceeded_limit) == (100, True, "")
     found = search_keys(store(client), "k", (ALL_KEYS,), JOB)
-    assert (len(found.hits), found.limit) == (1000, "hits")
+    assert (len(found.hits), found.exceeded_limit) == (1000, "hits")
     found = search_keys(store(client), "needle", (ALL_KEYS,), JOB, in_values=True)
     assert [hit.kv.key for hit in found.hits] == [b"/k/0007"]
     assert "Needle" in found.hits[0].excerpt

@@ -14,7 +14,7 @@ from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from tests.support.etcd_range_client import RangeClient
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 class MirrorListener:
@@ -63,7 +63,7 @@ def test_tree_matches_the_store_for_any_order_of_pages_and_events() -> None:
                 tree.apply_events(events[:3])
                 del events[:3]
             elif what < 0.9:
-                folders = [tree.root, *(entry for entry in tree.rows if entry.folder)]
+                folders = [tree.root, *(entry for entry in tree.rows if entry.is_folder)]
                 folder = rng.choice(folders)
                 tree.expand(folder)
                 if folder.next_page_start is not None and not folder.loading:
@@ -85,11 +85,11 @@ def test_tree_matches_the_store_for_any_order_of_pages_and_events() -> None:
         tree.apply_events(events)
         tree.expire_highlights(now=1e12)
         shown = {entry.path for entry in tree.rows if entry.kind is ItemKind.KEY}
-        open_folders = [tree.root, *(e for e in tree.rows if e.folder and e.expanded)]
+        open_folders = [tree.root, *(e for e in tree.rows if e.is_folder and e.expanded)]
         wanted = {
             child.path
             for folder in open_folders
             for child in read_children(store, folder.path, (ALL_KEYS,), JOB, min_entries=10_000).children
-            if not child.folder and folder.has_loaded(child.path)
+            if not child.is_folder and folder.has_loaded(child.path)
         }
         assert shown == wanted

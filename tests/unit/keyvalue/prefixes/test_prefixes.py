@@ -86,9 +86,9 @@ def test_yaml_round_trips_text_and_rejects_binary() -> None:
     items = [KeyValue(b"/a", b"no"), KeyValue(b"/b", b"line\nline\n"), KeyValue(b"/c", b"3"), KeyValue(b"/d", b"")]
     text = to_yaml(build_archive(items, b"/", "lab", 5, 0.0))
     assert "|" in text
-    assert {kv.key: kv.value for kv in parse_archive(text, "x.YML").keys} == {kv.key: kv.value for kv in items}
+    assert {kv.key: kv.value for kv in parse_archive(text, "x.YML").unleased_keys} == {kv.key: kv.value for kv in items}
     by_hand = "format: nasclustergui-etcd-keys\nversion: 1\nprefix: /\nkeys:\n  /a: no\n  /b: 4.2\n"
-    assert [kv.value for kv in parse_archive(by_hand, "x.yaml").keys] == [b"no", b"4.2"]
+    assert [kv.value for kv in parse_archive(by_hand, "x.yaml").unleased_keys] == [b"no", b"4.2"]
     with pytest.raises(InvalidInput, match="is binary"):
         to_yaml(build_archive([KeyValue(b"/a", b"\xff")], b"/", "lab", 5, 0.0))
 
@@ -97,14 +97,17 @@ def test_etcdctl_json_output_can_be_parsed() -> None:
     text = '{"header":{"revision":9},"kvs":[{"key":"L2EvYg==","value":"eA==","mod_revision":4},{"key":"L2EvYw=="}]}'
     found = parse_archive(text, "x.json")
     assert (found.prefix, found.revision) == (b"/a/", 9)
-    assert [(kv.key, kv.value, kv.mod_revision) for kv in found.keys] == [(b"/a/b", b"x", 4), (b"/a/c", b"", 0)]
+    assert [(kv.key, kv.value, kv.mod_revision) for kv in found.unleased_keys] == [
+        (b"/a/b", b"x", 4),
+        (b"/a/c", b"", 0),
+    ]
 
 
 @pytest.mark.parametrize(
     ("text", "why"),
     [
         ("", ""),
-        ("[]", "does not contain an object"),
+        ("[]", "top level of the file is not an object"),
         ("{}", "format"),
         ('{"format":"nasclustergui-etcd-keys","version":1,"prefix":"/","keys":3}', "list"),
         ('{"format":"nasclustergui-etcd-keys","version":1,"prefix":"/","keys":[{"key":"/a"}]}', "value"),
@@ -137,7 +140,7 @@ def test_files_are_private_and_named_after_cluster_and_prefix(tmp_path: Path) ->
     path = tmp_path / "new" / "x.json"
     save_archive(path, build_archive([], b"/", "lab", 5, 0.0))
     assert path.stat().st_mode & 0o077 == 0
-    assert load_archive(path).keys == ()
+    assert load_archive(path).unleased_keys == ()
     name = suggest_file_name("my lab", b"/cluster/config/", 0.0)
     assert name.startswith("my-lab-cluster-config-")
     with pytest.raises(InvalidInput, match="cannot be read"):
@@ -172,7 +175,7 @@ def test_import_writes_differences_and_keeps_other_keys(tmp_path: Path) -> None:
     store.delete("/cluster/config/0002")
     store.put("/cluster/config/extra", "x")
     preview = read_import_preview(store.store, saved, Job("t"))
-    assert [(e.name[-4:], str(e.kind)) for e in preview.entries] == [
+    assert [(e.name[-4:], str(e.kind)) for e in preview.differences] == [
         ("0001", "changed"),
         ("0002", "added"),
         ("xtra", "removed"),
@@ -186,7 +189,7 @@ def test_import_writes_differences_and_keeps_other_keys(tmp_path: Path) -> None:
         b"0002": b"2",
         b"xtra": b"x",
     }
-    assert {kv.key[-4:]: kv.value for kv in load_archive(tmp_path / "b.json").keys}[b"0001"] == b"other"
+    assert {kv.key[-4:]: kv.value for kv in load_archive(tmp_path / "b.json").unleased_keys}[b"0001"] == b"other"
     equal = plan_import(
         read_import_preview(store.store, saved, Job("t")), "x", "lab", delete_extra=True, backup=tmp_path / "c.json"
     )
@@ -221,12 +224,14 @@ def test_import_skips_leased_keys(tmp_path: Path) -> None:
     store = filled_store(1)
     store.put("/cluster/config/held", "1", lease=9)
     saved = export_prefix(store.store, PREFIX, "lab", 0, Job("t"))
-    assert (len(saved.keys), len(saved.leased)) == (1, 1)
+    assert (len(saved.unleased_keys), len(saved.leased_keys)) == (1, 1)
     empty = read_import_preview(HistoryStore().store, saved, Job("t"))
-    assert [e.name for e in empty.entries] == ["/cluster/config/0000"]
-    by_hand = replace(saved, keys=(*saved.keys, KeyValue(b"/cluster/config/held", b"2")), leased=())
+    assert [e.name for e in empty.differences] == ["/cluster/config/0000"]
+    by_hand = replace(
+        saved, unleased_keys=(*saved.unleased_keys, KeyValue(b"/cluster/config/held", b"2")), leased_keys=()
+    )
     preview = read_import_preview(store.store, by_hand, Job("t"))
-    assert (preview.entries, preview.leased_keys) == ((), (b"/cluster/config/held",))
+    assert (preview.differences, preview.leased_keys) == ((), (b"/cluster/config/held",))
 
 
 def test_import_rejects_invalid_values(tmp_path: Path) -> None:

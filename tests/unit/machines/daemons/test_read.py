@@ -15,7 +15,7 @@ import pytest
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.job import Job
-from nasclustergui.machines.daemons.catalog import CATALOG, ClusterService
+from nasclustergui.machines.daemons.catalog import KNOWN_SERVICES, ClusterService
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.machines.daemons.read import parse_scan, read_daemons, scan_command
 
@@ -82,7 +82,7 @@ def test_workers_and_zombies_are_not_daemons() -> None:
 
 def test_services_without_a_subsystem_are_recognised() -> None:
     found = scan(process(70, "drbd_w_home", parent=2), process(71, "k3s-server"), process(72, "ganesha.nfsd"))
-    assert [(daemon.service, daemon.kernel_thread) for daemon in found.daemons] == [
+    assert [(daemon.service_id, daemon.kernel_thread) for daemon in found.daemons] == [
         ("drbd", True),
         ("kubernetes", False),
         ("nfs-ganesha", False),
@@ -98,7 +98,7 @@ def test_ports_and_addresses() -> None:
         "2: eth0    inet6 fd00::5/64 scope global \\       valid_lft forever",
         "3: docker0    inet 172.17.0.1/16 brd 172.17.255.255 scope global docker0",
     )
-    assert (found.ports, found.addresses) == ((22, 2379), ("10.1.0.5", "fd00::5"))
+    assert (found.listening_ports, found.addresses) == ((22, 2379), ("10.1.0.5", "fd00::5"))
 
 
 @pytest.mark.parametrize("result", [Result(0, ""), Result(0, "@end\n"), Result(0, process(1, "init")), Result(127, "")])
@@ -111,11 +111,11 @@ def test_root_is_used_only_where_processes_are_hidden() -> None:
     node = Mock()
     node.run.side_effect = [Result(0, "@hidden\n"), output(process(70, "consul"))]
     assert read_daemons(node, Job("scan")).daemons_of("consul")
-    assert [call.args[0].root for call in node.run.call_args_list] == [False, True]
+    assert [call.args[0].needs_root for call in node.run.call_args_list] == [False, True]
 
 
 def test_process_names_fit_the_kernels_limit() -> None:
-    assert max(len(name.rstrip("*")) for service in CATALOG for name in service.processes) <= 15
+    assert max(len(name.rstrip("*")) for service in KNOWN_SERVICES for name in service.processes) <= 15
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
@@ -127,4 +127,4 @@ def test_script_finds_real_process_and_port(tmp_path: Path) -> None:
         done = subprocess.run(scan_command(services).argv, capture_output=True, text=True, check=False)
         found = parse_scan("here", Result(done.returncode, done.stdout), services)
         assert [daemon.pid for daemon in found.daemons] == [child.pid]
-        assert server.getsockname()[1] in found.ports
+        assert server.getsockname()[1] in found.listening_ports

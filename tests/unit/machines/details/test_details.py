@@ -30,7 +30,7 @@ from nasclustergui.machines.details.model import (
     RaidArray,
     Software,
 )
-from nasclustergui.machines.details.smart import DiskHealth, Smart, SmartUnavailable, parse_smart
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable, parse_smart
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from tests.support import cluster_scenes
@@ -42,7 +42,7 @@ def recorded(name: str) -> str:
     return (RECORDED / name).read_text()
 
 
-def smart(name: str, device: str = "/dev/sda") -> Smart:
+def smart(name: str, device: str = "/dev/sda") -> SmartData:
     return parse_smart(device, recorded(f"smart/{name}.json"))
 
 
@@ -51,11 +51,15 @@ def smart(name: str, device: str = "/dev/sda") -> Smart:
 
 def test_recorded_facts_are_parsed() -> None:
     facts = parse.parse_facts("node1", Result(0, recorded("facts-lab-node1.txt")))
-    assert facts.missing == ()
-    assert (facts.hardware.cpu, facts.hardware.cores, facts.hardware.virtual) == ("AMD EPYC", 2, "container-other")
+    assert facts.unreadable_sections == ()
+    assert (facts.hardware.cpu, facts.hardware.cores, facts.hardware.virtualization) == (
+        "AMD EPYC",
+        2,
+        "container-other",
+    )
     assert facts.hardware.ecc_corrected is None
     assert [device.path for device in facts.devices or ()] == ["/dev/vda"]  # loop devices are not disks
-    bricks = {each.mount: each for each in facts.mounted or ()}["/bricks/d1"]
+    bricks = {each.mount: each for each in facts.filesystems or ()}["/bricks/d1"]
     assert (bricks.type, bricks.read_only, bricks.inodes) == ("xfs", False, 153600)
     assert bricks.size == 247463936
     (interface,) = facts.interfaces or ()
@@ -63,7 +67,7 @@ def test_recorded_facts_are_parsed() -> None:
     assert facts.gateways == ()  # "unreachable default" is not a gateway
     assert facts.software.packages["glusterfs-server"] == "10.3-5"
     assert facts.software.failed_units == ()
-    assert facts.time.synchronised is False
+    assert facts.time_sync.synchronised is False
 
 
 @pytest.mark.parametrize("share", range(0, 100, 7))
@@ -78,21 +82,21 @@ def test_malformed_sections_are_marked_missing_and_others_kept() -> None:
         recorded("facts-lab-node1.txt").replace('"blockdevices"', '"bl\x00ck').replace("@@address\n[", "@@address\n(")
     )
     facts = parse.parse_facts("node1", Result(0, text))
-    assert set(facts.missing) == {"lsblk", "address"}
+    assert set(facts.unreadable_sections) == {"lsblk", "address"}
     assert facts.devices is None
     assert facts.interfaces is None
-    assert facts.mounted
+    assert facts.filesystems
     empty = parse.parse_facts("node1", Result(0, "@@end\n"))
     assert empty.software.failed_units is None
-    assert status_text.reboot_text(empty) == ("—", "unknown")
+    assert status_text.reboot_text_and_state(empty) == ("—", "unknown")
 
 
 def test_recorded_updates_are_parsed() -> None:
     updates = parse.parse_updates("node1", Result(0, recorded("updates-lab-node1.txt")))
     assert updates.updates is not None
     assert len(updates.updates) == 117
-    assert updates.security == 76
-    assert status_text.updates_text(updates) == ("117 updates, including 76 security updates", "warn")
+    assert updates.security_count == 76
+    assert status_text.updates_text_and_state(updates) == ("117 updates, including 76 security updates", "warn")
 
 
 def test_unknown_updates_are_never_reported_as_none() -> None:
@@ -100,7 +104,7 @@ def test_unknown_updates_are_never_reported_as_none() -> None:
 
     def told(lists: str, upgrade: str = nothing) -> tuple[str, str]:
         text = f"@@lists\nnow=2000000\n{lists}\n@@upgrade\n{upgrade}\n@@end\n"
-        return status_text.updates_text(parse.parse_updates("node1", Result(0, text)))
+        return status_text.updates_text_and_state(parse.parse_updates("node1", Result(0, text)))
 
     assert told("at=1990000") == ("None pending", "ok")
     assert told("at=1000000")[1] == "unknown"  # the package lists are eleven days old
@@ -108,7 +112,7 @@ def test_unknown_updates_are_never_reported_as_none() -> None:
     assert told("at=1990000", "E: dpkg was interrupted, you must manually run 'dpkg --configure -a'")[0].endswith("-a'")
     assert told("at=1990000", "3 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.")[1] == "unknown"
     old = AvailableUpdates((), 0, 1000000.0, 2000000.0)
-    assert status_text.updates_text(old)[1] == "unknown"
+    assert status_text.updates_text_and_state(old)[1] == "unknown"
     one = parse.parse_updates(
         "node1",
         Result(
@@ -118,8 +122,8 @@ def test_unknown_updates_are_never_reported_as_none() -> None:
             "1 upgraded, 0 newly installed, 0 to remove and 2 not upgraded.\n@@end\n",
         ),
     )
-    assert (one.security, one.held_back) == (1, 2)
-    assert status_text.updates_text(one)[0].startswith("At least 1 update")
+    assert (one.security_count, one.held_back_count) == (1, 2)
+    assert status_text.updates_text_and_state(one)[0].startswith("At least 1 update")
 
 
 # ---- SMART: modelled on published output of real drives, not recorded by this project
@@ -129,15 +133,15 @@ def test_unknown_updates_are_never_reported_as_none() -> None:
     ("name", "health"),
     [
         ("sata-good", DiskHealth.GOOD),
-        ("sata-pending", DiskHealth.WATCH),
+        ("sata-pending", DiskHealth.WARNING),
         ("sata-failed", DiskHealth.FAILING),
-        ("sata-ssd-worn", DiskHealth.WATCH),
+        ("sata-ssd-worn", DiskHealth.WARNING),
         ("nvme-good", DiskHealth.GOOD),
         ("nvme-failing", DiskHealth.FAILING),
-        ("nvme-only-hot", DiskHealth.WATCH),
+        ("nvme-only-hot", DiskHealth.WARNING),
         ("nvme-saturated-counter", DiskHealth.GOOD),
         ("sas-good", DiskHealth.GOOD),
-        ("sas-uncorrected", DiskHealth.WATCH),
+        ("sas-uncorrected", DiskHealth.WARNING),
     ],
 )
 def test_health_from_published_smartctl_output(name: str, health: DiskHealth) -> None:
@@ -240,7 +244,7 @@ def test_devices_with_partitions_lvm_and_both_mount_formats() -> None:
          {"path": "/dev/mapper/a", "type": "lvm", "mountpoints": ["/bricks/a", null]}]}]},
       {"path": "/dev/loop3", "type": "loop", "size": "5"}, {"path": "/dev/zram0", "type": "disk"}, 7]}"""
     (disk,) = parse.parse_devices(text)
-    assert (disk.mounts, disk.layers) == (("/boot", "/bricks/a"), ("part", "lvm"))
+    assert (disk.mounts, disk.stacked_device_types) == (("/boot", "/bricks/a"), ("part", "lvm"))
     assert (disk.rotating, disk.read_only) == (True, False)
     for garbage in ("", "null", '{"blockdevices": 5}', "[" * 5000):
         with pytest.raises(ValueError, match=r"^|null|block"):
@@ -281,7 +285,7 @@ Slave Interface: eno2
 MII Status: down
 """
     (bond,) = network.parse_bonds(text)
-    assert (bond.active, dict(bond.slaves)) == ("eno1", {"eno1": "up", "eno2": "down"})
+    assert (bond.active_slave, dict(bond.slaves)) == ("eno1", {"eno1": "up", "eno2": "down"})
     assert network.parse_bonds("nonsense") == ()
 
 
@@ -336,7 +340,7 @@ def test_versions_are_compared_across_nodes() -> None:
 
     found = {each.name: each for each in compare_versions({"a": one(etcd="3.4"), "b": one(etcd="3.5"), "c": one()})}
     assert found["etcd"].differs
-    assert found["etcd"].nodes == {"3.4": ("a",), "3.5": ("b",), "": ("c",)}
+    assert found["etcd"].nodes_by_version == {"3.4": ("a",), "3.5": ("b",), "": ("c",)}
     assert not found["kernel"].differs
 
 
@@ -374,14 +378,14 @@ def test_offset_is_not_shown_more_precisely_than_its_error(value: float, error: 
 
 
 def state(**readings: MachineDetails) -> ClusterState:
-    return replace(cluster_scenes.healthy(), machines=readings)
+    return replace(cluster_scenes.healthy(), machine_details=readings)
 
 
 def disk_of(mount: str) -> MachineFacts:
     mounted = MountedFileSystem(
         source="/dev/sda1", type="xfs", mount=mount, size=100, used=10, free=90, inodes=None, inodes_used=None
     )
-    return MachineFacts(devices=(BlockDevice("/dev/sda", mounts=(mount,)),), mounted=(mounted,))
+    return MachineFacts(devices=(BlockDevice("/dev/sda", mounts=(mount,)),), filesystems=(mounted,))
 
 
 def test_failing_disk_alert_names_bricks_and_opens_wizard() -> None:
@@ -406,16 +410,20 @@ def test_alerts_by_kind() -> None:
 
     warn = Severity.WARN
     assert told(smart=(smart("sata-pending"),)) == [(warn, "nodes/node1/smart//dev/sda")]
-    assert told(smart=(Smart("/dev/sda", SmartUnavailable.NO_ANSWER),)) == [(warn, "nodes/node1/smart//dev/sda")]
+    assert told(smart=(SmartData("/dev/sda", SmartUnavailable.NO_ANSWER),)) == [(warn, "nodes/node1/smart//dev/sda")]
     assert told(smart=(smart("sata-good"), smart("virtual-qemu"), smart("sata-ssd-worn"))) == []
-    assert told(facts=MachineFacts(arrays=(RaidArray("md0", "raid1", "active", (), 1),))) == [
+    assert told(facts=MachineFacts(raid_arrays=(RaidArray("md0", "raid1", "active", (), 1),))) == [
         (warn, "nodes/node1/array/md0")
     ]
-    assert told(facts=MachineFacts(arrays=(RaidArray("tank", "zfs", "DEGRADED"),))) == [
+    assert told(facts=MachineFacts(raid_arrays=(RaidArray("tank", "zfs", "DEGRADED"),))) == [
         (warn, "nodes/node1/array/tank")
     ]
     assert (
-        told(facts=MachineFacts(arrays=(RaidArray("md0", "raid1", "active", (), 0), RaidArray("t", "zfs", "ONLINE"))))
+        told(
+            facts=MachineFacts(
+                raid_arrays=(RaidArray("md0", "raid1", "active", (), 0), RaidArray("t", "zfs", "ONLINE"))
+            )
+        )
         == []
     )
     assert told(clock=ClockOffset(3.0, 0.1)) == [(warn, "nodes/node1/clock")]
@@ -427,7 +435,7 @@ def test_alerts_by_kind() -> None:
     [("zfs", "FAULTED", Severity.CRITICAL), ("zfs", "SUSPENDED", Severity.CRITICAL), ("", "inactive", Severity.WARN)],
 )
 def test_array_that_serves_no_data_is_unavailable(level: str, array_state: str, severity: Severity) -> None:
-    facts = MachineFacts(arrays=(RaidArray("tank", level, array_state),))
+    facts = MachineFacts(raid_arrays=(RaidArray("tank", level, array_state),))
     (problem,) = machine_problems(state(node1=MachineDetails(facts, 1.0)))
     assert (problem.severity, problem.title) == (severity, "Array tank on node1 is unavailable")
 

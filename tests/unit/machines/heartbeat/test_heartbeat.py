@@ -167,7 +167,7 @@ def test_shellcheck_finds_nothing() -> None:
 
 
 def test_bundled_files_match_constants() -> None:
-    assert files.version() == 1
+    assert files.bundled_version() == 1
     assert files.SCRIPT_PATH in files.unit_text()
     assert files.SETTINGS_PATH in files.unit_text()
     assert files.SETTINGS_PATH in files.script_text()
@@ -187,20 +187,20 @@ def at(command_words: tuple[str, ...], place: Path, was: str) -> tuple[str, ...]
 
 def test_file_is_written_atomically_and_can_be_restored(tmp_path: Path) -> None:
     place = tmp_path / "new" / "heartbeat.env"
-    command = commands.write_settings(SETTINGS)
+    command = commands.write_settings_command(SETTINGS)
     words = at(command.argv, place, files.SETTINGS_PATH)
-    assert run(words, command.input()).returncode == 0
+    assert run(words, command.stdin_with_secret()).returncode == 0
     assert place.stat().st_mode & 0o777 == 0o600
     assert "ETCDCTL_PASSWORD='it'\"'\"'s $ecret'\n" in place.read_text()
     first = place.read_text()
     kept = HeartbeatSettings(
         "node5", "10.0.0.5", "manager", SETTINGS.endpoints, HeartbeatLogin(user="beat", keep_password=True)
     )
-    command = commands.write_settings(kept)
-    assert run(at(command.argv, place, files.SETTINGS_PATH), command.input()).returncode == 0
+    command = commands.write_settings_command(kept)
+    assert run(at(command.argv, place, files.SETTINGS_PATH), command.stdin_with_secret()).returncode == 0
     assert "NODE_ROLE=manager" in place.read_text()
     assert place.read_text().count("ETCDCTL_PASSWORD=") == 1
-    undo = at(commands.restore_file(files.SETTINGS_PATH).argv, place, files.SETTINGS_PATH)
+    undo = at(commands.restore_file_command(files.SETTINGS_PATH).argv, place, files.SETTINGS_PATH)
     assert run(undo).returncode == 0
     assert place.read_text() == first
     assert run(undo).returncode == 0
@@ -210,12 +210,12 @@ def test_file_is_written_atomically_and_can_be_restored(tmp_path: Path) -> None:
 def test_password_is_never_displayed() -> None:
     made = commands.install_steps("node5", SETTINGS, HeartbeatStatus())
     plan = Plan("Install", "lab", made)
-    everything = to_json(plan) + repr(plan) + "".join(step.line for step in made)
+    everything = to_json(plan) + repr(plan) + "".join(step.command_text for step in made)
     assert "ecret" not in everything
-    assert "***" in made[2].line
-    assert "NODE_IP=10.0.0.5" in made[2].line
-    assert "# nascluster-heartbeat 1" in made[0].line
-    assert b"$ecret" in made[2].command.input()
+    assert "***" in made[2].command_text
+    assert "NODE_IP=10.0.0.5" in made[2].command_text
+    assert "# nascluster-heartbeat 1" in made[0].command_text
+    assert b"$ecret" in made[2].command.stdin_with_secret()
 
 
 def test_only_outdated_files_are_written() -> None:
@@ -251,13 +251,13 @@ def test_status_is_parsed() -> None:
     assert found.running
     assert found.files_up_to_date
     assert not found.is_outdated
-    assert (found.since, found.restarts) == (1700000000.0, 2)
+    assert (found.started_at, found.restarts) == (1700000000.0, 2)
     assert found.endpoints == SETTINGS.endpoints
     assert found.login == HeartbeatLogin(user="b eat", keep_password=True)
     assert found.log_lines == ("registered as node5 with lease 1, 30 s",)
     changed = commands.parse_status("node5", Result(0, STATUS.format(digests="1 2")))
     assert changed.is_outdated
-    assert not changed.is_newer
+    assert not changed.is_newer_than_bundled
 
 
 def test_missing_service_differs_from_stopped_service() -> None:

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import CommandTimeout, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import DeadlineExceeded
 from nasclustergui.remote.docker import client
-from nasclustergui.remote.docker.client import DockerNode, DockerNotInstalled
+from nasclustergui.remote.docker.client import DockerNotInstalled, NodeDockerClient
 from nasclustergui.remote.ssh.channel import ChannelRefused
 from nasclustergui.remote.ssh.tunnel import request_deadline
 
@@ -30,7 +30,7 @@ def test_missing_socket_is_not_retried_every_time(monkeypatch: pytest.MonkeyPatc
         return "a line"
 
     monkeypatch.setattr(client, "open_forwarded", direct)
-    docker = DockerNode(SimpleNamespace(name="node1", run=lambda _command, _job: results[0]))  # type: ignore[arg-type]
+    docker = NodeDockerClient(SimpleNamespace(name="node1", run=lambda _command, _job: results[0]))  # type: ignore[arg-type]
     with request_deadline(5.0, Job("ask")):
         for _time in range(3):
             with pytest.raises(DockerNotInstalled):
@@ -42,7 +42,7 @@ def test_missing_socket_is_not_retried_every_time(monkeypatch: pytest.MonkeyPatc
 
 def test_timeout_does_not_blame_docker_where_none_was_found() -> None:
     """An overloaded node without Docker must not be reported as a Docker that is not responding."""
-    docker = DockerNode(SimpleNamespace(name="node1"))
+    docker = NodeDockerClient(SimpleNamespace(name="node1"))
     docker._client = Mock(**{"send_versioned.side_effect": DeadlineExceeded})
     with pytest.raises(CommandTimeout, match="node1: no response within"):
         docker.request("/info", Job("ask"))
@@ -50,7 +50,7 @@ def test_timeout_does_not_blame_docker_where_none_was_found() -> None:
 
 def test_unresponsive_daemon_gets_shorter_timeout_except_for_slow_requests(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(client, "open_forwarded", Mock())
-    docker = DockerNode(SimpleNamespace(name="node1"))
+    docker = NodeDockerClient(SimpleNamespace(name="node1"))
     with request_deadline(5.0, Job("ask")):
         docker._open()
     docker._client = Mock(**{"send_versioned.side_effect": DeadlineExceeded})

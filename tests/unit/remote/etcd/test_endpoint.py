@@ -79,7 +79,7 @@ def test_any_text_is_parsed_or_rejected(text: str) -> None:
     except InvalidInput:
         return
     assert parse_endpoint(endpoint.url) == endpoint
-    assert all(32 < ord(c) < 127 for c in endpoint.target)
+    assert all(32 < ord(c) < 127 for c in endpoint.host_port)
 
 
 def test_a_client_needs_an_endpoint() -> None:

@@ -12,12 +12,12 @@ from pathlib import Path
 
 import pytest
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import Cancelled, InvalidInput, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.errors import CallContext, RetryAction, RpcFailed, short_reason, to_store_error
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import CallKind, Failover
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Get, Put, prefix_end
 
@@ -91,10 +91,10 @@ def test_retries_until_a_member_responds() -> None:
 def test_timeout() -> None:
     two = failover(FakeMember("a", "UNAVAILABLE " + REFUSED), FakeMember("b", "UNAVAILABLE " + REFUSED))
     with pytest.raises(StoreError, match="No etcd endpoint is reachable") as caught:
-        two.call(ask, seconds=3)
+        two.call(ask, timeout_seconds=3)
     assert "a: UNAVAILABLE" in caught.value.details
     assert "b: UNAVAILABLE" in caught.value.details
-    assert not caught.value.ambiguous
+    assert not caught.value.outcome_unknown
 
 
 def test_expired_token_is_renewed_once_per_member() -> None:
@@ -121,8 +121,8 @@ def test_permission_error_is_not_retried() -> None:
 def test_write_is_retried_and_reported_as_ambiguous() -> None:
     member = FakeMember("a", "DEADLINE_EXCEEDED Deadline Exceeded")
     with pytest.raises(StoreError, match="may or may not have been written") as caught:
-        failover(member).call(ask, access=CallKind.WRITE, seconds=3, context=CallContext(write=True))
-    assert caught.value.ambiguous
+        failover(member).call(ask, access=CallKind.WRITE, timeout_seconds=3, context=CallContext(is_write=True))
+    assert caught.value.outcome_unknown
     assert member.asked > 1
 
 
@@ -130,8 +130,8 @@ def test_transaction_is_not_retried_if_it_may_have_been_applied() -> None:
     first = FakeMember("a", "UNAVAILABLE Socket closed")
     second = FakeMember("b", 1)
     with pytest.raises(StoreError, match="may or may not") as caught:
-        failover(first, second).call(ask, access=CallKind.WRITE_NO_RETRY, context=CallContext(write=True))
-    assert caught.value.ambiguous
+        failover(first, second).call(ask, access=CallKind.WRITE_NO_RETRY, context=CallContext(is_write=True))
+    assert caught.value.outcome_unknown
     assert second.asked == 0
 
 
@@ -246,23 +246,23 @@ def test_reason_for_an_unreachable_member(code: str, text: str, expected: str) -
 
 
 READERS = {
-    "StatusResponse": lambda m: to_plain(wire.member_status("https://10.243.0.11:2379", m)),
-    "MemberListResponse": lambda m: [to_plain(each) for each in wire.members(m)],
-    "AlarmResponse": lambda m: [to_plain(each) for each in wire.alarms(m)],
+    "StatusResponse": lambda m: to_json_data(wire.parse_member_status("https://10.243.0.11:2379", m)),
+    "MemberListResponse": lambda m: [to_json_data(each) for each in wire.parse_members(m)],
+    "AlarmResponse": lambda m: [to_json_data(each) for each in wire.parse_alarms(m)],
 }
 
 
 @pytest.mark.parametrize("path", sorted(RECORDED.glob("[!e]*/*.json")), ids=lambda p: f"{p.parent.name}/{p.stem}")
 def test_recorded_replies(path: Path) -> None:
     case = json.loads(path.read_text())
-    message = getattr(messages(), case["message"]).FromString(b64decode(case["base64"]))
+    message = getattr(etcd_protos(), case["message"]).FromString(b64decode(case["base64"]))
     assert json.loads(json.dumps(READERS[case["message"]](message))) == case["expected"]
 
 
 def test_status_keeps_fields_unknown_to_the_old_stubs() -> None:
     case = json.loads((RECORDED / "status" / "nospace.json").read_text())
-    message = messages().StatusResponse.FromString(b64decode(case["base64"]))
-    status = wire.member_status("x", message)
+    message = etcd_protos().StatusResponse.FromString(b64decode(case["base64"]))
+    status = wire.parse_member_status("x", message)
     assert status.db_in_use is not None
     assert any("alarm:NOSPACE" in error for error in status.errors)
 

@@ -17,7 +17,7 @@ from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd import connection as etcd_link
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.errors import RpcFailed
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
@@ -136,7 +136,7 @@ class Writer(threading.Thread):
         number = 0
         while not self._ended.is_set():
             try:
-                self._client.put(self._key, str(number), seconds=20)
+                self._client.put(self._key, str(number), timeout_seconds=20)
             except NasError as error:
                 self.error = error
                 return
@@ -180,7 +180,7 @@ def test_keys(cluster: EtcdCluster, client: ClientFactory) -> None:
     assert c.txn([], [Delete("/keys/a")]).succeeded
     assert [kv.name for kv in c.get_prefix("/keys/").items] == ["/keys/new"]
     assert c.txn([], [Delete("/keys/", prefix=True)]).succeeded
-    assert c.count("/keys/")[0] == 0
+    assert c.count_and_revision("/keys/")[0] == 0
 
 
 def test_long_listing_is_paged_at_one_revision(cluster: EtcdCluster, client: ClientFactory) -> None:
@@ -200,7 +200,7 @@ def test_writes_and_watch_survive_a_killed_leader(cluster: EtcdCluster, client: 
     recorder = Recorder()
     c.watch_prefix("/kill/", recorder.on_events, recorder.states.append)
     wait_for(lambda: recorder.connected)
-    keeper = c.keep_lease(5)
+    keeper = c.grant_renewing_lease(5)
     c.put("/leased", "here", lease=keeper.id)
     writer = Writer(client(cluster), "/kill/k")
     writer.start()
@@ -236,7 +236,7 @@ def test_lagging_watch_receives_large_changes_in_fragments(
     revisions = [event.kv.mod_revision for event in recorder.events]
     assert revisions == sorted(revisions)
     assert len(set(revisions)) == 9
-    assert len(c.replay("/large/k").events) == 9
+    assert len(c.key_history("/large/k").events) == 9
     c.txn([], [Delete("/large/", prefix=True)])
 
 
@@ -253,7 +253,7 @@ def test_watch_fails_over_from_a_frozen_member(cluster: EtcdCluster, client: Cli
     writer.wait_for_writes(30)
     wait_for(lambda: recorder.states[-1].kind is WatchKind.CONNECTED and len(recorder.states) > 2)
     assert recorder.states[-1].endpoint != cluster.endpoint(victim)
-    frozen = c.status(cluster.endpoint(victim), seconds=0.5)
+    frozen = c.status(cluster.endpoint(victim), timeout_seconds=0.5)
     assert frozen.error == "timed out"
     cluster.thaw(victim)
     writer.wait_for_writes(30)  # requests sent to the frozen member may be applied only now
@@ -279,9 +279,9 @@ def test_two_of_three_members_are_down(cluster: EtcdCluster, client: ClientFacto
     worst = problems(state)[0]
     assert (worst.severity, worst.title) == (Severity.CRITICAL, "etcd has no leader")
     with pytest.raises(StoreError, match="etcd has no leader"):
-        c.put("/quorum", "2", seconds=2)
+        c.put("/quorum", "2", timeout_seconds=2)
     with pytest.raises(StoreError, match="etcd has no leader"):
-        c.get("/quorum", seconds=2)
+        c.get("/quorum", timeout_seconds=2)
     wait_for(changed.is_set)  # a member without a leader eventually ends its watches
     changed.clear()
     cluster.start(0)
@@ -300,7 +300,7 @@ def test_call_can_be_cancelled_while_all_members_are_frozen(cluster: EtcdCluster
 
     def read() -> None:
         with pytest.raises(Cancelled):
-            c.get("/x", seconds=60, job=job)
+            c.get("/x", timeout_seconds=60, job=job)
         ended.set()
 
     for i in range(3):
@@ -316,7 +316,7 @@ def test_close_ends_calls_and_threads(cluster: EtcdCluster, client: ClientFactor
     c = client(cluster)
     recorder = Recorder()
     watch = c.watch_prefix("/close/", recorder.on_events, recorder.states.append)
-    c.keep_lease(60)
+    c.grant_renewing_lease(60)
     wait_for(lambda: recorder.connected)
     c.close()
     watch.stop()
@@ -331,7 +331,7 @@ def test_watch_reports_compaction(cluster: EtcdCluster, client: ClientFactory) -
     recorder = Recorder()
     first = c.put("/compact/k", "1")
     last = c.put("/compact/k", "2")
-    c._call("KV.Compact", messages().CompactionRequest(revision=last))
+    c._call("KV.Compact", etcd_protos().CompactionRequest(revision=last))
     c.watch_prefix("/compact/", recorder.on_events, recorder.states.append, start_revision=first)
     wait_for(lambda: [s for s in recorder.states if s.kind is WatchKind.COMPACTED and s.revision >= last])
     wait_for(lambda: recorder.connected)
@@ -359,7 +359,7 @@ def test_mismatched_certificates_are_explained(
 ) -> None:
     c = client(cluster, **{field: name and pki.path(name) for field, name in change.items()})
     with pytest.raises(NasError, match=sentence) as caught:
-        c.get("/x", seconds=60)
+        c.get("/x", timeout_seconds=60)
     assert caught.value.hint
     assert capfd.readouterr().err == ""  # gRPC's core would otherwise log the error there
 
@@ -367,7 +367,7 @@ def test_mismatched_certificates_are_explained(
 def test_plain_http_to_a_tls_endpoint_is_explained(cluster: EtcdCluster, client: ClientFactory) -> None:
     plain = tuple(url.replace("https", "http") for url in cluster.endpoints)
     with pytest.raises(StoreError, match=r"uses TLS\. Change the endpoint to https"):
-        client(cluster, endpoints=plain).get("/x", seconds=60)
+        client(cluster, endpoints=plain).get("/x", timeout_seconds=60)
 
 
 def test_wrong_host_name_and_expired_certificate_are_explained(pki: Pki, client: ClientFactory, tmp_path: Path) -> None:
@@ -380,7 +380,7 @@ def test_wrong_host_name_and_expired_certificate_are_explained(pki: Pki, client:
         try:
             one.start_all()
             with pytest.raises(StoreError, match=sentence):
-                client(one).get("/x", seconds=20)
+                client(one).get("/x", timeout_seconds=20)
         finally:
             one.stop()
 
@@ -396,7 +396,7 @@ def test_a_full_database(pki: Pki, client: ClientFactory, tmp_path: Path) -> Non
     try:
         one.start_all()
         c = client(one)
-        c.get("/x", seconds=20)
+        c.get("/x", timeout_seconds=20)
         with pytest.raises(StoreError, match="exceeds etcd's size limit"):
             c.put("/big", "x" * 2_000_000)
         with pytest.raises(StoreError, match="database is full"):
@@ -416,8 +416,8 @@ def locked(pki: Pki, tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdC
     try:
         one.start_all()
         c = EtcdClient(EtcdProfile(one.endpoints, pki.path("ca.crt")))
-        c.get("/x", seconds=20)
-        m = messages()
+        c.get("/x", timeout_seconds=20)
+        m = etcd_protos()
         c._call("Auth.RoleAdd", m.AuthRoleAddRequest(name="nas"))
         grant = m.AuthRoleGrantPermissionRequest(name="nas")
         grant.perm.permType = 2
@@ -466,10 +466,10 @@ def test_expired_token_is_renewed_transparently(locked: EtcdCluster, client: Cli
     c.watch_prefix("/cluster/token/", recorder.on_events, recorder.states.append)
     wait_for(lambda: recorder.connected)
     c.put("/cluster/token/k", "1")
-    link = c._link(c.endpoints[0])
+    link = c._connection_to(c.endpoints[0])
     time.sleep(2.5)  # wait for the token to expire
     with pytest.raises(RpcFailed, match="invalid auth token"):
-        link.unary("KV.Range", messages().RangeRequest(key=b"/cluster/x"), 5)
+        link.unary("KV.Range", etcd_protos().RangeRequest(key=b"/cluster/x"), 5)
     c.put("/cluster/token/k", "2")
     wait_for(lambda: recorder.values() == ["1", "2"])
 
@@ -482,7 +482,7 @@ def test_client_logs_in_again_after_a_member_restart(locked: EtcdCluster, client
     c.put("/cluster/again/k", "1")
     locked.kill(0)
     locked.start(0)
-    c.put("/cluster/again/k", "2", seconds=20)
+    c.put("/cluster/again/k", "2", timeout_seconds=20)
     wait_for(lambda: list(dict.fromkeys(recorder.values())) == ["1", "2"])
 
 

@@ -13,8 +13,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd import messages as etcd_messages
 from nasclustergui.remote.etcd import watch as etcd_watch
 from nasclustergui.remote.etcd.errors import RpcFailed
-from nasclustergui.remote.etcd.rpc import messages
-from nasclustergui.remote.etcd.watch import KeyHistory, replay
+from nasclustergui.remote.etcd.rpc import etcd_protos
+from nasclustergui.remote.etcd.watch import KeyHistory, read_key_history
 
 SPAN = (b"/k", b"")
 
@@ -62,11 +62,11 @@ class FakeLink:
 
 
 def created() -> Any:
-    return messages().WatchResponse(created=True)
+    return etcd_protos().WatchResponse(created=True)
 
 
 def changed(*revisions: int) -> Any:
-    reply = messages().WatchResponse()
+    reply = etcd_protos().WatchResponse()
     for revision in revisions:
         event = reply.events.add()
         event.kv.key = b"/k"
@@ -75,7 +75,7 @@ def changed(*revisions: int) -> Any:
 
 
 def read(link: Any, until: int = 0, newest: int = 100, job: Job | None = None) -> KeyHistory:
-    return replay(link, SPAN, start=1, until=until, newest=newest, seconds=5.0, job=job)
+    return read_key_history(link, SPAN, start=1, until_revision=until, max_events=newest, timeout_seconds=5.0, job=job)
 
 
 def revisions(found: KeyHistory) -> list[int]:
@@ -84,7 +84,7 @@ def revisions(found: KeyHistory) -> list[int]:
 
 def test_replay_stops_at_the_given_revision() -> None:
     found = read(FakeLink(FakeStream(created(), changed(3, 5), changed(8, 9))), until=8)
-    assert (revisions(found), found.since, found.dropped) == ([3, 5, 8], 1, 0)
+    assert (revisions(found), found.since_revision, found.omitted_count) == ([3, 5, 8], 1, 0)
 
 
 def test_replay_without_an_end_revision_stops_when_idle(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -95,20 +95,20 @@ def test_replay_without_an_end_revision_stops_when_idle(monkeypatch: pytest.Monk
 
 def test_only_the_newest_events_are_kept() -> None:
     found = read(FakeLink(FakeStream(created(), changed(*range(1, 51)))), until=50, newest=10)
-    assert (revisions(found), found.dropped) == (list(range(41, 51)), 40)
+    assert (revisions(found), found.omitted_count) == (list(range(41, 51)), 40)
 
 
 def test_replay_restarts_at_the_compaction_revision() -> None:
-    link = FakeLink(FakeStream(messages().WatchResponse(compact_revision=7)), FakeStream(created(), changed(8)))
+    link = FakeLink(FakeStream(etcd_protos().WatchResponse(compact_revision=7)), FakeStream(created(), changed(8)))
     found = read(link, until=8)
-    assert (revisions(found), found.since, link.asked) == ([8], 7, [1, 7])
-    beyond = read(FakeLink(FakeStream(messages().WatchResponse(compact_revision=7))), until=5)
-    assert (beyond.events, beyond.since) == ((), 7)
+    assert (revisions(found), found.since_revision, link.asked) == ([8], 7, [1, 7])
+    beyond = read(FakeLink(FakeStream(etcd_protos().WatchResponse(compact_revision=7))), until=5)
+    assert (beyond.events, beyond.since_revision) == ((), 7)
 
 
 def test_expired_token_is_renewed_once() -> None:
     def refused() -> FakeStream:
-        return FakeStream(messages().WatchResponse(created=True, canceled=True, cancel_reason="permission denied"))
+        return FakeStream(etcd_protos().WatchResponse(created=True, canceled=True, cancel_reason="permission denied"))
 
     link = FakeLink(refused(), FakeStream(created(), changed(3)))
     assert revisions(read(link, until=3)) == [3]
@@ -132,6 +132,6 @@ def test_watch_requests_and_delivers_previous_values() -> None:
     reply = changed(5, 6)
     reply.events[0].prev_kv.key = b"/k"
     reply.events[0].prev_kv.value = b"old"
-    first, second = etcd_messages.watch_events(reply)
+    first, second = etcd_messages.parse_watch_events(reply)
     assert first.prev is not None
     assert (first.prev.value, second.prev) == (b"old", None)

@@ -13,7 +13,7 @@ from nasclustergui.core import bugs
 from nasclustergui.core.errors import Cancelled, StoreError
 from nasclustergui.remote.etcd.errors import RpcFailed
 from nasclustergui.remote.etcd.leases import LeaseKeeper
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import Failover
 from nasclustergui.remote.etcd.watch import KeyWatch
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
@@ -26,12 +26,12 @@ class FakeRpcError(Exception):
 
 
 def created() -> Any:
-    return messages().WatchResponse(created=True)
+    return etcd_protos().WatchResponse(created=True)
 
 
 def changed(*revisions: int) -> Any:
     """Return a reply with one event per revision."""
-    reply = messages().WatchResponse()
+    reply = etcd_protos().WatchResponse()
     for revision in revisions:
         event = reply.events.add()
         event.kv.key = b"/w/%d" % revision
@@ -153,7 +153,7 @@ def test_watch_starts_at_the_current_revision_by_default(watch: Any) -> None:
 def test_compaction_is_reported_and_watch_resumes_at_current_revision(watch: Any) -> None:
     link = FakeLink(
         "a",
-        FakeStream([messages().WatchResponse(compact_revision=50)], False),
+        FakeStream([etcd_protos().WatchResponse(compact_revision=50)], False),
         FakeStream([created(), changed(101)], True),
     )
     _watch, recorder = watch(link)
@@ -163,7 +163,7 @@ def test_compaction_is_reported_and_watch_resumes_at_current_revision(watch: Any
 
 
 def test_denied_watch_logs_in_again(watch: Any) -> None:
-    refused = messages().WatchResponse(created=True, canceled=True, cancel_reason="etcdserver: permission denied")
+    refused = etcd_protos().WatchResponse(created=True, canceled=True, cancel_reason="etcdserver: permission denied")
     link = FakeLink("a", FakeStream([refused], False), FakeStream([created(), changed(5)], True))
     _watch, recorder = watch(link)
     assert recorder.revisions(1) == [5]
@@ -225,14 +225,14 @@ class FakeLeases:
         self.renewed = threading.Event()
         self.revoked = threading.Event()
 
-    def keep_alive(self, lease: int, *, seconds: float) -> int:
+    def keep_alive(self, lease: int, *, timeout_seconds: float) -> int:
         answer = self._answers.pop(0) if len(self._answers) > 1 else self._answers[0]
         if isinstance(answer, Exception):
             raise answer
         self.renewed.set()
         return answer
 
-    def revoke(self, lease: int, *, seconds: float) -> None:
+    def revoke(self, lease: int, *, timeout_seconds: float) -> None:
         self.revoked.set()
         raise StoreError("too late")
 

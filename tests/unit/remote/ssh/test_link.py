@@ -118,13 +118,13 @@ def test_callers_fail_immediately_during_backoff() -> None:
     harness.link.start()
     harness.step()
     with Deadline(None) as watch, pytest.raises(Unreachable, match="nothing listens"):
-        harness.link.transport(watch)
+        harness.link.wait_for_transport(watch)
     harness.link.tick(time.monotonic() + 60)  # callers don't wait for a background retry either
     with Deadline(None) as watch, pytest.raises(Unreachable):
-        harness.link.transport(watch)
+        harness.link.wait_for_transport(watch)
     harness.step()
     with Deadline(None) as watch:
-        assert harness.link.transport(watch) is not None
+        assert harness.link.wait_for_transport(watch) is not None
 
 
 def test_retry_now_makes_callers_wait_for_new_attempt() -> None:
@@ -134,7 +134,7 @@ def test_retry_now_makes_callers_wait_for_new_attempt() -> None:
     harness.link.retry_now()
     threading.Timer(0.05, harness.connect_pool.run).start()
     with Deadline(10) as watch:
-        assert harness.link.transport(watch) is not None
+        assert harness.link.wait_for_transport(watch) is not None
 
 
 def test_stable_connection_reconnects_immediately() -> None:
@@ -166,7 +166,7 @@ def test_wrong_password_is_not_retried_automatically() -> None:
     info = harness.step()
     assert (info.state, info.retry_at) == (LinkState.REFUSED, None)
     harness.link.tick(time.monotonic() + 86400)
-    harness.link.retry_early()
+    harness.link.retry_unless_refused()
     assert not harness.connect_pool.work
     harness.link.retry_now()
     assert harness.step().state is LinkState.ONLINE
@@ -241,7 +241,7 @@ def test_reconnects_immediately_when_network_returns() -> None:
     harness = LinkHarness(DOWN, StubTransport())
     harness.link.start()
     harness.step()
-    harness.link.retry_early()
+    harness.link.retry_unless_refused()
     assert harness.step().state is LinkState.ONLINE
 
 

@@ -119,7 +119,7 @@ class TestKeys:
             sshd.node("nas-1", **files), sshd.node("nas-2", **files), known=sshd.known_hosts(), passphrase="offen"
         )
         nodes.connect_all(wait=20)
-        assert [nodes.link(name).state for name in nodes] == [LinkState.ONLINE] * 2
+        assert [nodes.link_info(name).state for name in nodes] == [LinkState.ONLINE] * 2
         assert credentials.asked == [("passphrase", str(tmp_path / "id"))]
 
     def test_wrong_passphrase(self, servers: Callable[..., FakeSshd], cluster: ClusterFactory, tmp_path: Path) -> None:
@@ -132,7 +132,7 @@ class TestKeys:
         assert "the passphrase for the key file" in str(error)
         assert "falsch" not in f"{error!r}{error.hint}{error.details}"
         assert credentials.refused == [("passphrase", str(tmp_path / "id"))]
-        assert nodes.link("nas-1").retry_at is None
+        assert nodes.link_info("nas-1").retry_at is None
 
     @pytest.mark.parametrize(
         ("content", "mode", "said"),
@@ -226,7 +226,7 @@ class TestPasswords:
         assert str(error) == "nas-1: the password for root was rejected"
         assert "falsch" not in f"{error!r}{error.hint}{error.details}{caplog.text}"
         assert sshd.logins == ["root"]
-        assert nodes.link("nas-1").state is LinkState.REFUSED
+        assert nodes.link_info("nas-1").state is LinkState.REFUSED
         credentials.answers["password"] = "right"
         nodes.retry_now("nas-1")
         assert nodes["nas-1"].run(Command(("echo",))).status == 0
@@ -275,7 +275,7 @@ class TestHostKeys:
         assert HOST_KEYS["other"].fingerprint in error.details
         assert sshd.host_key.fingerprint in error.details
         assert sshd.logins == []
-        assert nodes.link("nas-1").state is LinkState.REFUSED
+        assert nodes.link_info("nas-1").state is LinkState.REFUSED
 
     def test_additional_key_type_is_not_reported_as_changed(
         self, servers: Callable[..., FakeSshd], cluster: ClusterFactory, tmp_path: Path
@@ -327,7 +327,7 @@ class TestHostKeys:
         nodes = SshNodes(profile, FakeCredentials(password="right"), known_hosts=tmp_path / "own")
         error = error_of(nodes)
         assert isinstance(error, HostKeyUnknown)
-        assert (error.host, error.machine) == (f"[127.0.0.1]:{jump.port}", "jump host 127.0.0.1")
+        assert (error.host, error.machine_label) == (f"[127.0.0.1]:{jump.port}", "jump host 127.0.0.1")
         assert str(error) == f"nas-1: jump host 127.0.0.1: the host key of [127.0.0.1]:{jump.port} is unknown"
         nodes.accept_host_key(error)
         nodes.accept_host_key(error)  # the same key may be shown for several nodes behind the jump host
@@ -365,7 +365,7 @@ class TestConnecting:
         assert [nodes[name].run(Command(("echo", name))).stdout for name in nodes] == ["nas-1", "nas-2"]
         assert jump.accepted == 1
         first.cut()
-        wait_for(lambda: nodes.link("nas-1").state is not LinkState.ONLINE)
+        wait_for(lambda: nodes.link_info("nas-1").state is not LinkState.ONLINE)
         nodes.retry_now("nas-1")
         assert nodes["nas-1"].run(Command(("echo", "again"))).stdout == "again"
 
@@ -381,7 +381,7 @@ class TestConnecting:
         time.sleep(0.2)  # the second node waits for the first one's attempt
         jump.refuse()
         nodes.connect_all(wait=20)
-        errors = [str(nodes.link(name).error) for name in nodes]
+        errors = [str(nodes.link_info(name).error) for name in nodes]
         assert errors[0] == errors[1].replace("nas-2", "nas-1")
         assert errors[0].startswith("nas-1: jump host 127.0.0.1: ")
         assert jump.accepted == 1
@@ -402,15 +402,15 @@ class TestConnecting:
         def listener(_name: str, info: LinkInfo) -> None:
             seen.append(info.state)
 
-        forget = nodes.listen(listener)
+        forget = nodes.add_connection_listener(listener)
         nodes.connect_all(wait=20)
         assert nodes.online_names() == ("nas-1",)
         sshd.refuse()
-        wait_for(lambda: nodes.link("nas-1").state is LinkState.LOST)
+        wait_for(lambda: nodes.link_info("nas-1").state is LinkState.LOST)
         assert nodes.online_names() == ()
         error_of(nodes)
         sshd.listen_again()
-        wait_for(lambda: nodes.link("nas-1").state is LinkState.ONLINE)
+        wait_for(lambda: nodes.link_info("nas-1").state is LinkState.ONLINE)
         assert nodes["nas-1"].run(Command(("echo", "back"))).stdout == "back"
         assert seen[0] is seen[-1] is LinkState.ONLINE
         assert LinkState.LOST in seen

@@ -19,7 +19,7 @@ from tests.support.ssh_server import wait_for
 from tests.unit.remote.ssh.test_persistent_shell import node_of
 
 pytestmark = pytest.mark.skipif(SSHD is None, reason="needs OpenSSH")
-BOTH = Command(("sh", "-c", "echo out; echo err >&2"), root=False)
+BOTH = Command(("sh", "-c", "echo out; echo err >&2"), needs_root=False)
 
 
 @pytest.fixture(scope="module", params=["echo Welcome", "printf hello"], ids=["a line", "no line end"])
@@ -45,7 +45,7 @@ def test_removed_from_samples(node: SshNode) -> None:
 
 def test_removed_from_terminal_status_query(node: SshNode) -> None:
     node.run(BOTH)
-    watch = ProcessProbe(node.link.current(), WakeupEvent())
+    watch = ProcessProbe(node.link.current_transport(), WakeupEvent())
     answers = []
     wait_for(lambda: watch.send_request() or answers.append(watch.poll_reply()) or answers[-1] is not None)
     assert "Welcome" not in answers[-1]

@@ -208,12 +208,12 @@ def route_from_app(config: Path, host: str) -> list[tuple[object, ...]]:
 
     def hop(one: Hop) -> tuple[object, ...]:
         return (
-            *(one.user, one.host, str(one.port), one.known_as),
+            *(one.user, one.host, str(one.port), one.known_hosts_name),
             [short(path) for path in one.identity_files],
             "yes" if one.identities_only else "no",
             [short(path) for path in one.certificate_files],
             " ".join(short(path) for path in one.known_hosts if path != Path("/k/all")),
-            short(one.agent_socket) if one.agent else "none",
+            short(one.agent_socket) if one.use_agent else "none",
         )
 
     return [hop(one) for one in SshConfig(SshDefaults(config=str(config))).route(parse_destination(host)).hops]

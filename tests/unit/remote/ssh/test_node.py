@@ -110,7 +110,7 @@ def test_server_that_allows_no_sessions(connect: Callable[..., SshNodes]) -> Non
     with pytest.raises(Unreachable, match="refused to open a session") as caught:
         connect(sshd)["nas-1"].run(Command(("echo",)))
     assert "MaxSessions" in caught.value.hint
-    assert not caught.value.sent
+    assert not caught.value.may_have_been_sent
     sshd.stop()
 
 
@@ -164,7 +164,7 @@ def test_timeout_reports_duration_and_kills_command(sshd: FakeSshd, node: SshNod
     with pytest.raises(CommandTimeout, match=r"nas-1: no response within 0\.3") as caught:
         node.run(Command(("wait",), timeout=0.3))
     assert caught.value.hint
-    assert caught.value.sent
+    assert caught.value.may_have_been_sent
     wait_for(lambda: sshd.ended)
 
 
@@ -177,7 +177,7 @@ def test_cancel_during_blocked_connect(connect: Callable[..., SshNodes]) -> None
         node.run(Command(("echo",), timeout=None), job)
     with pytest.raises(CommandTimeout) as caught:
         node.run(Command(("echo",), timeout=0.1))
-    assert not caught.value.sent
+    assert not caught.value.may_have_been_sent
     sshd.stop()
 
 
@@ -191,7 +191,7 @@ def test_connection_lost_during_command(sshd: FakeSshd, node: SshNode) -> None:
     with pytest.raises(Unreachable, match="the connection was lost while a command was running") as caught:
         node.run(Command(("cut",)))
     assert "may still be running" in caught.value.hint
-    assert caught.value.sent
+    assert caught.value.may_have_been_sent
 
 
 def test_nul_byte_is_rejected_before_sending(sshd: FakeSshd, node: SshNode) -> None:
@@ -204,7 +204,7 @@ class TestSudo:
     """The login user is not root."""
 
     def test_unprivileged_command_skips_sudo(self, sshd: FakeSshd, connect: Callable[..., SshNodes]) -> None:
-        connect(sshd, user="admin")["nas-1"].run(Command(("echo",), root=False))
+        connect(sshd, user="admin")["nas-1"].run(Command(("echo",), needs_root=False))
         assert "sudo" not in sshd.lines[-1]
 
     def test_passwordless_sudo(self, sshd: FakeSshd, connect: Callable[..., SshNodes]) -> None:

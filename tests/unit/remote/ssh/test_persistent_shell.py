@@ -29,7 +29,7 @@ pytestmark = pytest.mark.skipif(SSHD is None, reason="needs OpenSSH")
 
 
 def query(*argv: str, timeout: float | None = 20.0) -> Command:
-    return Command(argv, timeout, root=False).as_read_only()
+    return Command(argv, timeout, needs_root=False).as_read_only()
 
 
 @contextmanager
@@ -78,13 +78,13 @@ def test_results_match_separate_session(node: SshNode) -> None:
         ("/",),
         ("exit", "3"),
     ):
-        assert node.run(query(*argv)) == node.run(Command(argv, root=False)), argv[:2]
+        assert node.run(query(*argv)) == node.run(Command(argv, needs_root=False)), argv[:2]
     assert shell_pid(node) == shell
 
 
 def test_truncated_line_runs_nothing(node: SshNode, tmp_path: Path) -> None:
     script = COMMAND_TEMPLATE.format(line=f"touch {tmp_path}/file", mark="mark")
-    node.run(Command(("sh", "-s"), root=False, stdin=script[: script.index("le)")].encode()))
+    node.run(Command(("sh", "-s"), needs_root=False, stdin=script[: script.index("le)")].encode()))
     assert not list(tmp_path.iterdir())
 
 
@@ -109,7 +109,7 @@ def test_late_output_is_not_attributed_to_next_query(node: SshNode) -> None:
     shell_pid(node)
     with pytest.raises(CommandTimeout) as caught:
         node.run(query("sh", "-c", "trap '' TERM; echo early; sleep 0.4; echo late", timeout=0.2))
-    assert caught.value.sent
+    assert caught.value.may_have_been_sent
     assert node.run(query("sh", "-c", "sleep 0.4; echo mine")).stdout == "mine\n"
 
 
@@ -123,7 +123,7 @@ def test_killed_shell_is_replaced(node: SshNode) -> None:
 
 def test_shell_ends_with_connection_and_is_restarted(node: SshNode) -> None:
     shell = shell_pid(node)
-    threading.Timer(0.2, node.link.current().drop).start()
+    threading.Timer(0.2, node.link.current_transport().drop).start()
     with pytest.raises(Unreachable, match="was lost while a command was running"):
         node.run(query("sleep", "1"))
     wait_for(lambda: has_exited(shell))
@@ -135,7 +135,7 @@ def test_shell_ends_with_connection_and_is_restarted(node: SshNode) -> None:
 def test_shell_is_closed_when_sessions_are_scarce(sessions: int) -> None:
     with local_sshd(f"MaxSessions {sessions}\n") as sshd, node_of(sshd) as node, ThreadPoolExecutor(4) as pool:
         shell = shell_pid(node)
-        commands = [Command(("echo", str(n)), root=False, only_reads=bool(n % 2)) for n in range(24)]
+        commands = [Command(("echo", str(n)), needs_root=False, read_only=bool(n % 2)) for n in range(24)]
         assert [result.stdout for result in pool.map(node.run, commands)] == [f"{n}\n" for n in range(24)]
         assert has_exited(shell)
 
@@ -143,8 +143,8 @@ def test_shell_is_closed_when_sessions_are_scarce(sessions: int) -> None:
 def test_sampler_takes_over_session_of_shell() -> None:
     with local_sshd("MaxSessions 2\n") as sshd, node_of(sshd) as node, ThreadPoolExecutor(1) as pool:
         shell_pid(node)
-        slow = pool.submit(node.run, Command(("sleep", "0.5"), root=False))
-        wait_for(lambda: len(node.link.current().open_remote_channels) == 2)
+        slow = pool.submit(node.run, Command(("sleep", "0.5"), needs_root=False))
+        wait_for(lambda: len(node.link.current_transport().open_remote_channels) == 2)
         assert sample_once(node).filesystems is not None
         assert slow.result().status == 0
 
@@ -159,7 +159,7 @@ def test_falls_back_to_sessions_if_shell_is_forbidden(tmp_path: Path) -> None:
 def test_signal_to_finished_command_keeps_connection(node: SshNode) -> None:
     shell = shell_pid(node)
     with Deadline(20.0) as watch:
-        channel = open_channel(node.link.current(), "session", (), watch)
+        channel = open_channel(node.link.current_transport(), "session", (), watch)
         channel.request("exec", want_reply=True, text="true")
     wait_for(lambda: channel.remote_chanid not in channel.transport.open_remote_channels)
     assert shell_pid(node) == shell  # by now the server has closed the channel

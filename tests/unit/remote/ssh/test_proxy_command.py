@@ -110,8 +110,8 @@ class TestConnection:
         nodes = way.nodes(way.nc)
         nodes["nas-1"].run(Command(("echo",)))
         os.kill(way.running_pids()[0], signal.SIGKILL)
-        wait_for(lambda: nodes.link("nas-1").state is LinkState.LOST)
-        wait_for(lambda: nodes.link("nas-1").state is LinkState.ONLINE)
+        wait_for(lambda: nodes.link_info("nas-1").state is LinkState.LOST)
+        wait_for(lambda: nodes.link_info("nas-1").state is LinkState.ONLINE)
         assert nodes["nas-1"].run(Command(("echo", "back"))).stdout == "back"
         assert len(way.running_pids()) == 1
 

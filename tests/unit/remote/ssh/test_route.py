@@ -48,9 +48,14 @@ Host circle2
 
 def test_values_come_from_ssh_config(tmp_path: Path) -> None:
     target = route(tmp_path, CONFIG, NodeProfile("n", "nas-1")).target
-    assert (target.host, target.port, target.user, target.known_as) == ("10.0.0.1", 2222, "fromfile", "nas.example")
+    assert (target.host, target.port, target.user, target.known_hosts_name) == (
+        "10.0.0.1",
+        2222,
+        "fromfile",
+        "nas.example",
+    )
     assert target.identity_files == (Path("~/.ssh/special").expanduser(),)
-    assert target.explicit_keys
+    assert target.has_explicit_keys
     assert target.identities_only
 
 
@@ -71,7 +76,7 @@ def test_profile_overrides_ssh_config(tmp_path: Path) -> None:
 def test_defaults_without_ssh_config(tmp_path: Path) -> None:
     found = route(tmp_path, "", NodeProfile("n", "10.0.0.1"))
     assert str(found.target) == "root@10.0.0.1:22"
-    assert not found.target.explicit_keys
+    assert not found.target.has_explicit_keys
     assert SshConfig(SshDefaults(config="")).route(NodeProfile("n", "h")).target.host == "h"
     assert SshConfig(SshDefaults(config=str(tmp_path / "missing"))).route(NodeProfile("n", "h")).target.host == "h"
 
@@ -115,7 +120,12 @@ Host nas
 """
     gate, nas = route(tmp_path, text, NodeProfile("n", "nas")).hops
     assert (gate.known_hosts, gate.agent_socket, gate.has_host_key_alias) == ((Path("/k/gate"),), "/run/vault", False)
-    assert (nas.known_as, nas.has_host_key_alias, nas.agent, nas.identities_only) == ("shelf", True, False, True)
+    assert (nas.known_hosts_name, nas.has_host_key_alias, nas.use_agent, nas.identities_only) == (
+        "shelf",
+        True,
+        False,
+        True,
+    )
     assert nas.certificate_files == (Path("/k/nas-cert.pub"),)
 
 
@@ -136,12 +146,12 @@ def test_invalid_line_is_skipped_with_note(tmp_path: Path, monkeypatch: pytest.M
     text = "Host a\n Port many\nHost h\n  Port 77\n"
     found = route(tmp_path, text, NodeProfile("n", "h"))
     assert found.target.port == 77
-    assert "line 2: Bad port 'many'" in found.notes[0]  # ssh itself would fail here
+    assert "line 2: Bad port 'many'" in found.config_warnings[0]  # ssh itself would fail here
     monkeypatch.setattr("nasclustergui.remote.ssh.resolver.ssh_program", str)
     found = route(tmp_path, text, NodeProfile("n", "h"))
-    assert (found.target.port, found.notes) == (77, ())
+    assert (found.target.port, found.config_warnings) == (77, ())
     found = route(tmp_path, text, NodeProfile("n", "a"))
-    assert (found.target.port, found.notes) == (22, (f"{tmp_path}/config:2: “many” is not a valid port",))
+    assert (found.target.port, found.config_warnings) == (22, (f"{tmp_path}/config:2: “many” is not a valid port",))
 
 
 @pytest.mark.parametrize(("mode", "safe"), [(0o600, True), (0o644, True), (0o666, False)])
@@ -168,16 +178,16 @@ def test_world_writable_config_is_rejected(
 
 
 def test_missing_config_named_in_profile_is_noted(tmp_path: Path) -> None:
-    (note,) = SshConfig(SshDefaults(config=str(tmp_path / "gone"))).route(NodeProfile("n", "nas")).notes
+    (note,) = SshConfig(SshDefaults(config=str(tmp_path / "gone"))).route(NodeProfile("n", "nas")).config_warnings
     assert note == f"{tmp_path}/gone, which is set in the cluster's profile, does not exist"
 
 
 def test_pubkey_authentication_no_disables_keys(tmp_path: Path) -> None:
     text = "PubkeyAuthentication no\nIdentityFile ~/.ssh/mine\n"
     target = route(tmp_path, text, NodeProfile("n", "nas")).target
-    assert (target.identity_files, target.agent) == ((), False)
+    assert (target.identity_files, target.use_agent) == ((), False)
     target = route(tmp_path, text, NodeProfile("n", "nas", identity_files=("/k",))).target
-    assert (target.identity_files, target.agent) == ((Path("/k"),), True)
+    assert (target.identity_files, target.use_agent) == ((Path("/k"),), True)
 
 
 def test_include_applies_only_within_its_section(tmp_path: Path) -> None:

@@ -47,25 +47,25 @@ class FakeSession:
     def read_once(self, job: Job) -> BalancerState:
         return self.state
 
-    def versions(self, job: Job) -> tuple[commands.ConfigVersion, ...]:
+    def list_config_versions(self, job: Job) -> tuple[commands.ConfigVersion, ...]:
         return (commands.ConfigVersion("abc123", 1000.0, "Create load balancer dav"),)
 
-    def version(self, name: str, job: Job) -> bytes:
+    def read_config_version(self, name: str, job: Job) -> bytes:
         return FILE + f"# {name}\n".encode()
 
     def write(self, entry: AuditEntry) -> None:
         """Discard the entry; the audit log has its own tests."""
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Accept every step."""
 
-    follow = check
+    wait_for_task = check_precondition
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Accept every postcondition; the verifiers have their own tests."""
         return ""
 
-    def certificates(self, paths: list[str], job: Job) -> tuple[Certificate, ...]:
+    def read_certificates(self, paths: list[str], job: Job) -> tuple[Certificate, ...]:
         return tuple(Certificate("node1", path, expires=86400.0) for path in paths)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
@@ -183,7 +183,9 @@ def test_confirm_and_rollback_commands(session: FakeSession) -> None:
     session.state = pending_confirmation(1000.0)
     run(session, "confirm --yes")
     run(session, "rollback --yes")
-    assert [command for _node, command in session.ran] == [commands.confirm()] * 3 + [commands.revert()] * 3
+    assert [command for _node, command in session.ran] == [commands.confirm_config()] * 3 + [
+        commands.revert_config()
+    ] * 3
 
 
 def test_drift_is_shown_and_resolved(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
@@ -198,7 +200,7 @@ def test_drift_is_shown_and_resolved(session: FakeSession, capsys: pytest.Captur
 
 
 def test_failover_test_result_is_printed(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    session.follow = lambda step, job: job.set_result_summary("No answer for 2 s.", {"seconds": 2.0})  # type: ignore[method-assign]
+    session.wait_for_task = lambda step, job: job.set_result_summary("No answer for 2 s.", {"seconds": 2.0})  # type: ignore[method-assign]
     assert run(session, "vip test-failover VI_51 --yes --json") is Exit.OK
     assert json.loads(capsys.readouterr().out)["result"] == {"seconds": 2.0}
     run(session, "vip test-failover VI_51 --yes")
@@ -244,7 +246,7 @@ def test_configuration_with_masked_secrets_is_not_applied(
 ) -> None:
     text = FILE + b"    stats auth admin:opensesame\n"
     file = tmp_path / "edited.cfg"
-    session.state = replace(busy(), hosts=tuple(replace(host, text=text) for host in busy().hosts))
+    session.state = replace(busy(), hosts=tuple(replace(host, raw_config=text) for host in busy().hosts))
     run(session, "config show")
     file.write_text(capsys.readouterr().out)
     assert "listen smb" in file.read_text()

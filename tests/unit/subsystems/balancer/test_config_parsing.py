@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
-from nasclustergui.subsystems.balancer.proxies import balancers, config_errors, configured_servers
+from nasclustergui.subsystems.balancer.proxies import config_errors, configured_servers, parse_balancers
 from tests.unit.subsystems.balancer.generated_configs import generate_config
 
 SAMPLE_CONFIG = r"""# Balancers of the house
@@ -65,7 +65,7 @@ listen files
 
 
 def test_balancers_and_servers_are_parsed() -> None:
-    web, api, docs, helping, files = balancers(SAMPLE_CONFIG.encode())
+    web, api, docs, helping, files = parse_balancers(SAMPLE_CONFIG.encode())
     assert (web.name, web.frontend, web.mode, web.balance, web.path) == ("web", "web", "http", "hash path", "")
     assert web.binds == ("10.0.0.100:80", ":8080", "10.0.0.100:443")
     assert [(server.name, server.address, server.weight, server.backup) for server in web.servers] == [
@@ -84,7 +84,7 @@ def test_balancers_and_servers_are_parsed() -> None:
 def test_default_server_sets_check_unless_server_overrides_it() -> None:
     document = HaproxyConfig(SAMPLE_CONFIG.encode())
     checked = {
-        section.name: [server.check for server in configured_servers(section)]
+        section.name: [server.has_health_check for server in configured_servers(section)]
         for section in document.sections_of("backend")
     }
     assert checked == {"web": [True, False, True], "api": [False], "docs": [False, False], "help": []}
@@ -107,7 +107,7 @@ def test_default_server_sets_check_unless_server_overrides_it() -> None:
 def test_malformed_files_are_parsed_without_loss(raw: bytes) -> None:
     document = HaproxyConfig(raw)
     assert "".join(line.text for line in document.lines).encode(document.encoding) == raw
-    balancers(raw)
+    parse_balancers(raw)
     config_errors(raw)
 
 
@@ -138,7 +138,21 @@ def test_errors_that_haproxy_would_report_are_found(text: str, said: str) -> Non
 )
 def test_route_path_ignores_negated_and_unrelated_acls(condition: str, path: str) -> None:
     config = f"frontend a\n acl is_api path_beg /api\n use_backend b if {condition}\nbackend b\n"
-    assert balancers(config.encode())[0].path == path
+    assert parse_balancers(config.encode())[0].path == path
+
+
+@pytest.mark.parametrize(
+    ("condition", "address"),
+    [
+        ("both", ":80/a, /b"),
+        ("{ path_beg /a/ /a /a/x /b }", ":80/a, /b"),
+        ("{ path_beg /a } { path_dir /images }", ":80/a"),
+        ("{ path_beg / /b }", ":80"),
+    ],
+)
+def test_address_lists_every_path_of_an_acl(condition: str, address: str) -> None:
+    config = f"frontend a\n bind :80\n acl both path_beg /a /b\n use_backend b if {condition}\nbackend b\n"
+    assert parse_balancers(config.encode())[0].address.lstrip("*") == address
 
 
 def test_valid_file_has_no_errors() -> None:
@@ -151,5 +165,5 @@ def test_generated_files_parse_to_expected_meaning(seed: int) -> None:
     document = HaproxyConfig(file.raw)
     assert "".join(line.text for line in document.lines).encode(document.encoding) == file.raw
     for section in document.sections_of("listen", "backend"):
-        servers = {server.name: (server.address, server.check) for server in configured_servers(section)}
+        servers = {server.name: (server.address, server.has_health_check) for server in configured_servers(section)}
         assert (section.setting("mode"), servers) == (file.modes[section.name], file.servers[section.name])

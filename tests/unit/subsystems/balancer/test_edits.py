@@ -14,7 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.subsystems.balancer.edits import add_server, change, create, delete, read_spec, remove_server
 from nasclustergui.subsystems.balancer.presets import PRESETS, preset
-from nasclustergui.subsystems.balancer.proxies import balancers
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
 from tests.unit.subsystems.balancer.generated_configs import generate_config, haproxy_errors
 
@@ -92,6 +92,12 @@ listen web
     assert replace(read_spec(text.encode(), "web"), timeouts=TIMEOUTS) == WEB
 
 
+def test_path_route_precedes_a_rule_whose_second_path_covers_it() -> None:
+    config = SPLIT_CONFIG.replace(b"path_beg /docs/", b"path_beg /docs/ /manual/")
+    new = create(config, BalancerSpec("api", path="/manual/api", frontend="in", servers=(ONE,)))
+    assert new.index(b"use_backend api") < new.index(b"use_backend docs")
+
+
 def test_path_route_is_added_to_frontend_in_correct_order() -> None:
     api = BalancerSpec("api", path="/docs/api", frontend="in", servers=(ONE,))
     new = create(SPLIT_CONFIG, api)
@@ -166,7 +172,7 @@ def test_last_server_can_be_removed_and_next_one_gets_health_check() -> None:
 
 def test_delete_removes_routes_and_keeps_rest() -> None:
     without = delete(SPLIT_CONFIG, "docs")
-    assert [one.name for one in balancers(without)] == ["web"]
+    assert [one.name for one in parse_balancers(without)] == ["web"]
     assert b"docs" not in without
     assert delete(without, "web") == SPLIT_CONFIG[: SPLIT_CONFIG.index(b"\n# who")]
     assert b"frontend in" in delete(SPLIT_CONFIG, "web")  # docs still needs it
@@ -226,7 +232,7 @@ def test_haproxy_accepts_all_presets(tmp_path: Path) -> None:
         assert len(limits) > 0
         assert read_spec(raw, spec.name) == replace(spec, timeouts=read_spec(raw, spec.name).timeouts)
     assert haproxy_errors(raw, tmp_path) == ""
-    assert [(one.name, one.binds, one.path) for one in balancers(raw)] == [
+    assert [(one.name, one.binds, one.path) for one in parse_balancers(raw)] == [
         ("web-ui", ("10.0.0.100:8080",), ""),
         ("api", ("10.0.0.100:8080",), "/api"),
         ("smb", ("10.0.0.100:445",), ""),
@@ -241,7 +247,7 @@ def test_edits_to_generated_files_affect_only_their_own_lines(seed: int, tmp_pat
     ends_with_newline = raw.endswith(b"\n")
     results = [create(raw, replace(WEB, certificate="", redirect=False, sticky=rng.choice(["", "cookie"])))]
     assert delete(results[0], "web") == raw if ends_with_newline else results[0].startswith(raw)
-    for one in balancers(raw):
+    for one in parse_balancers(raw):
         assert change(raw, one.name, read_spec(raw, one.name)) == raw
         new = add_server(raw, one.name, ONE)
         assert [line[:2] for line in diff_lines(raw, new)] == ["+ "]

@@ -6,9 +6,9 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.subsystems.balancer.following.health import following_problems
+from nasclustergui.subsystems.balancer.following.health import service_follower_problems
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, FollowerStatus
-from nasclustergui.subsystems.balancer.following.plans import plan_follow
+from nasclustergui.subsystems.balancer.following.plans import plan_follow_service
 from nasclustergui.subsystems.balancer.following.read import parse_followers
 from nasclustergui.subsystems.balancer.following.server_template import added_server_options
 from nasclustergui.subsystems.balancer.plans import plan_delete
@@ -36,19 +36,19 @@ def test_added_servers_resemble_those_in_the_file(lines, options):
 
 @pytest.mark.parametrize("status", list(FollowerStatus))
 def test_every_status_but_ok_is_a_problem(status):
-    problems = list(following_problems(balancer_state(replace(FOLLOWER, status=status))))
+    problems = list(service_follower_problems(balancer_state(replace(FOLLOWER, status=status))))
     assert bool(problems) == (status is not FollowerStatus.OK)
 
 
 def test_a_node_without_the_follower_is_a_problem():
     state = balancer_state(FOLLOWER)
-    new_host = replace(state.hosts[0], node="node2", followers=())
-    (problem,) = following_problems(replace(state, hosts=(*state.hosts, new_host)))
-    assert (problem.title[-8:], problem.text) == ("on node2", "The follower is not installed.")
+    new_host = replace(state.hosts[0], node="node2", service_followers=())
+    (problem,) = service_follower_problems(replace(state, hosts=(*state.hosts, new_host)))
+    assert (problem.title[-8:], problem.text) == ("on node2", "The backend sync agent is not installed.")
 
 
 def test_changed_server_options_are_a_problem():
-    (problem,) = following_problems(balancer_state(FOLLOWER, config=CONFIG.replace(b"check", b"check ssl")))
+    (problem,) = service_follower_problems(balancer_state(FOLLOWER, config=CONFIG.replace(b"check", b"check ssl")))
     assert "still get the old ones" in problem.text
 
 
@@ -66,21 +66,21 @@ def test_a_following_load_balancer_cannot_be_deleted():
     ("service", "prerequisites", "cause"),
     [
         ("../kv", FollowerPrerequisites(), "The name must"),
-        ("site", FollowerPrerequisites(without_consul_login=("node1",)), "no login for Consul on node1"),
+        ("site", FollowerPrerequisites(nodes_without_consul_login=("node1",)), "no credentials for Consul on node1"),
     ],
 )
 def test_refusals_name_their_cause(service, prerequisites, cause):
     with pytest.raises(InvalidInput, match=cause):
-        plan_follow(balancer_state(), prerequisites, "web", service, StoreKind.CONSUL, "lab")
+        plan_follow_service(balancer_state(), prerequisites, "web", service, StoreKind.CONSUL, "lab")
 
 
 def test_a_follower_left_behind_by_a_store_switch_is_a_problem_until_it_is_set_up_again():
-    (problem,) = following_problems(after_store_switch())
+    (problem,) = service_follower_problems(after_store_switch())
     assert problem.action.command == "balancer.follow:web"
     deliberate = replace(FOLLOWER, settings=replace(FOLLOWER.settings, cluster_store=StoreKind.CONSUL))
-    assert not list(following_problems(replace(balancer_state(deliberate), cluster_store=StoreKind.CONSUL)))
+    assert not list(service_follower_problems(replace(balancer_state(deliberate), cluster_store=StoreKind.CONSUL)))
 
 
 def test_following_does_not_ask_to_confirm_a_configuration():
-    plan = plan_follow(balancer_state(), FollowerPrerequisites(), "web", "site", StoreKind.ETCD, "lab")
+    plan = plan_follow_service(balancer_state(), FollowerPrerequisites(), "web", "site", StoreKind.ETCD, "lab")
     assert BALANCER.next_action(plan) is None

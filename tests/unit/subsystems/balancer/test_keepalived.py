@@ -45,7 +45,7 @@ def cluster(*texts: str, holder: int = 1, **first_node: bytes) -> BalancerState:
     nodes = {}
     for number, text in enumerate(texts, 1):
         name = f"node{number}"
-        found = vrrp.instances(with_config_id(text.encode(), name)) if not first_node or number > 1 else ()
+        found = vrrp.parse_instances(with_config_id(text.encode(), name)) if not first_node or number > 1 else ()
         dump = [
             dump_entry(ip.name, ip.router_id, ip.addresses[0], ip.routers[0].base_priority, number == holder)
             for ip in found
@@ -104,7 +104,7 @@ def written_configs(plan: Plan) -> dict[str, str]:
     ids=["parameters", "conditions", "several lines", "hexadecimal"],
 )
 def test_text_is_expanded_as_keepalived_does(text: str, expected: list[tuple[str, int, str]]) -> None:
-    found = vrrp.instances(with_config_id(text.encode(), "right"))
+    found = vrrp.parse_instances(with_config_id(text.encode(), "right"))
     assert [(ip.name, ip.router_id, *ip.addresses) for ip in found] == expected
 
 
@@ -195,7 +195,7 @@ def test_sync_group_moves_as_whole_and_cannot_be_split() -> None:
     state = cluster(text(150), text(100))
     plan = plan_move_vip(state, "v1", "node2", "lab")
     assert written_configs(plan) == {"node1": text(100), "node2": text(150)}
-    assert "10.0.0.92 moves with it" in [line.title for line in plan.consequences]
+    assert "Other virtual IPs move too: 10.0.0.92" in [line.title for line in plan.consequences]
     with pytest.raises(InvalidInput, match="sync group both"):
         plan_delete_vip(state, "v1", "lab")
 
@@ -240,7 +240,7 @@ def test_no_go_if_successor_has_no_haproxy() -> None:
 
 
 def test_remedy_for_invalid_config_copies_from_healthy_node() -> None:
-    state = with_host(replace(healthy(), virtual_ips=()), "node2", text=b"listen x\n blance\n", stale=True)
+    state = with_host(replace(healthy(), virtual_ips=()), "node2", raw_config=b"listen x\n blance\n", needs_reload=True)
 
     def run(command: Command, _job: Job) -> Result:
         return Result(5, "", "[ALERT] (1) : config : parsing [/etc/haproxy/haproxy.cfg:2] : unknown keyword 'blance'")
@@ -249,8 +249,8 @@ def test_remedy_for_invalid_config_copies_from_healthy_node() -> None:
     manager = Mock(read_hosts=Mock(return_value=state))
     (effect,) = BALANCER.check_reboot(state, manager, opened, frozenset({"node2"}), Job("check"))
     assert (effect.harm, effect.text.endswith("line 2: unknown keyword 'blance'")) == (Harm.OUTAGE, True)
-    assert effect.remedy is not None
-    assert effect.remedy().nodes == ("node2",)
+    assert effect.remedy_plan_factory is not None
+    assert effect.remedy_plan_factory().nodes == ("node2",)
 
 
 def test_maintenance_waits_for_what_worked_before() -> None:

@@ -13,7 +13,7 @@ RECORDING = Path(__file__).parents[3] / "recorded" / "release_f3df4f8d" / "offic
 
 def test_earlier_recording_has_configuration_history() -> None:
     with closing(Playback([RECORDING])) as playback, closing(playback_session(playback)) as session:
-        playback.clock.set(playback.clock.last)
+        playback.clock.seek(playback.clock.end_time)
         manager = session.require_manager(BALANCER)
-        newest = manager.versions(Job("read"))[0]
-        assert b"\nlisten " in manager.version(newest.id, Job("read"))
+        newest = manager.list_config_versions(Job("read"))[0]
+        assert b"\nlisten " in manager.read_config_version(newest.id, Job("read"))

@@ -74,24 +74,24 @@ def test_server_status_is_majority_view() -> None:
         "d": Unreachable("d"),
     }
     state = build_state(answers, {"10.0.0.11": "node1", "fd00::12": "node2"})
-    assert [(host.version, host.running, host.stale, bool(host.error)) for host in state.hosts] == [
+    assert [(host.version, host.running, host.needs_reload, bool(host.error)) for host in state.hosts] == [
         ("2.6.12", True, False, False),
         ("2.6.12", True, True, False),
         ("2.6.12", True, False, False),
         ("", False, False, True),
     ]
-    assert state.hosts[0].text == FILE
+    assert state.hosts[0].raw_config == FILE
     web, old = state.balancers
     one, two, new = web.servers
     assert (web.sessions, web.rate, web.errors) == (7, 15, 6)
-    assert (one.node, one.status, one.check, one.differing_statuses) == (
+    assert (one.node, one.status, one.check_status, one.differing_statuses) == (
         "node1",
         ServerStatus.UP,
         "L7OK 200",
         {"b": ServerStatus.MAINT},
     )
-    assert (one.sessions, one.rate, one.errors, one.since, one.weight) == (7, 14, 6, 50.0, 1)
-    assert (two.node, two.status, two.check, two.weight) == ("node2", ServerStatus.DOWN, "L4CON", 5)
+    assert (one.sessions, one.rate, one.errors, one.seconds_in_status, one.weight) == (7, 14, 6, 50.0, 1)
+    assert (two.node, two.status, two.check_status, two.weight) == ("node2", ServerStatus.DOWN, "L4CON", 5)
     assert (new.status, new.weight) == (ServerStatus.NOT_LOADED, None)
     assert (old.line, old.servers[0].address, old.servers[0].status) == (0, "10.0.0.14:80", ServerStatus.UNCHECKED)
 
@@ -126,7 +126,7 @@ def test_pending_config_and_rollback_reason_are_parsed() -> None:
 
 def test_node_without_haproxy_and_malformed_output() -> None:
     (host,) = build_state({"a": parse_reading("a", Result(0, ""))}, {}).hosts
-    assert (host.version, host.running, host.text) == ("", False, b"")
+    assert (host.version, host.running, host.raw_config) == ("", False, b"")
     with pytest.raises(UnexpectedOutput):
         parse_reading("a", Result(0, "@trial 5\nnever\n"))
 
@@ -149,7 +149,7 @@ def test_truncated_output_is_not_mistaken_for_missing_keepalived(result: Result)
     ],
 )
 def test_first_alert_is_reported_as_reason(said: str, why: str) -> None:
-    error = commands.rejection_error("node1", commands.confirm(), Result(5, "", said))
+    error = commands.rejection_error("node1", commands.confirm_config(), Result(5, "", said))
     assert f"node1: HAProxy rejected the new configuration: {why}" in str(error)
     assert error.hint == "The old configuration is still active."
 
@@ -158,7 +158,7 @@ def test_port_in_use_error_has_advice() -> None:
     output = (
         "[ALERT]    (59) : Binding [/etc/haproxy/haproxy.cfg:26] for proxy smb: cannot bind (Address already in use)"
     )
-    error = commands.rejection_error("node1", commands.confirm(), Result(6, "", output))
+    error = commands.rejection_error("node1", commands.confirm_config(), Result(6, "", output))
     assert str(error).endswith("line 26: cannot bind (Address already in use)")
     assert "Choose another port" in error.hint
 

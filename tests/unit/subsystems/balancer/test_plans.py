@@ -12,7 +12,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.subsystems.balancer import commands, plans
-from nasclustergui.subsystems.balancer.driver import FOLLOWS
+from nasclustergui.subsystems.balancer.driver import TASK_WAITERS
 from nasclustergui.subsystems.balancer.edits import create, read_spec
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, ServerStatus
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
@@ -34,16 +34,16 @@ def test_all_nodes_check_file_before_first_one_loads_it() -> None:
     new = staged[0].command.stdin
     assert b"10.20.0.100:8090" in new
     assert new.startswith(FILE.rstrip(b"\n"))
-    assert staged[0].command == commands.stage(new, sha256(FILE).hexdigest())
-    assert applied[0].command == commands.apply(plan.title, plans.CONFIRM_SECONDS)
-    assert all(step.undo == commands.undo() for step in applied)
-    assert [step.follow for step in applied] == ["serves", "serves", ""]
+    assert staged[0].command == commands.stage_config(new, sha256(FILE).hexdigest())
+    assert applied[0].command == commands.apply_staged_config(plan.title, plans.CONFIRM_SECONDS)
+    assert all(step.undo_command == commands.revert_config_if_pending() for step in applied)
+    assert [step.background_task for step in applied] == ["serves", "serves", ""]
     assert plan.risk is Risk.SAFE
     assert "must be confirmed within 3 min" in consequence_text(plan).replace("\u00a0", " ")
 
 
 def test_unreachable_node_keeps_its_configuration() -> None:
-    state = with_host(busy(), "node2", error="node2: unreachable", text=b"", version="")
+    state = with_host(busy(), "node2", error="node2: unreachable", raw_config=b"", version="")
     plan = plans.plan_create(state, NEW, "lab")
     assert plan.nodes == ("node1", "node3")
     assert "node2 keeps its old configuration" in consequence_text(plan)
@@ -68,11 +68,11 @@ def test_removed_bind_is_reported() -> None:
 def test_only_addresses_without_any_listener_are_reported() -> None:
     spec = read_spec(FILE, "smb")
     assert "refused" not in consequence_text(plans.plan_change(busy(), "smb", replace(spec, binds=(":445",)), "lab"))
-    plan = plans.plan_config(busy(), FILE.partition(b"listen smb")[0], "Restore", "lab")
+    plan = plans.plan_deploy_config(busy(), FILE.partition(b"listen smb")[0], "Restore", "lab")
     assert "New clients are refused at 10.20.0.100:445" in consequence_text(plan)
     assert plan.risk is Risk.CAUTION
     raw = create(FILE, BalancerSpec("api", path="/api", frontend="web-ui", servers=NEW.servers))
-    state = replace(busy(), hosts=tuple(replace(host, text=raw) for host in busy().hosts))
+    state = replace(busy(), hosts=tuple(replace(host, raw_config=raw) for host in busy().hosts))
     plan = plans.plan_delete(state, "api", "lab")
     assert "refused" not in consequence_text(plan)
     assert "Requests for /api go to web-ui instead" in consequence_text(plan)
@@ -126,17 +126,17 @@ def test_configuration_is_copied_from_one_node() -> None:
     assert plan.nodes == ("node3",)
     assert "Changes that exist only on node3 are overwritten" in consequence_text(plan)
     assert plans.plan_copy_config(drifted(), "node3", "lab").nodes == ("node1", "node2")
-    by_hand = with_host(busy(), "node2", stale=True)
+    by_hand = with_host(busy(), "node2", needs_reload=True)
     assert plans.plan_copy_config(by_hand, "node2", "lab").nodes == ("node2",)
 
 
 def test_confirm_and_rollback_run_on_all_pending_nodes() -> None:
-    state = with_host(pending_confirmation(1000.0), "node3", pending_config=None, text=FILE + b"#")
+    state = with_host(pending_confirmation(1000.0), "node3", pending_config=None, raw_config=FILE + b"#")
     keep = plans.plan_confirm(state, "lab")
     revert = plans.plan_revert(state, "lab")
     assert keep.nodes == revert.nodes == ("node1", "node2")
-    assert {step.command for step in keep.steps} == {commands.confirm()}
-    assert {step.command for step in revert.steps} == {commands.revert()}
+    assert {step.command for step in keep.steps} == {commands.confirm_config()}
+    assert {step.command for step in revert.steps} == {commands.revert_config()}
     assert "Change load balancer api" in consequence_text(revert)
 
 
@@ -144,7 +144,7 @@ def test_server_is_drained_on_all_nodes_with_undo() -> None:
     plan = plans.plan_server_state(busy(), "smb", "node1", "drain", "lab")
     assert plan.nodes == HOSTS
     assert {step.command for step in plan.steps} == {commands.send_to_socket("set server smb/node1 state drain")}
-    assert {step.undo for step in plan.steps} == {commands.send_to_socket("set server smb/node1 state ready")}
+    assert {step.undo_command for step in plan.steps} == {commands.send_to_socket("set server smb/node1 state ready")}
     assert plan.risk is Risk.SAFE
     assert "41 open connections continue" in consequence_text(plan)
     assert "This runtime change is lost when HAProxy restarts" in consequence_text(plan)
@@ -172,21 +172,21 @@ def test_only_nodes_with_different_server_state_are_changed() -> None:
 
 def test_weight_change_has_undo() -> None:
     plan = plans.plan_weight(busy(), "smb", "node1", 50, "lab")
-    assert plan.steps[0].undo == commands.send_to_socket("set server smb/node1 weight 100")
+    assert plan.steps[0].undo_command == commands.send_to_socket("set server smb/node1 weight 100")
 
 
 class SleeplessJob(Job):
     """A job that never sleeps."""
 
     def sleep(self, seconds: float) -> None:
-        self.check()
+        self.raise_if_cancelled()
 
 
 def test_next_node_follows_only_if_first_has_not_rolled_back() -> None:
     step = plans.plan_create(busy(), NEW, "lab").steps[3]
-    FOLLOWS[step.follow](lambda _job: pending_confirmation(1000.0), step, SleeplessJob("look"))
+    TASK_WAITERS[step.background_task](lambda _job: pending_confirmation(1000.0), step, SleeplessJob("look"))
     lost = with_host(
         pending_confirmation(1000.0), "node1", pending_config=None, rollback_message="node1 lost web-ui/node2."
     )
     with pytest.raises(NasError, match="node1 lost web-ui/node2"):
-        FOLLOWS[step.follow](lambda _job: lost, step, SleeplessJob("look"))
+        TASK_WAITERS[step.background_task](lambda _job: lost, step, SleeplessJob("look"))

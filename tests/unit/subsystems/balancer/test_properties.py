@@ -17,7 +17,7 @@ from nasclustergui.subsystems.balancer.commands import perl_source
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
 from nasclustergui.subsystems.balancer.listeners import configured_listeners
 from nasclustergui.subsystems.balancer.parse import build_state, parse_reading
-from nasclustergui.subsystems.balancer.proxies import balancers, config_errors, frontends
+from nasclustergui.subsystems.balancer.proxies import config_errors, parse_balancers, parse_frontends
 from nasclustergui.subsystems.balancer.specs import ServerSpec
 from nasclustergui.subsystems.balancer.vrrp_nodes import parse_keepalived, virtual_ips
 from nasclustergui.subsystems.balancer.vrrp_source import with_config_id
@@ -79,8 +79,10 @@ def test_damaged_haproxy_config_is_parsed_losslessly_or_rejected(seed: int) -> N
         assert "".join(line.text for line in document.lines).encode(document.encoding) == raw
         with suppress(InvalidInput):
             config_errors(raw)
-            assert {listener.owner for listener in configured_listeners(raw)} <= {each.name for each in frontends(raw)}
-            for balancer in balancers(raw):
+            assert {listener.owner for listener in configured_listeners(raw)} <= {
+                each.name for each in parse_frontends(raw)
+            }
+            for balancer in parse_balancers(raw):
                 assert edits.change(raw, balancer.name, edits.read_spec(raw, balancer.name)) == raw
 
 
@@ -91,7 +93,7 @@ def test_config_has_same_meaning_when_split_into_files(seed: int) -> None:
     cuts = {section.header.line_index for section in HaproxyConfig(file.raw).sections[1:] if rng.random() < 0.5}
     lines = file.raw.splitlines(keepends=True)
     split = b"".join(b".file /d/%d.cfg\n%s" % (at, line) if at in cuts else line for at, line in enumerate(lines))
-    found = {balancer.name: [server.name for server in balancer.servers] for balancer in balancers(split)}
+    found = {balancer.name: [server.name for server in balancer.servers] for balancer in parse_balancers(split)}
     assert found == {name: list(servers) for name, servers in file.servers.items()}
     name = rng.choice(list(found))
     if split.endswith(b"\n"):
@@ -116,7 +118,7 @@ def test_damaged_node_output_is_parsed_or_rejected(seed: int) -> None:
         with suppress(UnexpectedOutput):
             output = b"".join(output_part(*each) for each in answer.items()).decode("utf-8", "surrogateescape")
             state = build_state({"node1": parse_reading("node1", Result(0, output))}, {})
-            assert state.runs_on("node1") or health.problems(state)
+            assert state.haproxy_runs_on("node1") or health.problems(state)
 
 
 def keepalived_text(rng: random.Random) -> tuple[bytes, dict[str, tuple[int, int, str]]]:
@@ -140,7 +142,10 @@ def keepalived_text(rng: random.Random) -> tuple[bytes, dict[str, tuple[int, int
 
 
 def parsed_instances(raw: bytes) -> dict[str, tuple[int, int, str]]:
-    return {ip.name: (ip.router_id, ip.routers[0].base_priority, ", ".join(ip.addresses)) for ip in vrrp.instances(raw)}
+    return {
+        ip.name: (ip.router_id, ip.routers[0].base_priority, ", ".join(ip.addresses))
+        for ip in vrrp.parse_instances(raw)
+    }
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -164,7 +169,7 @@ def test_damaged_keepalived_config_shows_every_instance_or_is_unknown(seed: int)
     for _round in range(20):
         found = parse_keepalived({"vrrp": damaged(keepalived_text(rng)[0], KEEPALIVED_PIECES, rng)})
         shown = {address.instance_on("a") for address in virtual_ips({"a": found, "b": found})}
-        first_of_each_name = {ip.name: ip for ip in reversed(vrrp.instances(found.text))}
+        first_of_each_name = {ip.name: ip for ip in reversed(vrrp.parse_instances(found.text))}
         assert found.unknown_reason or shown >= {
             name for name, ip in first_of_each_name.items() if name and ip.addresses
         }

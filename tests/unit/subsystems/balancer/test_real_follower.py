@@ -15,7 +15,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.subsystems.balancer.following.server_template import added_server_options, addition_obstacle
+from nasclustergui.subsystems.balancer.following.server_template import added_server_options, runtime_add_refusal_reason
 from tests.support.etcd_cluster import free_ports, wait_for
 from tests.support.node_scripts import node_script
 from tests.support.real_stores import PATIENCE
@@ -184,7 +184,7 @@ def test_agent_checks_run_only_for_healthy_instances(web: FollowedBackend) -> No
 def test_the_plan_predicts_whether_haproxy_adds_servers(web: FollowedBackend, directives: str, options: str) -> None:
     web.start(directives, options)
     web.register(web.second_port)
-    if addition_obstacle(web.config.read_bytes(), "web", version=web.api.send("show version")):
+    if runtime_add_refusal_reason(web.config.read_bytes(), "web", version=web.api.send("show version")):
         web.follow_until("haproxy-failed", {"first": "UP"})
     else:
         web.follow_until("ok", {"first": "DOWN", web.second: "UP"})

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.balancer.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, ServerStatus
 from nasclustergui.subsystems.balancer.parse import HaproxyReading, build_state, parse_reading
 from nasclustergui.subsystems.balancer.presets import preset
-from nasclustergui.subsystems.balancer.proxies import balancers
+from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.service_plans import plan_start, plan_stop
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
 from nasclustergui.subsystems.balancer.vrrp_failover import plan_failover_test
@@ -122,7 +122,7 @@ def test_bind_variables_come_from_running_process() -> None:
 def test_omitted_parts_are_taken_from_previous_reading() -> None:
     first = reading(SHOP, A, variables=b"PORT=8000", listening=b"LISTEN 0 5 0.0.0.0:445 0.0.0.0:*")
     second = parse_reading("node1", Result(0, output_part("stamp", b"1").decode()), first)
-    assert (second.host.text, second.host.variables, second.host.listening) == (
+    assert (second.host.raw_config, second.host.variables, second.host.listening_addresses) == (
         SHOP,
         {"PORT": "8000"},
         ("0.0.0.0:445",),
@@ -140,7 +140,7 @@ def test_edits_stay_in_their_file_when_several_are_loaded() -> None:
     assert b"listen new" in created.partition(b".file")[0]
     assert edits.delete(text, "pool").count(b".file") == 2
     with pytest.raises(InvalidInput, match="loads different files"):
-        plans.plan_replace(state, text, text.replace(b"2.cfg", b"3.cfg"), "lab")
+        plans.plan_replace_config(state, text, text.replace(b"2.cfg", b"3.cfg"), "lab")
 
 
 def test_socket_without_level_admin_is_readable_but_rejects_changes() -> None:
@@ -155,7 +155,7 @@ def test_socket_without_level_admin_is_readable_but_rejects_changes() -> None:
         with pytest.raises(InvalidInput, match="level admin"):
             make()
     assert "level admin" in lifecycle_steps(state, "node3", "drain").consequences[0].text
-    assert plans.plan_replace(state, text, SHOP, "lab").nodes == ("node1",)
+    assert plans.plan_replace_config(state, text, SHOP, "lab").nodes == ("node1",)
 
 
 @pytest.mark.parametrize(
@@ -261,7 +261,7 @@ def test_server_is_removed_among_thousands_of_servers_and_rules() -> None:
     text = f"frontend gate\n bind :80\n{rules}backend pool\n{servers}".encode()
     new = edits.remove_server(text, "pool", "s1500")
     assert new == text.replace(b" server s1500 10.1.0.1:1501\n", b"")
-    assert balancers(new)[0].servers[-1].weight == 2999 % 9
+    assert parse_balancers(new)[0].servers[-1].weight == 2999 % 9
 
 
 # ---- What a plan shows
@@ -272,14 +272,14 @@ def test_plan_shows_whole_diff_without_secrets() -> None:
     plan = plans.plan_create(state_of(SHOP), BalancerSpec("new", binds=(":81",), servers=servers), "lab")
     assert "server s39 " in consequence_text(plan)
     assert [len(word) for word in plan.steps[0].command.argv[-2:]] == [12, 12]
-    plan = plans.plan_replace(state_of(SHOP), SHOP, SHOP + b"    stats auth admin:opensesame\n", "lab")
+    plan = plans.plan_replace_config(state_of(SHOP), SHOP, SHOP + b"    stats auth admin:opensesame\n", "lab")
     assert "stats auth" in consequence_text(plan)
     assert "opensesame" not in consequence_text(plan)
 
 
 def test_edit_of_outdated_text_is_rejected() -> None:
     with pytest.raises(InvalidInput, match="Someone else has changed"):
-        plans.plan_replace(state_of(SHOP + b"# theirs\n"), SHOP, SHOP + b"# ours\n", "lab")
+        plans.plan_replace_config(state_of(SHOP + b"# theirs\n"), SHOP, SHOP + b"# ours\n", "lab")
 
 
 # ---- Statistics and certificates

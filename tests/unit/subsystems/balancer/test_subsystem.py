@@ -98,7 +98,7 @@ def test_each_problem_has_title_advice_and_action(what: str) -> None:
     problem = next(problem for problem in found if problem.title.startswith(title))
     assert (problem.severity, problem.action and problem.action.command) == (severity, action)
     assert problem.text
-    assert problem.todo
+    assert problem.advice
     assert found[0].severity == max(each.severity for each in found)
 
 
@@ -130,10 +130,10 @@ def test_events_between_two_readings() -> None:
 def test_node_components_and_topology_rows() -> None:
     rows = {(part.node, part.name): part for part in BALANCER.node_components(busy(), PROFILE)}
     assert rows["node3", "web-ui"].status_text == "web-ui down"
-    assert rows["node3", "web-ui"].row == ("critical", "Down", "L7STS 503")
-    assert rows["node6", "smb"].row[1] == "Draining"
-    assert rows["node2", "10.20.0.100/24"].virtual_ip
-    assert rows["node1", "HAProxy"].vital
+    assert rows["node3", "web-ui"].row_status == ("critical", "Down", "L7STS 503")
+    assert rows["node6", "smb"].row_status[1] == "Draining"
+    assert rows["node2", "10.20.0.100/24"].is_virtual_ip
+    assert rows["node1", "HAProxy"].outage_affects_users
     members = {
         (row.name, member.node): member.label
         for row in BALANCER.topology_rows(busy(), FailureScenario())
@@ -146,21 +146,21 @@ def test_node_components_and_topology_rows() -> None:
 
 def test_tile_shows_worst_problem() -> None:
     (tile,) = BALANCER.overview_tiles(replace(healthy(), balancers=(api(), web())), None)
-    assert (tile.value, tile.unit, tile.footer, tile.state) == (
+    assert (tile.value, tile.unit, tile.tooltip_detail, tile.display_state) == (
         "1",
         "of 2 healthy",
         "Load balancer web-ui: server node3 is down",
         "warn",
     )
-    assert BALANCER.overview_tiles(healthy(), None)[0].footer == "all servers up"
+    assert BALANCER.overview_tiles(healthy(), None)[0].tooltip_detail == "all servers up"
     (tile,) = BALANCER.overview_tiles(replace(healthy(), balancers=(api(), smb())), None)
-    assert (tile.value, tile.footer) == ("1", "1 server gets no new clients")
-    assert BALANCER.overview_tiles(None, None)[0].footer == "no data yet"
+    assert (tile.value, tile.tooltip_detail) == ("1", "1 server gets no new clients")
+    assert BALANCER.overview_tiles(None, None)[0].tooltip_detail == "no data yet"
 
 
 def test_subsystem_is_absent_without_haproxy_nodes_in_profile() -> None:
-    assert BALANCER.absence_error(PROFILE) is None
-    assert "lists no HAProxy nodes" in str(BALANCER.absence_error(replace(PROFILE, balancers=())))
+    assert BALANCER.not_configured_error(PROFILE) is None
+    assert "lists no HAProxy nodes" in str(BALANCER.not_configured_error(replace(PROFILE, balancers=())))
 
 
 # ---- Node lifecycle
@@ -193,7 +193,7 @@ def test_leaving_node_is_removed_from_other_nodes_configs() -> None:
     assert {step.node for step in share.steps} == {"node1", "node3"}
     staged = next(step.command.stdin for step in share.steps if step.command.stdin)
     assert staged == b"".join(line for line in FILE.splitlines(keepends=True) if b"server node2" not in line)
-    assert [step.command for step in share.steps[-2:]] == [commands.confirm()] * 2
+    assert [step.command for step in share.steps[-2:]] == [commands.confirm_config()] * 2
 
 
 def test_indispensable_node_cannot_leave() -> None:
@@ -217,13 +217,13 @@ def test_joining_node_gets_hint_to_add_it_as_server() -> None:
     ("text", "named"), [(FILE, True), (FILE.replace(b"10.20.0.100", b"*"), False)], ids=["VIP", "any"]
 )
 def test_advice_for_stopped_haproxy_names_nonlocal_bind_if_it_binds_a_virtual_ip(text: bytes, named: bool) -> None:
-    problem = problems(with_host(healthy(), "node1", running=False, text=text))[0]
-    assert problem.todo[0] == "Start it: systemctl start haproxy"
-    assert ("net.ipv4.ip_nonlocal_bind=1" in problem.todo[-1]) == named
+    problem = problems(with_host(healthy(), "node1", running=False, raw_config=text))[0]
+    assert problem.advice[0] == "Start it: systemctl start haproxy"
+    assert ("net.ipv4.ip_nonlocal_bind=1" in problem.advice[-1]) == named
 
 
 def test_advice_for_a_virtual_ip_on_two_nodes_names_vrrp() -> None:
-    assert "must allow VRRP (IP protocol 112)" in problems(TROUBLES["two have the address"])[0].todo[0]
+    assert "must allow VRRP (IP protocol 112)" in problems(TROUBLES["two have the address"])[0].advice[0]
 
 
 @pytest.mark.parametrize("status", [ServerStatus.MAINT, ServerStatus.DRAIN, ServerStatus.DOWN])

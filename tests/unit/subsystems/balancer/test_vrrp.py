@@ -13,14 +13,14 @@ from hypothesis import strategies as st
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp import (
     VrrpInstanceSpec,
     instance_block,
-    instances,
     parse,
+    parse_instances,
     remove_instance,
     write_instance,
 )
@@ -75,7 +75,7 @@ def changed_lines(old: bytes, new: bytes) -> list[bytes]:
 
 
 def test_hand_written_file_is_parsed() -> None:
-    (office,) = instances(HAND_WRITTEN)
+    (office,) = parse_instances(HAND_WRITTEN)
     assert (office.name, office.router_id, office.interface) == ("office", 7, "ens18")
     assert office.addresses == ("192.0.2.10/24", "192.0.2.11/24")
     assert office.routers[0].base_priority == 101
@@ -88,7 +88,7 @@ def test_hand_written_file_is_parsed() -> None:
 def test_adding_and_removing_vip_preserves_rest_of_file() -> None:
     new = write_instance(HAND_WRITTEN, NEW)
     assert new.startswith(HAND_WRITTEN)
-    assert [ip.name for ip in instances(new)] == ["office", "web"]
+    assert [ip.name for ip in parse_instances(new)] == ["office", "web"]
     assert b"global_defs" not in new[len(HAND_WRITTEN) :]  # it could block existing scripts
     assert remove_instance(new, "web") == HAND_WRITTEN + b"\n"
     assert remove_instance(write_instance(b"", NEW), "web") == b""
@@ -116,7 +116,7 @@ def test_change_affects_only_its_own_lines() -> None:
 
 def test_excluded_addresses_stay_in_their_block() -> None:
     raw = HAND_WRITTEN.replace(b"      192.0.2.11/24\n", b"  }\n  virtual_ipaddress_excluded {\n      192.0.2.11/24\n")
-    assert instances(raw)[0].addresses == ("192.0.2.10/24", "192.0.2.11/24")
+    assert parse_instances(raw)[0].addresses == ("192.0.2.10/24", "192.0.2.11/24")
     assert write_instance(raw, VrrpInstanceSpec("office", ("192.0.2.10/24", "192.0.2.11/24"), 7, "ens18", 101)) == raw
 
 
@@ -136,7 +136,7 @@ def test_option_on_same_line_as_brace_is_rejected() -> None:
 @given(st.lists(st.sampled_from([b"a", b"{", b"}", b"\n", b" ", b'"', b"#", b"\xff", b"\r\n", b"vrrp_instance"])))
 def test_garbage_is_parsed_and_preserved(words: list[bytes]) -> None:
     raw = b"".join(words)
-    instances(raw)
+    parse_instances(raw)
     assert write_instance(raw, NEW).startswith(raw)
     assert parse(raw).last_line == raw.count(b"\n")
 
@@ -160,9 +160,10 @@ def cluster(*texts: bytes, holder: int = 1) -> BalancerState:
     """Return a state whose nodes run these configurations. Node `holder` holds all virtual IPs."""
     nodes = {}
     for n, text in enumerate(texts, 1):
-        moved = tuple(address for ip in instances(text) for address in ip.addresses) if n == holder else ()
+        moved = tuple(address for ip in parse_instances(text) for address in ip.addresses) if n == holder else ()
         routers = {
-            ip.name: ("master" if n == holder else "backup", ip.routers[0].base_priority) for ip in instances(text)
+            ip.name: ("master" if n == holder else "backup", ip.routers[0].base_priority)
+            for ip in parse_instances(text)
         }
         nodes[f"node{n}"] = KeepalivedReading(text, {"lo": (), "eth0": (f"10.0.0.{n}/24", *moved)}, routers)
     hosts = tuple(HaproxyNode(node, "2.6", running=True) for node in nodes)
@@ -199,8 +200,8 @@ def test_create_starts_with_preferred_node() -> None:
     )
     with pytest.raises(AlreadyInEffect):
         plan_set_vip(created, VIP_SPEC, "lab")
-    assert plan.rollback
-    assert [step.undo.stdin for step in plan.steps if step.undo] == [b"", b""]
+    assert plan.rollback_on_failure
+    assert [step.undo_command.stdin for step in plan.steps if step.undo_command] == [b"", b""]
 
 
 def test_changed_vip_never_runs_in_two_versions() -> None:
@@ -276,7 +277,7 @@ def test_node_joining_hand_written_vip_copies_its_settings() -> None:
     for line in (b"priority 99", b"version 2", b"advert_int 1", b"auth_pass 12", b"virtual_router_id 7"):
         assert b"    " + line in new
     assert b"unicast" not in new  # the other nodes use multicast
-    assert "input" not in plan.steps[1].args  # the password is never shown
+    assert "input" not in plan.steps[1].driver_args  # the password is never shown
 
 
 @pytest.mark.parametrize(
@@ -304,7 +305,7 @@ def test_invalid_vip_spec_is_rejected_with_field(wish: VirtualIpSpec, field: str
 
 @pytest.mark.skipif(shutil.which("shellcheck") is None, reason="shellcheck is not installed")
 def test_shellcheck_finds_nothing() -> None:
-    script = str(resource("balancer", "vrrp_write.sh"))
+    script = str(bundled_path("balancer", "vrrp_write.sh"))
     found = subprocess.run(["shellcheck", script], capture_output=True, text=True, check=False)
     assert found.stdout == ""
 

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.balancer import postconditions
 from nasclustergui.subsystems.balancer.drift import drifts
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, HaproxyNode, ServerStatus
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
-from nasclustergui.subsystems.balancer.vrrp_agreement import disagreements
+from nasclustergui.subsystems.balancer.vrrp_agreement import peer_config_mismatches
 from tests.unit.subsystems.balancer.test_keepalived import cluster, instance
 
 
@@ -40,7 +40,7 @@ def password(text: str) -> str:
 )
 def test_settings_that_routers_must_share(first: str, second: str, keywords: list[str]) -> None:
     state = cluster(first, first)
-    found = dict(disagreements(state, state.virtual_ips[0], "node2", second.encode()))
+    found = dict(peer_config_mismatches(state, state.virtual_ips[0], "node2", second.encode()))
     assert found.get("node1", []) == keywords
 
 
@@ -74,9 +74,9 @@ def test_different_password_blocks_reboot_and_is_not_shown() -> None:
 )
 def test_overridden_server_address_is_detected(written: str, options: str, running: str, overridden: bool) -> None:
     text = f"backend app\n    server a {written} {options}\n".encode()
-    server = BackendServer(name="a", address=written, resolved=running, status=ServerStatus.UP)
+    server = BackendServer(name="a", address=written, resolved_address=running, status=ServerStatus.UP)
     state = BalancerState(
-        hosts=(HaproxyNode("node1", "3.0", running=True, text=text),),
+        hosts=(HaproxyNode("node1", "3.0", running=True, raw_config=text),),
         balancers=(Balancer(name="app", servers=(server,)),),
     )
     condition = postconditions.runs_configuration("node1", text)

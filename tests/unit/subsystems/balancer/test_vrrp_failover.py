@@ -28,7 +28,7 @@ def sample_state(**more: object) -> BalancerState:
 def test_simulated_failure_removes_all_vips_of_node() -> None:
     (step,) = plan_failover_test(sample_state(), "VI_51", "lab").steps
     assert (step.node, step.command.argv[-2:]) == ("node2", ("10", "10.20.0.100/24 dev eth0"))
-    assert {key: step.args[key] for key in ("address", "port", "path")} == {
+    assert {key: step.driver_args[key] for key in ("address", "port", "path")} == {
         "address": "10.20.0.100",
         "port": "8080",
         "path": "/",
@@ -43,7 +43,7 @@ def test_simulated_failure_removes_all_vips_of_node() -> None:
 
 def test_tcp_balancer_is_probed_by_connecting() -> None:
     (step,) = plan_failover_test(sample_state(balancers=(smb(),)), "VI_51", "lab").steps
-    assert (step.args["port"], step.args["path"]) == ("445", "")
+    assert (step.driver_args["port"], step.driver_args["path"]) == ("445", "")
 
 
 def test_failover_test_is_refused_without_standby_or_probe_target() -> None:
@@ -65,16 +65,16 @@ def test_failover_test_does_not_start_if_vip_is_unreachable(monkeypatch: pytest.
     (step,) = plan_failover_test(sample_state(), "VI_51", "lab").steps
     monkeypatch.setattr(driver, "is_serving", lambda *_door: False)
     with pytest.raises(PlanOutdated, match="no response from 10"):
-        driver.CHECKS[step.check](step)
+        driver.PRECONDITIONS[step.precondition](step)
 
 
 def test_result_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     (step,) = plan_failover_test(sample_state(), "VI_51", "lab").steps
     monkeypatch.setattr(driver, "measure_outage", lambda *_door: Outage(1.62, 32, 220))
     job = Job("drill")
-    driver.FOLLOWS[step.follow](lambda _job: sample_state(), step, job)
+    driver.TASK_WAITERS[step.background_task](lambda _job: sample_state(), step, job)
     expected = "Longest outage: 1.6\u00a0s. 32 of 220 requests failed. 10.20.0.100 is now held by node2."
     assert job.result_text.endswith(expected)
     assert job.result_data == {"seconds": 1.62, "failed": 32, "tries": 220, "nodes": ("node2",)}
     with pytest.raises(NasError, match="is now held by nobody"):
-        driver.FOLLOWS[step.follow](lambda _job: sample_state(virtual_ips=()), step, job)
+        driver.TASK_WAITERS[step.background_task](lambda _job: sample_state(virtual_ips=()), step, job)

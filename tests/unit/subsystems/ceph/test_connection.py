@@ -8,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.local.profile_toml import format_profile, parse_profile
 from nasclustergui.machines.daemons.coverage import DaemonInventory
-from nasclustergui.machines.daemons.detection import Detection
+from nasclustergui.machines.daemons.detection import ServiceDetection
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.subsystems.ceph import commands, discovery
 from tests.recorded.ceph_states import CEPH_PROFILE, healthy
@@ -50,12 +50,12 @@ def test_settings_survive_the_profile_file() -> None:
 
 
 def test_only_nodes_that_reach_the_same_cluster_become_admin_nodes() -> None:
-    ours, other = (Detection(settings={"command": CEPHADM, "fsid": fsid}) for fsid in "ab")
-    detections = {"node1": Detection(), "node2": ours, "node3": ours, "node4": other}
+    ours, other = (ServiceDetection(settings={"command": CEPHADM, "fsid": fsid}) for fsid in "ab")
+    detections = {"node1": ServiceDetection(), "node2": ours, "node3": ours, "node4": other}
     offer = discovery.extend_profile(DaemonInventory(PROFILE, SCANS), detections)
     assert offer.profile.ceph == CephProfile(("node2", "node3"), command=CEPHADM)
 
 
 def test_osd_of_another_cluster_blocks_the_reboot_of_its_node() -> None:
     gaps = discovery.find_gaps(healthy(), DaemonInventory(replace(PROFILE, ceph=CEPH_PROFILE), SCANS))
-    assert [gap.blocks for gap in gaps] == [{"node4"}]
+    assert [gap.blocks_reboot_of for gap in gaps] == [{"node4"}]

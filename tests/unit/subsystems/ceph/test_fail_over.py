@@ -16,11 +16,11 @@ from nasclustergui.subsystems.ceph.read import ClusterReader
 def read_through(manager: CephManager, node: str, fsid: str) -> CephState:
     state = CephState(admin_node=node, fsid=fsid)
     with patch.object(ClusterReader, "read", return_value=state), patch.object(ImageInventory, "hosts"):
-        return manager.read(Job("test", quiet=True))
+        return manager.read(Job("test", unlisted=True))
 
 
 def test_node_of_another_cluster_is_refused() -> None:
-    cluster = MagicMock(live=False)
+    cluster = MagicMock(is_polling=False)
     cluster.profile.ceph = CephProfile(("node1", "node2", "node3"))
     manager = CephManager(cluster)
     read_through(manager, "node1", fsid="ours")

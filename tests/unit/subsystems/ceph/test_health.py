@@ -57,7 +57,7 @@ def test_events_name_what_changed() -> None:
 )
 def test_stopped_osd_is_reported_despite_health_ok(osd: Osd, expected: Severity) -> None:
     (problem,) = CEPH.problems(replace(healthy(), osds=(*healthy().osds, osd)), ())
-    assert (problem.title, problem.severity) == ("Ceph runs without osd.6", expected)
+    assert (problem.title, problem.severity) == ("Ceph is not using osd.6", expected)
 
 
 def test_pool_whose_backfill_cannot_continue_is_not_shown_as_recovering() -> None:

@@ -50,21 +50,24 @@ def test_node_of_the_failed_osd_may_reboot() -> None:
 
 
 def test_unreachable_node_counts_as_failed() -> None:
-    assert worst_harm(replace(healthy(), monitors=()), "node1", unreachable=frozenset({"node3"})) is Harm.OUTAGE
+    assert (
+        worst_harm(replace(healthy(), monitors=()), "node1", already_unreachable_nodes=frozenset({"node3"}))
+        is Harm.OUTAGE
+    )
 
 
 def test_data_is_lost_with_the_last_needed_disk() -> None:
     two = frozenset({("node1", "/dev/sdb"), ("node2", "/dev/sdb1")})
-    assert worst_harm(healthy(), disks=two) is Harm.OUTAGE
-    assert worst_harm(healthy(), disks=two | {("node3", "/dev/sdb")}) is Harm.DATA_LOSS
+    assert worst_harm(healthy(), failed_disks=two) is Harm.OUTAGE
+    assert worst_harm(healthy(), failed_disks=two | {("node3", "/dev/sdb")}) is Harm.DATA_LOSS
     erasure = Pool(1, "erasure", is_erasure_coded=True, data_chunks=2)
-    assert worst_harm(replace(healthy(), pools=(erasure,)), disks=two) is Harm.DATA_LOSS
+    assert worst_harm(replace(healthy(), pools=(erasure,)), failed_disks=two) is Harm.DATA_LOSS
 
 
 @pytest.mark.parametrize(("kind", "status", "serves"), [("mds", "standby", ""), ("rgw", "active", "shared")])
 def test_services_need_a_daemon_on_another_node(kind: str, status: str, serves: str) -> None:
-    first = ServiceDaemon(DaemonKind(kind), "a", node="node1", serves="shared")
-    second = ServiceDaemon(DaemonKind(kind), "b", node="node3", status=status, serves=serves)
+    first = ServiceDaemon(DaemonKind(kind), "a", node="node1", file_system_or_zone="shared")
+    second = ServiceDaemon(DaemonKind(kind), "b", node="node3", status=status, file_system_or_zone=serves)
     state = replace(healthy(), file_systems=(CephFileSystem("shared"),), daemons=(first,))
     assert worst_harm(state, "node1") is Harm.OUTAGE
     assert frozenset({"node1"}) in CEPH.critical_node_sets(state, 1)
@@ -98,7 +101,7 @@ def test_drain_sets_noout_from_another_node_and_leaves_an_existing_flag_alone() 
     state = replace(state, osds=(replace(state.osds[0], flags=frozenset({"noout"})), *state.osds[1:]))
     (step,) = CEPH.lifecycle_steps(state, "node1", LifecycleEvent.DRAIN).steps
     assert (step.node, str(step.command)) == ("node2", "ceph osd set-group noout osd.3")
-    assert str(step.undo) == "ceph osd unset-group noout osd.3"
+    assert str(step.undo_command) == "ceph osd unset-group noout osd.3"
     assert CEPH.lifecycle_steps(state, "node1", LifecycleEvent.LEAVE).blockers
 
 

@@ -11,10 +11,10 @@ import pytest
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.profile import NodeProfile, Profile
-from nasclustergui.core.resources import compact_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.core.script import to_script
 from nasclustergui.core.undo import undo_plan
-from nasclustergui.machines.block_devices.model import Evidence, EvidenceKind
+from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph.drivers import DRIVERS
 from nasclustergui.subsystems.ceph.flags.plans import plan_change_flags
@@ -49,13 +49,13 @@ def test_all_plans_can_be_run_and_exported():
     for plan in examples():
         assert to_script(plan, profile)
         for step in plan.steps:
-            assert step.check in ("", *DRIVERS.checks)
+            assert step.precondition in ("", *DRIVERS.preconditions)
             for condition in (*step.postconditions, *step.undo_postconditions):
                 assert condition.verifier in ("command", "follow", *DRIVERS.verifiers)
 
 
 @pytest.mark.parametrize(
-    "host", [BASE_MAPPED, replace(BASE_MAPPED, error="unreachable"), CephHost("node3", boot_images=("vms/base",))]
+    "host", [BASE_MAPPED, replace(BASE_MAPPED, error="unreachable"), CephHost("node3", rbdmap_images=("vms/base",))]
 )
 @pytest.mark.parametrize(
     "make_plan",
@@ -75,7 +75,7 @@ def test_refusal_names_the_node_that_maps_the_image(host, make_plan):
 
 def test_redoing_a_move_to_the_trash_checks_for_clients_again():
     redo = undo_plan(undo_plan(plan_trash_image(STATE, "vms/web", CLUSTER)))
-    assert redo.steps[0].check == "image.unused"
+    assert redo.steps[0].precondition == "image.unused"
 
 
 def test_unlisted_image_does_not_count_as_deleted():
@@ -131,7 +131,7 @@ def test_unsafe_osd_removal_is_refused(state, reason):
 
 
 def test_osd_is_not_created_on_a_disk_with_data():
-    survey = replace(SURVEY, devices=(replace(BLANK_DISK, evidence=(Evidence(EvidenceKind.DATA),)),))
+    survey = replace(SURVEY, devices=(replace(BLANK_DISK, findings=(DiskFinding(DiskFindingKind.DATA),)),))
     with pytest.raises(InvalidInput, match="not blank"):
         plan_add_osds(STATE, (survey,), {"node1": ["sdd"]}, CLUSTER)
 
@@ -141,7 +141,7 @@ def test_rbdmap_keeps_other_entries(tmp_path):
     others = "#rbd/disk\nrbd/disk2 id=admin\n"
     file.write_text(others + "disk\tid=admin")
     for action, expected in (("remove", others), ("add", others + "rbd/disk\n"), ("add", others + "rbd/disk\n")):
-        subprocess.run(shell(compact_script("ceph", "rbdmap.sh"), action, "rbd/disk", str(file)).argv, check=True)
+        subprocess.run(shell(load_compact_script("ceph", "rbdmap.sh"), action, "rbd/disk", str(file)).argv, check=True)
         assert file.read_text() == expected
 
 

@@ -11,8 +11,8 @@ import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.job import Job
-from nasclustergui.core.postcondition import NotInEffect
-from nasclustergui.execution.verification import verify
+from nasclustergui.core.postcondition import PostconditionFailed
+from nasclustergui.execution.verification import wait_for_postconditions
 from nasclustergui.subsystems.ceph.osds import driver
 from nasclustergui.subsystems.ceph.osds.disk_plans import plan_add_osds
 from nasclustergui.subsystems.ceph.osds.plans import plan_restart_osd
@@ -62,15 +62,15 @@ def ceph(tmp_path, monkeypatch):
 def test_failed_unit_of_a_new_osd_ends_the_wait(ceph):
     ceph.add_osd(0, "/dev/sdb", "active")
     ceph.add_osd(6, "/dev/sdd", "failed")
-    with pytest.raises(NotInEffect, match=r"ceph-osd@6 has failed on node1.*journalctl -u ceph-osd@6"):
-        verify(CREATE.postconditions, CREATE, {CREATE.driver: ceph}, Job("add"))
+    with pytest.raises(PostconditionFailed, match=r"ceph-osd@6 has failed on node1.*journalctl -u ceph-osd@6"):
+        wait_for_postconditions(CREATE.postconditions, CREATE, {CREATE.driver: ceph}, Job("add"))
 
 
 @pytest.mark.parametrize("old_disk", ["/dev/sdb", "/dev/sdd"])
 def test_failed_unit_of_the_replaced_osd_does_not_end_the_wait(ceph, old_disk):
     ceph.add_osd(0, old_disk, "failed")
     ceph.add_osd(6, "/dev/sdd", "activating")
-    verify(CREATE.postconditions, CREATE, {CREATE.driver: ceph}, Job("add"))
+    wait_for_postconditions(CREATE.postconditions, CREATE, {CREATE.driver: ceph}, Job("add"))
     assert ceph.readings == 2
 
 
@@ -78,5 +78,5 @@ def test_failed_unit_of_a_restarted_osd_ends_the_wait(ceph):
     ceph.add_osd(0, "/dev/sdb", "failed")
     [step] = plan_restart_osd(STATE, "0", CLUSTER).steps
     _unit_is_active, *waits = step.postconditions
-    with pytest.raises(NotInEffect, match="ceph-osd@0 has failed on node1"):
-        verify(waits, step, {step.driver: ceph}, Job("restart"))
+    with pytest.raises(PostconditionFailed, match="ceph-osd@0 has failed on node1"):
+        wait_for_postconditions(waits, step, {step.driver: ceph}, Job("restart"))

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.subsystems.ceph.hosts import parse_host
@@ -30,13 +30,13 @@ def test_degraded_cluster_with_cephfs_and_a_gateway() -> None:
     assert [monitor.node for monitor in state.monitors if not monitor.in_quorum] == ["nas3"]
     assert {groups.acting for groups in state.placement_groups} == {frozenset({0, 1})}
     assert [(entry.name, entry.is_available) for entry in state.file_systems] == [("shared", True)]
-    assert [(daemon.kind, daemon.node, daemon.status, daemon.serves) for daemon in state.daemons] == [
+    assert [(daemon.kind, daemon.node, daemon.status, daemon.file_system_or_zone) for daemon in state.daemons] == [
         ("mgr", "nas1", "active", ""),
         ("mds", "nas2", "active", "shared"),
         ("mds", "nas2", "standby", ""),
         ("rgw", "nas2", "active", "default"),
     ]
-    assert from_plain(CephState, to_plain(state)) == state
+    assert from_json_data(CephState, to_json_data(state)) == state
 
 
 @pytest.mark.parametrize("release", ["16.2.15", "18.2.7", "20.2.4"])
@@ -46,8 +46,8 @@ def test_releases(release: str) -> None:
     state = parse_state(answers, ())
     assert state.versions == (release,)
     assert [osd.is_up and osd.size > 0 for osd in state.osds] == [True] * 3
-    assert state.pool("vms").holds_images
-    assert state.pool("vms").available > 0
+    assert state.pool("vms").can_hold_images
+    assert state.pool("vms").available_bytes > 0
     (image,) = parse_images("vms", ["a"], Result(0, json.dumps(answers["rbd ls --long"])))
     assert (image.size, [snapshot.protected for snapshot in image.snapshots]) == (64 << 20, [False])
 
@@ -96,7 +96,7 @@ def test_mappings_of_another_cluster_are_left_out() -> None:
     output = "@hostname a\n@mapping 0\tours\tvms\t\tmy disk\t-\n@mapping 1\tother\tvms\t\tweb\t-\n@boot plain\n@end\n"
     host = parse_host("nas1", Result(0, output), fsid="ours")
     assert host.mappings == (ImageMapping("nas1", "vms/my disk", "/dev/rbd0"),)
-    assert host.boot_images == ("rbd/plain",)
+    assert host.rbdmap_images == ("rbd/plain",)
 
 
 @pytest.mark.parametrize("message", ["[INFO] Using an image", "[2026-01-31 12:00] ceph", "[4711] started"])
@@ -116,4 +116,4 @@ def test_missing_copies_do_not_increase_the_available_space() -> None:
     pool = parse_state(answers, HOSTS).pool("vms")
     usage = {"stored": 1, "objects": 1, "max_avail": 450, "avail_raw": 900}
     answers["df detail"] = {"pools": [{"id": pool.id, "stats": usage}]}
-    assert parse_state(answers, HOSTS).pool("vms").available == 300
+    assert parse_state(answers, HOSTS).pool("vms").available_bytes == 300

@@ -25,8 +25,8 @@ def manager_with(answers):
 
 
 def run_check(name, manager, **args):
-    DRIVERS.checks[name](
-        manager, Step("check", node="node1", command=Command(("true",)), driver="ceph", args=args), Job("check")
+    DRIVERS.preconditions[name](
+        manager, Step("check", node="node1", command=Command(("true",)), driver="ceph", driver_args=args), Job("check")
     )
 
 

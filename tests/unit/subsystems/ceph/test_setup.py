@@ -27,7 +27,9 @@ def written_configuration(steps):
 
 
 def test_keys_are_neither_shown_nor_passed_as_arguments():
-    assert not [step for step in setup_steps(NODES) if "hidden" in step.line + step.command.line()]
+    assert not [
+        step for step in setup_steps(NODES) if "hidden" in step.command_text + step.command.unmasked_command_line()
+    ]
 
 
 @pytest.mark.parametrize(

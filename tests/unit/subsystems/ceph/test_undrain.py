@@ -5,9 +5,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.membership.join.preflight import merge_lifecycle_steps
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import plan_drain, plan_undrain
+from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
 from nasclustergui.keyvalue.nodes import drain
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.ceph.subsystem import CEPH
@@ -31,6 +31,6 @@ def test_flags_from_before_the_drain_stay(
     monkeypatch.setattr(drain, "Put", put)
     plan_drain(facts_for(LifecycleEvent.DRAIN, set_by_user), reason="", user="anna", cluster="lab")
     _key, stored = put.call_args.args
-    key = drain.DrainKey(drain.parse_drain("node1", stored), revision=7, text=stored)
-    plan = plan_undrain(replace(facts_for(LifecycleEvent.UNDRAIN, ["osd.0", "osd.3"]), key=key), "lab")
+    key = drain.DrainKeyState(drain.parse_drain("node1", stored), revision=7, text=stored)
+    plan = plan_undrain(replace(facts_for(LifecycleEvent.UNDRAIN, ["osd.0", "osd.3"]), drain_record=key), "lab")
     assert [str(step.command) for step in plan.steps[1:]] == [f"ceph osd unset-group noout {osd}" for osd in cleared]

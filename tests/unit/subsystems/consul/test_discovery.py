@@ -14,7 +14,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import ConsulProfile, NodeProfile, Profile
 from nasclustergui.machines.daemons.coverage import DaemonInventory
-from nasclustergui.machines.daemons.detection import Detection, Neighbour
+from nasclustergui.machines.daemons.detection import DetectedPeer, ServiceDetection
 from nasclustergui.subsystems.consul.agent_config import connection_profile, read_agent_settings
 from nasclustergui.subsystems.consul.discovery import extend_profile
 from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
@@ -56,8 +56,8 @@ def test_settings_are_read_from_hcl_and_flags_without_secrets(tmp_path: Path, ne
 
 
 def test_only_the_servers_of_one_datacenter_are_offered() -> None:
-    def agent(peer: str, server: str) -> Detection:
-        return Detection((Neighbour((peer,)),), {"datacenter": "dc1", "server": server})
+    def agent(peer: str, server: str) -> ServiceDetection:
+        return ServiceDetection((DetectedPeer((peer,)),), {"datacenter": "dc1", "server": server})
 
     inventory = DaemonInventory(replace(PROFILE, consul=ConsulProfile()), {})
     client = {"node1": agent("10.0.0.2", server="false")}

@@ -37,7 +37,7 @@ def worst_harm(state: ConsulState, *nodes: str) -> Harm:
 
 def manager_with_check(check_status: str) -> Mock:
     manager = Mock()
-    manager.client.on().request().json.return_value = {
+    manager.client.for_node().request().json.return_value = {
         "smb": {"Node": "node2", "CheckID": "service:smb", "Name": "SMB", "Status": check_status},
         "maintenance": {"Node": "node2", "CheckID": "_node_maintenance", "Status": "critical"},
     }

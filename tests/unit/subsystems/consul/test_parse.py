@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui.core.errors import UnexpectedOutput
-from nasclustergui.subsystems.consul.parse import parse_catalog, parsing
+from nasclustergui.subsystems.consul.parse import parse_catalog, translate_parse_errors
 
 NODE = {"Node": "node1", "Address": "10.0.0.1", "Services": [{"ID": "smb", "Service": "smb", "Tags": None}]}
 
@@ -24,5 +24,5 @@ def test_nodes_of_peered_clusters_are_left_out() -> None:
 
 
 def test_response_of_another_shape_is_reported() -> None:
-    with pytest.raises(UnexpectedOutput), parsing():
+    with pytest.raises(UnexpectedOutput), translate_parse_errors():
         parse_catalog([{"Name": "node1"}], is_current=True)

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.recipe import build_plan
 from nasclustergui.core.services import SERVICE_PRESETS
 from nasclustergui.subsystem import LifecycleEvent
-from nasclustergui.subsystems.consul.commands import ApiChange
+from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.lifecycle import DRAIN_REASON, lifecycle_steps
 from nasclustergui.subsystems.consul.members.plans import plan_force_leave
 from nasclustergui.subsystems.consul.recovery.model import AgentHost, QuorumSurvey
@@ -21,26 +21,26 @@ from tests.plans.consul import MAINTENANCE, NODES, PEERS, SNAPSHOT, STATE, SURVE
 
 def test_check_of_an_ipv6_address_has_brackets() -> None:
     plan = plan_register(STATE, replace(SERVICE_PRESETS["web"], address="fd00::1"), ["node1"], "office")
-    assert ApiChange.from_command(plan.steps[0].command).body["Check"]["HTTP"] == "http://[fd00::1]:8080/health"
+    assert ApiWriteRequest.from_command(plan.steps[0].command).body["Check"]["HTTP"] == "http://[fd00::1]:8080/health"
 
 
 def test_deregistration_goes_to_each_agent_and_for_a_dead_one_to_the_catalog() -> None:
     plan = plan_deregister(STATE, "smb", (), "office")
-    assert [ApiChange.from_command(step.command).agent for step in plan.steps] == ["node1", "node2", ""]
+    assert [ApiWriteRequest.from_command(step.command).agent for step in plan.steps] == ["node1", "node2", ""]
     titles = [consequence.title for consequence in plan.consequences]
     assert titles[:2] == ["No Consul agent is running on node3", "No healthy instance is left of: smb"]
 
 
 def test_server_unknown_to_the_gossip_pool_is_removed_from_raft() -> None:
     plan = plan_force_leave(replace(STATE, nodes=NODES[:2]), "node3", "office")
-    expected = ApiChange("/v1/operator/raft/peer", {"id": "node3"}, method="DELETE")
-    assert ApiChange.from_command(plan.steps[0].command) == expected
+    expected = ApiWriteRequest("/v1/operator/raft/peer", {"id": "node3"}, method="DELETE")
+    assert ApiWriteRequest.from_command(plan.steps[0].command) == expected
 
 
 def test_snapshot_of_another_cluster_is_pointed_out() -> None:
     for server_ids, is_foreign in ((("node1", "gone"), False), (("other",), True)):
         plan = plan_restore_snapshot(STATE, replace(SNAPSHOT, server_ids=server_ids), None, "office")
-        assert any("knows none" in consequence.title for consequence in plan.consequences) is is_foreign
+        assert any("lists none" in consequence.title for consequence in plan.consequences) is is_foreign
 
 
 def test_undrain_ends_only_the_maintenance_mode_of_a_drain() -> None:
@@ -48,7 +48,7 @@ def test_undrain_ends_only_the_maintenance_mode_of_a_drain() -> None:
     assert not lifecycle_steps(STATE, "node2", LifecycleEvent.UNDRAIN).steps
     drained = replace(NODES[1], checks=(replace(MAINTENANCE, notes=DRAIN_REASON),))
     (step,) = lifecycle_steps(replace(STATE, nodes=(drained,)), "node2", LifecycleEvent.UNDRAIN).steps
-    assert ApiChange.from_command(step.command).query == {"enable": "false"}
+    assert ApiWriteRequest.from_command(step.command).query == {"enable": "false"}
 
 
 def test_only_a_dead_server_can_leave_the_cluster() -> None:
@@ -76,8 +76,8 @@ def test_server_that_autopilot_removed_takes_part_in_the_rebuild() -> None:
     plan = plan_rebuild_quorum(QuorumSurvey((running_server(1, peers=PEERS[:2]), running_server(3))), "office")
     files = [json.loads(step.command.stdin) for step in plan.steps if step.command.stdin]
     assert [[peer["id"] for peer in file] for file in files] == [["id-1", "id-3"]] * 2
-    assert plan.rollback
-    assert not build_plan(plan.follow_up).rollback
+    assert plan.rollback_on_failure
+    assert not build_plan(plan.follow_up_recipe).rollback_on_failure
 
 
 def test_stopped_clients_are_not_started() -> None:

@@ -38,7 +38,7 @@ class LoopbackSession:
 
     user = "tester"
     playback = None
-    live = False
+    is_polling = False
     nodes = SimpleNamespace(connect_all=lambda: None, online_names=tuple)
 
     def __init__(self, consul: ConsulCluster, capsys: pytest.CaptureFixture[str]) -> None:
@@ -145,7 +145,7 @@ def test_session_that_deletes_keys_needs_confirmation(session: LoopbackSession, 
 
 @pytest.mark.parametrize("words", ["deregister hidden", "force-leave node1", "destroy-session 12345678"])
 def test_what_the_token_cannot_see_is_not_absent(session: LoopbackSession, consul: ConsulCluster, words: str) -> None:
-    session.manager.client.tokens.fixed = Secret(consul.api().create_token(""))
+    session.manager.client.token_source.fixed_token = Secret(consul.api().create_token(""))
     assert "ACL token" in session.command(*words.split(), "--yes", "--ensure", status=Exit.INVALID)["error"]
 
 
@@ -166,7 +166,7 @@ def test_what_the_token_cannot_see_is_not_absent(session: LoopbackSession, consu
         ("deregister consul", "itself"),
         ("force-leave node1", "is running"),
         ("destroy-session a", "full ID"),
-        ("request DELETE /v1/kv/ recurse=true", "No plan"),
+        ("request DELETE /v1/kv/ recurse=true", "only the API paths that plans use"),
         ("request PUT /v1/agent/maintenance --data={", "JSON"),
     ],
 )
@@ -197,13 +197,13 @@ def test_snapshot_exchanged_after_the_review_is_not_restored(
     session.command("snapshot", "save", snapshot, "--yes")
     consul.api().put("/kv/newer", 1)
     with pytest.raises(PlanOutdated):
-        session.executor.run(plan, job, confirmed="dc1")
+        session.executor.run(plan, job, typed_confirmation="dc1")
     assert consul.api().get("/kv/?keys") == ["newer"]
 
 
 def test_restore_that_removes_the_own_token(session: LoopbackSession, consul: ConsulCluster, snapshot: Path) -> None:
     token = consul.api().put("/acl/token", {"Policies": [{"Name": "global-management"}]})
-    session.manager.client.tokens.fixed = Secret(token["SecretID"])
+    session.manager.client.token_source.fixed_token = Secret(token["SecretID"])
     session.command("snapshot", "restore", snapshot, "--yes", "--confirm=dc1")
     assert token["AccessorID"] not in [entry["AccessorID"] for entry in consul.api().get("/acl/tokens")]
     assert len(list(Path.home().glob("consul-office-dc1-*.snap"))) == 1
@@ -235,7 +235,7 @@ def test_id_that_consul_cannot_address_is_refused(
 def test_operations_need_only_the_rights_in_the_manual(session: LoopbackSession, consul: ConsulCluster) -> None:
     def grant(**rights: str) -> None:
         rules = "\n".join(f'{resource}_prefix "" {{ policy = "{right}" }}' for resource, right in rights.items())
-        session.manager.client.tokens.fixed = Secret(consul.api().create_token(rules))
+        session.manager.client.token_source.fixed_token = Secret(consul.api().create_token(rules))
 
     grant(service="write", node="read")
     session.ensure("register", "minimal", "--port=1", "--check=none")

@@ -65,20 +65,22 @@ class FakeSession:
         service_spec = spec(name, "grafana:9", mount="type=bind,source=/srv/data/grafana,target=/data")
         return service_spec, ("Its links are left out.",)
 
-    def shared_paths(self, job: Job) -> Mapping[str, tuple[str, ...]]:
+    def read_gluster_mount_points(self, job: Job) -> Mapping[str, tuple[str, ...]]:
         return {"/srv/data": tuple(self)}
 
-    def logs(self, wanted: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job) -> None:
+    def stream_logs(
+        self, wanted: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job
+    ) -> None:
         self.wanted = wanted
         on_lines([ContainerLogLine(1.0, "node2", "web.2", "GET /", False)])
 
     def write(self, entry: AuditEntry) -> None:
         """Discard the entry; the audit log has its own tests."""
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Accept every step."""
 
-    follow = check
+    wait_for_task = check_precondition
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Accept every postcondition; the verifiers have their own tests."""
@@ -199,7 +201,7 @@ def test_swarm_init_join_and_force_new_cluster(session: FakeSession, capsys: pyt
     assert run(session, "swarm init node1 --dry-run") is Exit.OK
     assert "--advertise-addr 10.20.0.11" in capsys.readouterr().out
     lone = replace(busy(), members=busy().members[:3])
-    engines = (*lone.engines[:3], replace(lone.engines[3], local_node_state="inactive", id=""))
+    engines = (*lone.engines[:3], replace(lone.engines[3], local_node_state="inactive", swarm_node_id=""))
     session.state = replace(lone, engines=engines)
     assert run(session, "swarm join node4 --dry-run") is Exit.OK
     assert "node4" in capsys.readouterr().out
@@ -269,7 +271,7 @@ def test_secret_is_read_from_stdin_and_never_shown(
     assert run(session, "secret create key - --yes --json") is Exit.OK
     printed = capsys.readouterr()
     assert "hunter2" not in printed.out + printed.err
-    assert session.ran[0][1].input() == b"hunter2"
+    assert session.ran[0][1].stdin_with_secret() == b"hunter2"
 
 
 def test_convert_lists_what_cannot_be_carried_over(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:

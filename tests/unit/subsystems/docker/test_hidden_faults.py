@@ -25,7 +25,7 @@ from tests.support.docker_states import container, engine, service, task
         ("", '{"live-restore": true}', "active", "incompatible with swarm mode"),
         ("--live-restore", "", "active", "incompatible with swarm mode"),
         ("", '{"debug": true,}', "active", "line 1"),
-        ("", "[]", "active", "not a JSON object"),
+        ("", "[]", "active", "does not contain a JSON object"),
         ("", '{"hosts": ["tcp://127.0.0.1:2375"]}', "active", "also sets hosts"),
         ("--dns=10.0.0.1", '{"dns": []}', "active", "also sets dns"),
         ("", '{"data-root": "/srv/docker"}', "active", "configured for /srv/docker"),
@@ -39,7 +39,7 @@ def test_daemon_json(flags: str, text: str, swarm: str, reason: str) -> None:
 
 def test_validation_error_from_dockerd_is_reported() -> None:
     (effect,) = evaluate_daemon_config(engine(2), "/usr/bin/dockerd\n/etc/d.json\nno such option: x\n{}")
-    assert effect.text == "It rejects /etc/d.json: no such option: x"
+    assert effect.text == "The daemon rejects /etc/d.json: no such option: x"
 
 
 ON_NODE = parse_mounts(
@@ -63,7 +63,7 @@ def test_container_keeps_file_system_that_was_mounted_first(
     (bind,) = find_bind_mounts(
         [database], ON_NODE, lambda _container: parse_mounts(f"9 8 0:1 / /data rw - {inside} rw")
     )
-    assert (bind.mount_point, bind.sees_hidden_directory) == (mount_point, covered)
+    assert (bind.mount_point, bind.sees_directory_under_mount) == (mount_point, covered)
 
 
 SHARED = BindMount(
@@ -83,7 +83,7 @@ LOCAL = replace(SHARED, mount_point="/", filesystem="ext4", device="/dev/sda1")
         (SHARED, SHARED, False),
         (LOCAL, LOCAL, False),
         (SHARED, LOCAL, True),
-        (SHARED, replace(SHARED, sees_hidden_directory=True), True),
+        (SHARED, replace(SHARED, sees_directory_under_mount=True), True),
         (replace(SHARED, filesystem="nfs4"), LOCAL, False),  # node2 is the server
         (replace(SHARED, filesystem="nfs4", device="filer:/data"), LOCAL, True),
     ],
@@ -118,7 +118,7 @@ def test_boot_order_of_mounts_is_checked(bind: BindMount, line: str, docker_afte
 
 def test_update_with_unschedulable_task_is_stuck() -> None:
     web = service("web", task(1, 0, "pending", error=NO_NODE), task(1, 2))
-    (problem,) = problems(healthy(replace(web, desired_tasks=1, update_status=UpdateStatus("updating"))))
+    (problem,) = problems(healthy(replace(web, desired_task_count=1, update_status=UpdateStatus("updating"))))
     assert (problem.severity, problem.title) == (Severity.WARN, "The update of service web is stuck")
 
 
@@ -147,7 +147,7 @@ def test_global_service_whose_only_node_is_drained_names_that_node() -> None:
 
 @pytest.mark.parametrize(("age", "severity"), [(1, Severity.BUSY), (600, Severity.WARN)])
 def test_new_global_service_has_time_to_get_its_tasks(age: int, severity: Severity) -> None:
-    new_service = replace(service("gpu", mode="global"), updated=healthy().swarm_read_at - age)
+    new_service = replace(service("gpu", mode="global"), updated_at=healthy().swarm_read_at - age)
     assert [problem.severity for problem in problems(healthy(new_service))] == [severity]
 
 

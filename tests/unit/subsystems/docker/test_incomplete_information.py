@@ -22,7 +22,7 @@ from nasclustergui.subsystems.docker.model import (
     SwarmService,
     SwarmTask,
 )
-from nasclustergui.subsystems.docker.plans.objects import plan_container, plan_remove_object
+from nasclustergui.subsystems.docker.plans.objects import plan_container_action, plan_remove_object
 from nasclustergui.subsystems.docker.plans.services import plan_change, plan_remove, plan_rollback
 from nasclustergui.subsystems.docker.plans.swarm import plan_join, plan_leave
 from nasclustergui.subsystems.docker.resource_usage import UsageSample, with_usage
@@ -31,16 +31,16 @@ SPEC = ServiceSpec.from_settings(
     {"name": ["web"], "image": ["web:2"], "update-order": ["start-first"], "label": [f"{STACK_LABEL}=shop"]}
 )
 TASK = SwarmTask("task", slot=1, node_id="a", desired_state="running", state="running")
-SERVICE = SwarmService("web", 1, SPEC, SPEC.with_setting("image", "web:1"), desired_tasks=1, tasks=(TASK,))
-MANAGER = DockerEngine("node1", id="a", manager=True, local_node_state="active", address="10.0.0.1")
+SERVICE = SwarmService("web", 1, SPEC, SPEC.with_setting("image", "web:1"), desired_task_count=1, tasks=(TASK,))
+MANAGER = DockerEngine("node1", swarm_node_id="a", is_manager=True, local_node_state="active", address="10.0.0.1")
 SWARM = DockerState(
     engines=(MANAGER, DockerEngine("node2")),
     swarm_id="swarm",
-    quorum=True,
+    has_quorum=True,
     manager_count=1,
-    reachable_managers=1,
+    reachable_manager_count=1,
     queried_manager="node1",
-    members=(SwarmNode("a", "node1", "node1", manager=True),),
+    members=(SwarmNode("a", "node1", "node1", is_manager=True),),
     services=(SERVICE,),
 )
 
@@ -54,7 +54,7 @@ SWARM = DockerState(
         (plan_leave, ("node3",)),
         (plan_remove_object, ("secret", "old", "")),
         (plan_remove_object, ("volume", "old", "node1")),
-        (plan_container, ("node1", "old", "remove")),
+        (plan_container_action, ("node1", "old", "remove")),
     ],
 )
 def test_unread_object_does_not_count_as_removed(planner, arguments, swarm_id):
@@ -91,7 +91,7 @@ def test_engine_that_never_reported_its_swarm_is_not_taken_for_standalone(monkey
     manager = DockerManager(Mock(profile=Profile("lab", nodes=(NodeProfile("node1", "node1"),))))
     client = Mock()
     client.request.side_effect = [b"[]", b"{}", ServiceDown("No response.")]
-    monkeypatch.setattr(manager, "docker", lambda _node: client)
+    monkeypatch.setattr(manager, "api_client", lambda _node: client)
     with pytest.raises(ServiceDown):
         manager._read_engine("node1", Job("test"))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.cluster.membership.join.preflight import merge_lifecycle_steps
+from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.docker.model import DockerState
@@ -24,10 +24,10 @@ def test_cluster_without_swarm_has_no_steps() -> None:
 
 
 def test_node_joins_as_worker() -> None:
-    state = with_engine(4, local_node_state="inactive", id="")
+    state = with_engine(4, local_node_state="inactive", swarm_node_id="")
     state = replace(state, members=state.members[:3])
     (step,) = DOCKER.lifecycle_steps(state, "node4", "join").steps
-    assert (step.node, step.args["is"]) == ("node4", "worker")
+    assert (step.node, step.driver_args["is"]) == ("node4", "worker")
     ((address, port),) = merge_lifecycle_steps([(DOCKER, state)], "node4", "join").required_ports
     assert step.command.argv[-1] == f"{address}:{port}"
     assert DOCKER.lifecycle_steps(healthy(), "node4", "join") == LifecycleSteps()
@@ -57,6 +57,6 @@ def test_node_leaves_cleanly_or_removal_is_blocked() -> None:
     steps = step_lines(DOCKER.lifecycle_steps(busy(), "node4", "leave"))
     assert steps[-2:] == ["node4: docker swarm leave", "node1: docker node rm --force m4"]
     assert DOCKER.lifecycle_steps(no_quorum(), "node4", "leave").blockers
-    alone = replace(healthy(), members=healthy().members[:1], manager_count=1, reachable_managers=1)
+    alone = replace(healthy(), members=healthy().members[:1], manager_count=1, reachable_manager_count=1)
     (problem,) = DOCKER.lifecycle_steps(alone, "node1", "leave").blockers
     assert problem.title == "Removing node1 would destroy the swarm"

@@ -10,7 +10,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
-from nasclustergui.core.plan_json import plan_data, stored_undo
+from nasclustergui.core.plan_json import plan_data, undo_plan_json
 from nasclustergui.subsystems.docker import status_text
 from nasclustergui.subsystems.docker.container_conversion import spec_from_container
 from nasclustergui.subsystems.docker.driver import wait_for_service
@@ -45,20 +45,24 @@ def consequence_text(plan: Plan) -> str:
 
 @pytest.mark.parametrize("verb", ["stop", "restart", "remove"])
 def test_actions_on_rm_container_are_destructive(verb: str) -> None:
-    plan = objects.plan_container(with_engine(2, RM_CONTAINER), "node2", "wiki", verb, "lab")
-    assert (plan.risk, plan.steps[0].undo) == (Risk.DESTRUCTIVE, None)
+    plan = objects.plan_container_action(with_engine(2, RM_CONTAINER), "node2", "wiki", verb, "lab")
+    assert (plan.risk, plan.steps[0].undo_command) == (Risk.DESTRUCTIVE, None)
     assert "anonymous volumes is lost: /pages" in consequence_text(plan)
 
 
 def test_starting_rm_container_has_no_undo() -> None:
     state = with_engine(2, replace(RM_CONTAINER, state="created"))
-    assert objects.plan_container(state, "node2", "wiki", "start", "lab").steps[0].undo is None
+    assert objects.plan_container_action(state, "node2", "wiki", "start", "lab").steps[0].undo_command is None
 
 
 @pytest.mark.parametrize("state", ["running", "paused", "restarting"])
 def test_stopping_normal_container_is_reversible_after_fresh_check(state: str) -> None:
-    (stop,) = objects.plan_container(with_engine(2, container("db", state)), "node2", "db", "stop", "lab").steps
-    assert (stop.risk, str(stop.undo), stop.check) == (Risk.CAUTION, "docker start db", "container_is_kept")
+    (stop,) = objects.plan_container_action(with_engine(2, container("db", state)), "node2", "db", "stop", "lab").steps
+    assert (stop.risk, str(stop.undo_command), stop.precondition) == (
+        Risk.CAUTION,
+        "docker start db",
+        "container_is_kept",
+    )
 
 
 def test_anonymous_volumes_are_recognized_by_name() -> None:
@@ -79,7 +83,7 @@ def test_conversion_is_rejected_with_reason() -> None:
     with_data = spec("grafana", "grafana:1", mount="type=volume,source=data,target=/data")
     with pytest.raises(InvalidInput, match="are not in a swarm"):
         services.plan_convert_container(no_swarm(), "node2", "grafana", with_data, "lab")
-    outside = with_engine(4, container("grafana"), local_node_state="inactive", id="")
+    outside = with_engine(4, container("grafana"), local_node_state="inactive", swarm_node_id="")
     with pytest.raises(InvalidInput, match=r"^node4 is not in the swarm"):
         services.plan_convert_container(
             replace(outside, members=outside.members[:3]), "node4", "grafana", with_data, "lab"
@@ -90,7 +94,7 @@ def test_broad_constraint_still_pins_converted_service_to_its_data() -> None:
     wanted = spec("grafana", "grafana:1", mount="type=volume,source=data,target=/data", constraint="node.role==manager")
     assert (
         "node.hostname==node2"
-        in services.plan_convert_container(busy(), "node2", "grafana", wanted, "lab").steps[1].line
+        in services.plan_convert_container(busy(), "node2", "grafana", wanted, "lab").steps[1].command_text
     )
 
 
@@ -166,8 +170,8 @@ def test_only_new_image_replaces_registry_credentials() -> None:
 def test_pull_contacts_registry_before_any_task_stops() -> None:
     state = with_service_changes(busy(), "media", spec=replace(spec("media", "media:stable"), digest="sha256:old"))
     pull, update = images.plan_pull(state, "media", "lab").steps
-    assert pull.line == "docker pull --quiet media:stable"
-    assert "--image media:stable@sha256:old" in str(update.undo)
+    assert pull.command_text == "docker pull --quiet media:stable"
+    assert "--image media:stable@sha256:old" in str(update.undo_command)
     with pytest.raises(InvalidInput, match="by digest"):
         images.plan_pull(with_service_changes(busy(), "media", spec=spec("media", "media@sha256:1")), "media", "lab")
 
@@ -179,7 +183,7 @@ def test_job_is_judged_by_its_current_run() -> None:
     readings = iter([healthy(job), healthy(failed)])
     step = services.plan_restart(healthy(job), "backup", "lab").steps[0]
     with pytest.raises(NasError, match="with code 7"):
-        wait_for_service(lambda _job: next(readings), step, Job("restart", quiet=True))
+        wait_for_service(lambda _job: next(readings), step, Job("restart", unlisted=True))
     listed = status_text.list_rows(healthy(failed), "service")[1]
     assert (listed["completed"], listed["error"]) == (0, "task: non-zero exit (7)")
     assert status_text.list_rows(healthy(replace(job, job_iteration=4)), "service")[1]["completed"] == 1
@@ -207,7 +211,7 @@ def test_secret_in_any_setting_is_neither_shown_nor_stored(settings: dict[str, s
         services.plan_remove(with_service_changes(plain, "web", spec=wanted), "web", "lab"),
     )
     for plan in plans:
-        assert "Hx93kQa" not in f"{plan_data(plan)} {stored_undo(plan)} {plan.steps[0].line}"
+        assert "Hx93kQa" not in f"{plan_data(plan)} {undo_plan_json(plan)} {plan.steps[0].command_text}"
 
 
 # ---- The swarm
@@ -223,7 +227,7 @@ def test_new_cluster_cannot_be_forced_with_autolock() -> None:
     with pytest.raises(InvalidInput, match="uses autolock"):
         swarm.plan_force_new_cluster(state, "node1", "lab")
     assert problems(state)[0].action.id == "docker.read"
-    assert swarm.plan_force_new_cluster(no_quorum(), "node1", "lab").steps[0].check == "no_autolock"
+    assert swarm.plan_force_new_cluster(no_quorum(), "node1", "lab").steps[0].precondition == "no_autolock"
 
 
 def test_forcing_new_cluster_warns_of_rm_containers_and_backs_up_data_root() -> None:
@@ -237,7 +241,7 @@ def test_forcing_new_cluster_warns_of_rm_containers_and_backs_up_data_root() -> 
 
 @pytest.mark.parametrize("heard", [2, 3])
 def test_leaderless_swarm_with_enough_managers_is_not_reported_as_lost(heard: int) -> None:
-    state = replace(TROUBLES["managers run without a leader"], reachable_managers=heard)
+    state = replace(TROUBLES["managers run without a leader"], reachable_manager_count=heard)
     (problem,) = problems(state)
     assert problem.title == f"The swarm has no leader, although {heard} of 3 managers are running"
     with pytest.raises(InvalidInput, match="The swarm has no leader"):
@@ -246,11 +250,11 @@ def test_leaderless_swarm_with_enough_managers_is_not_reported_as_lost(heard: in
 
 def test_unlock_key_is_passed_on_stdin_to_locked_managers() -> None:
     plan = access.plan_unlock(mostly_locked(), (), UNLOCK_KEY, "lab")
-    assert [(step.node, step.command.line()) for step in plan.steps] == [
+    assert [(step.node, step.command.unmasked_command_line()) for step in plan.steps] == [
         ("node2", "docker swarm unlock"),
         ("node3", "docker swarm unlock"),
     ]
-    assert plan.steps[0].command.input() == UNLOCK_KEY.encode() + b"\n"
+    assert plan.steps[0].command.stdin_with_secret() == UNLOCK_KEY.encode() + b"\n"
     with pytest.raises(InvalidInput, match="43 characters"):
         access.plan_unlock(mostly_locked(), (), Secret("SWMKEY-1-short"), "lab")
     with pytest.raises(AlreadyInEffect):
@@ -260,8 +264,11 @@ def test_unlock_key_is_passed_on_stdin_to_locked_managers() -> None:
 def test_login_targets_all_managers_and_keeps_password_off_command_line() -> None:
     plan = access.plan_login(busy(), "hub.example.org:5000", "ci", Secret("tr0ub4dor"), (), "lab")
     assert plan.nodes == ("node1", "node2", "node3")
-    assert plan.steps[0].command.line() == "docker login --username=ci --password-stdin hub.example.org:5000"
-    assert plan.steps[0].command.input() == b"tr0ub4dor\n"
+    assert (
+        plan.steps[0].command.unmasked_command_line()
+        == "docker login --username=ci --password-stdin hub.example.org:5000"
+    )
+    assert plan.steps[0].command.stdin_with_secret() == b"tr0ub4dor\n"
     for registry in ("", "--help", "https://hub.example.org/v2"):
         with pytest.raises(InvalidInput, match="HOST:PORT"):
             access.plan_login(busy(), registry, "ci", Secret("tr0ub4dor"), (), "lab")

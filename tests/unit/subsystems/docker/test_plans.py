@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.script import to_script
 from nasclustergui.subsystems.docker.driver import wait_for_service
 from nasclustergui.subsystems.docker.model import DockerState, UpdateStatus
-from nasclustergui.subsystems.docker.plans import objects, services, swarm
+from nasclustergui.subsystems.docker.plans import access, objects, services, swarm
 from tests.support.docker_specs import spec, with_flags
 from tests.support.docker_states import PROFILE, busy, no_quorum, no_swarm, task, with_service_changes
 
@@ -25,7 +25,7 @@ def consequence_text(plan: Plan) -> str:
 
 
 def step_lines(plan: Plan) -> list[str]:
-    return [f"{step.node}$ {step.line}" for step in plan.steps]
+    return [f"{step.node}$ {step.command_text}" for step in plan.steps]
 
 
 def with_member(state: DockerState, name: str, **more: object) -> DockerState:
@@ -42,8 +42,12 @@ def test_new_service_is_monitored_until_it_runs() -> None:
         "node1$ docker service create --detach --with-registry-auth --name new --replicas 2 shop/new:1"
     ]
     step = plan.steps[0]
-    assert (step.follow, dict(step.args), str(step.undo)) == ("service", {"services": "new"}, "docker service rm new")
-    assert plan.touches == ("docker/service/new",)
+    assert (step.background_task, dict(step.driver_args), str(step.undo_command)) == (
+        "service",
+        {"services": "new"},
+        "docker service rm new",
+    )
+    assert plan.affected_resources == ("docker/service/new",)
     assert "docker service create" in to_script(plan, PROFILE)
 
 
@@ -56,8 +60,8 @@ def test_reading_older_than_step_is_ignored() -> None:
             with_service_changes(shop, "shop_web", update_status=UpdateStatus("completed")),
         ]
     )
-    step = replace(services.plan_create(shop, NEW, "lab").steps[0], args={"services": "shop_web"})
-    wait_for_service(lambda _job: next(readings), step, Job("create", quiet=True))
+    step = replace(services.plan_create(shop, NEW, "lab").steps[0], driver_args={"services": "shop_web"})
+    wait_for_service(lambda _job: next(readings), step, Job("create", unlisted=True))
     assert next(readings, None) is None
 
 
@@ -68,9 +72,9 @@ def test_crash_looping_task_does_not_count_as_running() -> None:
     quick = busy().services_by_name["encode"].spec.with_setting("update-monitor", "0.5s")
     looks = ((runs[0],), (runs[1], ended[0]), (runs[2], *ended))
     readings = (with_service_changes(busy(), "encode", spec=quick, tasks=tasks) for tasks in looks)
-    step = replace(services.plan_create(busy(), NEW, "lab").steps[0], args={"services": "encode"})
+    step = replace(services.plan_create(busy(), NEW, "lab").steps[0], driver_args={"services": "encode"})
     with pytest.raises(NasError, match="Exited with code 3"):
-        wait_for_service(lambda _job: next(readings), step, Job("create", quiet=True))
+        wait_for_service(lambda _job: next(readings), step, Job("create", unlisted=True))
 
 
 @pytest.mark.parametrize(
@@ -108,8 +112,8 @@ def test_change_lists_differences_and_undo_restores_exact_image() -> None:
     was = state.services_by_name["media"].spec
     plan = services.plan_change(state, "media", with_flags(was, image="media:2", env="DB_PASSWORD=hush"), "lab")
     assert "Environment: — → DB_PASSWORD=***" in consequence_text(plan)
-    assert "hush" not in plan.steps[0].command.line()
-    assert f"--image {was.image}@sha256:abc" in str(plan.steps[0].undo)
+    assert "hush" not in plan.steps[0].command.unmasked_command_line()
+    assert f"--image {was.image}@sha256:abc" in str(plan.steps[0].undo_command)
     with pytest.raises(AlreadyInEffect):
         services.plan_change(state, "media", was, "lab")
 
@@ -140,7 +144,7 @@ def test_replacing_single_task_warns_of_downtime() -> None:
 def test_scaling() -> None:
     plan = services.plan_scale(busy(), "media", 0, "lab")
     assert step_lines(plan) == ["node1$ docker service scale --detach media=0"]
-    assert str(plan.steps[0].undo) == "docker service scale --detach media=4"
+    assert str(plan.steps[0].undo_command) == "docker service scale --detach media=4"
     assert "media will no longer be available" in consequence_text(plan)
     with pytest.raises(InvalidInput, match="agent is a global service"):
         services.plan_scale(busy(), "agent", 3, "lab")
@@ -155,7 +159,7 @@ def test_rollback_needs_previous_spec() -> None:
 def test_undo_recreates_removed_service() -> None:
     plan = services.plan_remove(busy(), "shop_web", "lab")
     assert "Its volumes and directories are kept on the nodes" in consequence_text(plan)
-    assert "--name shop_web" in str(plan.steps[0].undo)
+    assert "--name shop_web" in str(plan.steps[0].undo_command)
 
 
 def test_only_unbalanced_services_are_rebalanced() -> None:
@@ -170,20 +174,26 @@ def test_only_unbalanced_services_are_rebalanced() -> None:
 def test_converted_container_is_pinned_to_its_data() -> None:
     mounts = "type=bind,source=/srv/g,target=/g", "type=bind,source=/data/g,target=/d"
     service_spec = with_flags(NEW, name="grafana", replicas=1, mount=mounts)
-    plan = services.plan_convert_container(busy(), "node2", "grafana", service_spec, "lab", shared=("/data",))
+    plan = services.plan_convert_container(
+        busy(), "node2", "grafana", service_spec, "lab", shared_directories=("/data",)
+    )
     assert [line.partition("$ ")[2][:24] for line in step_lines(plan)] == [
         "docker stop grafana",
         "docker service create --",
         "docker update --restart=",
     ]
-    assert plan.rollback
+    assert plan.rollback_on_failure
     assert "--constraint node.hostname==node2" in step_lines(plan)[1]
     assert "Only this node has /srv/g." in consequence_text(plan)
-    shared = services.plan_convert_container(busy(), "node2", "grafana", service_spec, "lab", shared=("/data", "/srv"))
+    shared = services.plan_convert_container(
+        busy(), "node2", "grafana", service_spec, "lab", shared_directories=("/data", "/srv")
+    )
     assert "--constraint" not in step_lines(shared)[1]
 
 
-@pytest.mark.parametrize(("state", "hint"), [(no_quorum(), "force a new cluster"), (no_swarm(), "Create one first")])
+@pytest.mark.parametrize(
+    ("state", "hint"), [(no_quorum(), "force a new cluster"), (no_swarm(), "Create a swarm first")]
+)
 def test_nothing_is_planned_without_quorum(state, hint) -> None:
     with pytest.raises(InvalidInput) as found:
         services.plan_create(state, NEW, "lab")
@@ -206,7 +216,7 @@ def test_join_plan_contains_no_token() -> None:
     state = replace(
         state,
         members=state.members[:3],
-        engines=(*state.engines[:3], replace(state.engines[3], local_node_state="inactive", id="")),
+        engines=(*state.engines[:3], replace(state.engines[3], local_node_state="inactive", swarm_node_id="")),
     )
     plan = swarm.plan_join(state, ["node4"], True, "lab")
     assert step_lines(plan) == ["node4$ docker swarm join --token '***' 10.20.0.11:2377"]
@@ -247,15 +257,28 @@ def test_node_that_is_down_is_only_removed_from_list() -> None:
 
 
 def test_removing_last_manager_destroys_swarm() -> None:
-    state = replace(busy(), manager_count=1, reachable_managers=1)
-    state = replace(state, engines=tuple(replace(e, manager=e.node == "node1") for e in state.engines))
+    state = replace(busy(), manager_count=1, reachable_manager_count=1)
+    state = replace(state, engines=tuple(replace(e, is_manager=e.node == "node1") for e in state.engines))
     plan = swarm.plan_leave(state, "node1", "lab")
     assert (plan.risk, plan.confirmation_name, plan.steps[-1].node) == (Risk.DESTRUCTIVE, "node1", "node1")
     assert len(plan.steps) == 4
 
 
+def test_only_manager_cannot_be_demoted() -> None:
+    state = replace(busy(), manager_count=1, reachable_manager_count=1)
+    with pytest.raises(InvalidInput, match="node1 is the only manager"):
+        swarm.plan_role(state, "node1", False, "lab")
+
+
+def test_disabling_autolock_can_be_reversed_manually() -> None:
+    state = replace(busy(), engines=tuple(replace(engine, autolock=True) for engine in busy().engines))
+    (step,) = access.plan_disable_autolock(state, "lab").steps
+    assert step.undo_text == "Can be enabled again manually, with a new key"
+    assert step.undo_command is None
+
+
 def test_demotion_must_preserve_quorum() -> None:
-    one_down = replace(busy(), reachable_managers=2)
+    one_down = replace(busy(), reachable_manager_count=2)
     with pytest.raises(InvalidInput, match="only 1 of 2"):
         swarm.plan_role(one_down, "node1", False, "lab")
     plan = swarm.plan_role(busy(), "node1", False, "lab")
@@ -265,9 +288,9 @@ def test_demotion_must_preserve_quorum() -> None:
 
 def test_drain_plan_shows_where_tasks_move() -> None:
     plan = swarm.plan_availability(busy(), "node4", "drain", "lab")
-    assert plan.steps[0].follow == "drained"
+    assert plan.steps[0].background_task == "drained"
     assert "1 task of shop_worker moves to node1" in consequence_text(plan)
-    assert str(plan.steps[0].undo) == "docker node update --availability active m4"
+    assert str(plan.steps[0].undo_command) == "docker node update --availability active m4"
 
 
 def test_label_change_warns_of_moved_tasks() -> None:
@@ -282,8 +305,8 @@ def test_label_change_warns_of_moved_tasks() -> None:
 def test_forcing_new_cluster_backs_up_first_and_removes_other_managers() -> None:
     plan = swarm.plan_force_new_cluster(no_quorum(), "node1", "lab")
     assert [step.command.argv[0] for step in plan.steps] == ["cp", "docker", "docker", "systemctl"]
-    assert "--force-new-cluster" in plan.steps[1].line
-    assert plan.steps[2].line == "docker node rm --force m2 m3"
+    assert "--force-new-cluster" in plan.steps[1].command_text
+    assert plan.steps[2].command_text == "docker node rm --force m2 m3"
     assert (plan.confirmation_name, plan.risk) == ("node1", Risk.DESTRUCTIVE)
     with pytest.raises(InvalidInput, match="no need to force a new cluster"):
         swarm.plan_force_new_cluster(busy(), "node1", "lab")
@@ -295,7 +318,7 @@ def test_forcing_new_cluster_backs_up_first_and_removes_other_managers() -> None
 def test_secret_is_passed_on_stdin() -> None:
     plan = objects.plan_create_object(busy(), "secret", "key", Secret("hush"), "lab")
     assert step_lines(plan) == ["node1$ docker secret create key -"]
-    assert plan.steps[0].command.input() == b"hush"
+    assert plan.steps[0].command.stdin_with_secret() == b"hush"
     with pytest.raises(InvalidInput):
         to_script(plan, PROFILE)
     with pytest.raises(InvalidInput, match="1 byte"):
@@ -310,9 +333,9 @@ def test_object_in_use_is_not_removed() -> None:
 
 
 def test_container_plans() -> None:
-    assert step_lines(objects.plan_container(busy(), "node2", "backup", "start", "lab")) == [
+    assert step_lines(objects.plan_container_action(busy(), "node2", "backup", "start", "lab")) == [
         "node2$ docker start backup"
     ]
-    assert objects.plan_container(busy(), "node2", "grafana", "remove", "lab").risk is Risk.DESTRUCTIVE
+    assert objects.plan_container_action(busy(), "node2", "grafana", "remove", "lab").risk is Risk.DESTRUCTIVE
     with pytest.raises(AlreadyInEffect):
-        objects.plan_container(busy(), "node2", "backup", "stop", "lab")
+        objects.plan_container_action(busy(), "node2", "backup", "stop", "lab")

@@ -13,7 +13,7 @@ import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import CommandFailed, PlanOutdated, ServiceDown
-from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
@@ -37,7 +37,7 @@ class FakeDockerManager:
     def inspect(self, _node: str, kind: str, _name: str, _job: Job) -> dict[str, Any] | None:
         return {"State": {"Running": True}, "HostConfig": self._host_config} if kind == "containers" else None
 
-    def docker(self, _node: str) -> FakeDockerManager:
+    def api_client(self, _node: str) -> FakeDockerManager:
         return self
 
     def request(self, _path: str, _job: Job, _seconds: float) -> bytes:
@@ -46,11 +46,11 @@ class FakeDockerManager:
         return b"{}"
 
 
-def reboot_effects(state: DockerState, daemons: Any = None) -> list[Effect]:
-    return list(DOCKER.check_reboot(state, daemons or FakeDockerManager(), CLUSTER, NODE2, Job("check", quiet=True)))
+def reboot_effects(state: DockerState, daemons: Any = None) -> list[FailureEffect]:
+    return list(DOCKER.check_reboot(state, daemons or FakeDockerManager(), CLUSTER, NODE2, Job("check", unlisted=True)))
 
 
-def worst_effect(state: DockerState) -> Effect:
+def worst_effect(state: DockerState) -> FailureEffect:
     return max(DOCKER.impact(state, FailureScenario(NODE2)), key=lambda effect: effect.harm)
 
 
@@ -72,8 +72,12 @@ def test_movable_service_does_not_block_reboot() -> None:
 def test_task_that_is_not_restarted_has_remedy(stuck: SwarmService) -> None:
     (effect,) = reboot_effects(healthy(stuck))
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "A task of web would not be replaced")
-    assert effect.remedy is not None
-    assert effect.remedy().steps[0].line.endswith(("--restart-condition any web", "--restart-max-attempts 0 web"))
+    assert effect.remedy_plan_factory is not None
+    assert (
+        effect.remedy_plan_factory()
+        .steps[0]
+        .command_text.endswith(("--restart-condition any web", "--restart-max-attempts 0 web"))
+    )
 
 
 def test_attempts_outside_restart_window_do_not_count() -> None:
@@ -110,7 +114,7 @@ def test_image_that_other_nodes_cannot_pull(error: Exception, digest: str, harm:
         healthy(replace(web, spec=replace(web.spec, digest=digest))), FakeDockerManager(registry_error=error)
     )
     assert effect.harm is harm
-    assert (effect.remedy is not None) == (harm is Harm.UNKNOWN)
+    assert (effect.remedy_plan_factory is not None) == (harm is Harm.UNKNOWN)
     assert (
         reboot_effects(healthy(service("web", task(1, 2), task(2, 3))), FakeDockerManager(registry_error=error)) == []
     )
@@ -169,7 +173,9 @@ def test_standalone_containers_need_restart_policy(host_config: dict[str, Any], 
     effects = reboot_effects(
         with_engine(2, container("db"), container("old", "exited")), FakeDockerManager(host_config)
     )
-    assert [effect.remedy and effect.remedy().steps[0].line for effect in effects] == remedies
+    assert [
+        effect.remedy_plan_factory and effect.remedy_plan_factory().steps[0].command_text for effect in effects
+    ] == remedies
     assert all(effect.harm is Harm.OUTAGE for effect in effects)
 
 
@@ -182,12 +188,12 @@ def test_reboot_loses_anonymous_volumes_of_rm_container() -> None:
 def test_manager_with_autolock_comes_back_locked() -> None:
     (effect,) = reboot_effects(with_engine(2, autolock=True))
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "Swarm manager node2 would be locked after the reboot")
-    assert effect.remedy().steps[0].line == "docker swarm update --autolock=false"
+    assert effect.remedy_plan_factory().steps[0].command_text == "docker swarm update --autolock=false"
     assert reboot_effects(with_engine(3, autolock=True)) == []
 
 
 def not_recovered_names(before: DockerState | None, state: DockerState) -> list[str]:
-    return list(DOCKER.pending_recovery(before, state, None, CLUSTER, "node2", Job("wait", quiet=True)))
+    return list(DOCKER.pending_recovery(before, state, None, CLUSTER, "node2", Job("wait", unlisted=True)))
 
 
 def test_maintenance_waits_for_what_ran_before() -> None:

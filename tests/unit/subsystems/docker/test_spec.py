@@ -56,9 +56,9 @@ def test_immutable_setting_change_is_rejected():
 
 def test_environment_secrets_stay_off_command_line():
     command = docker("service", "create", *create_arguments(WEB))
-    assert "hush" not in command.line()
+    assert "hush" not in command.unmasked_command_line()
     assert "--env A=1 --env DB_PASSWORD shop/web:1" in str(command)
-    assert command.input() == b"DB_PASSWORD='hush hush'\n"
+    assert command.stdin_with_secret() == b"DB_PASSWORD='hush hush'\n"
     assert docker("service", "create", *create_arguments(WEB.with_setting("env", "A=1"))).argv[0] == "docker"
 
 
@@ -173,8 +173,10 @@ def test_container_is_converted_to_spec():
     )
     assert caveats == (
         "Services do not support these options: --privileged.",
-        "Its ports are published only on 127.0.0.1; a service publishes them on all addresses of all nodes.",
-        "It leaves these networks: shop. Containers that reach it by name there must be migrated too.",
+        "The container's ports are published only on 127.0.0.1; "
+        "a service publishes them on all addresses of all nodes.",
+        "The new service is not attached to these networks: shop. "
+        "Containers that reach this container by name there must be migrated too.",
         "These directories may be missing on other nodes: /data/web.",
     )
 

@@ -66,7 +66,7 @@ EXPECTED_PROBLEMS = {
     "a worker is lost": (WARN, "Swarm node node4 is unreachable", "docker.member:node4"),
     "a member is drained": (INFO, "Swarm node node4 is drained", "docker.activate:node4"),
     "a member is paused": (INFO, "Swarm node node4 is paused", "docker.activate:node4"),
-    "Docker hangs": (WARN, "Docker on node4 is unavailable", "docker.read"),
+    "Docker hangs": (WARN, "The state of Docker on node4 cannot be read", "docker.read"),
     "a Swarm is locked": (WARN, "The swarm is locked on node3", "docker.unlock:node3"),
     "most managers are locked": (CRITICAL, "The swarm cannot be changed while its managers", "docker.unlock"),
     "managers run without a leader": (CRITICAL, "The swarm has no leader, although 3 of 3", "docker.read"),
@@ -96,7 +96,7 @@ def test_each_problem_has_title_advice_and_action(what: str) -> None:
     problem = found[0]
     assert problem.title.startswith(title)
     assert (problem.severity, problem.action and problem.action.command) == (severity, action)
-    assert problem.text or problem.todo
+    assert problem.text or problem.advice
     assert len(found) == 1 or what.startswith(
         ("the majority of managers is lost", "no manager answers", "most managers")
     )
@@ -120,9 +120,9 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
             *DOCKER.overview_tiles(state, None),
         ] == []
         assert DOCKER.incomplete_nodes(state, PROFILE) == DOCKER.settings(state) == {}
-        assert (DOCKER.health_summary(state), DOCKER.version(state), DOCKER.stale_parts(state)) == ("", "", "")
+        assert (DOCKER.health_summary(state), DOCKER.version(state), DOCKER.stale_parts_text(state)) == ("", "", "")
         assert DOCKER.setup_suggestion(state, ()) is None
-        assert DOCKER.outage_text(state, NodeState("node1", "", link=Link.LOST), ("node1",)) == ""
+        assert DOCKER.outage_text(state, NodeState("node1", "", connection_state=Link.LOST), ("node1",)) == ""
         assert DOCKER.status_json(state) == {"docker": None}
         DOCKER.print_status(state, None)
     DOCKER.print_status(None, NasError("no node answers"))
@@ -132,13 +132,13 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
 def test_lost_manager_warns_of_next_failure() -> None:
     (problem,) = DOCKER.problems(TROUBLES["a manager is lost"], ())
     assert "If one more manager fails, the swarm loses quorum." in problem.text
-    assert problem.hidden_if_unreachable == "node3"
-    five = replace(TROUBLES["a manager is lost"], manager_count=5, reachable_managers=4)
+    assert problem.hidden_by_outage_of == "node3"
+    five = replace(TROUBLES["a manager is lost"], manager_count=5, reachable_manager_count=4)
     assert "one more" not in DOCKER.problems(five, ())[0].text
 
 
 def test_lost_quorum_is_listed_before_problems_it_blocks() -> None:
-    whole = having(cluster_scenes.healthy(), docker=with_service_changes(no_quorum(), "encode", updated=0.0))
+    whole = having(cluster_scenes.healthy(), docker=with_service_changes(no_quorum(), "encode", updated_at=0.0))
     assert [problem.title[:22] for problem in verdict.find_problems(whole)][:2] == [
         "The swarm has lost quo",
         "Service encode is down",
@@ -150,7 +150,7 @@ def test_new_failing_service_is_less_urgent_than_outage() -> None:
     new = healthy(service("web", missing, desired_tasks=1))
     served = TROUBLES["a service does not run"]
     assert [problem.severity for problem in DOCKER.problems(new, ())] == [WARN]
-    assert [problem.severity for problem in DOCKER.problems(with_service_changes(new, "web", updated=0.0), ())] == [
+    assert [problem.severity for problem in DOCKER.problems(with_service_changes(new, "web", updated_at=0.0), ())] == [
         CRITICAL
     ]
     (outage,) = DOCKER.problems(served, ())
@@ -179,7 +179,7 @@ def test_drained_node_may_be_down() -> None:
     """That is the purpose of draining, unless the swarm needs the node for quorum."""
     (problem,) = DOCKER.problems(with_member(4, status="down", availability="drain"), ())
     assert problem.severity is INFO
-    (problem,) = DOCKER.problems(replace(with_member(3, **LOST, availability="drain"), reachable_managers=2), ())
+    (problem,) = DOCKER.problems(replace(with_member(3, **LOST, availability="drain"), reachable_manager_count=2), ())
     assert problem.severity is WARN
 
 
@@ -188,10 +188,10 @@ def test_lost_node_problem_describes_its_tasks() -> None:
     lost = with_member(4, healthy(web), status="down")
     assert "1 task is waiting to be rescheduled" in DOCKER.problems(lost, ())[-1].text
     moved = with_member(4, healthy(service("web", task(1, 1), task(2, 2), desired_tasks=2)), status="down")
-    assert DOCKER.problems(moved, ())[0].text == "Its tasks are running on other nodes."
+    assert DOCKER.problems(moved, ())[0].text == "The node's tasks are running on other nodes."
     stuck = service("web", task(1, 1), task(2, 0, "pending", error=NO_NODE), task(2, 4, "shutdown"), desired_tasks=2)
     gone, few = DOCKER.problems(with_member(4, healthy(stuck), status="down"), ())
-    assert (few.hidden_if_unreachable, few.title) == ("node4", "Service web: 1 of 2 tasks running")
+    assert (few.hidden_by_outage_of, few.title) == ("node4", "Service web: 1 of 2 tasks running")
     assert gone.text == "Services with missing tasks: web."
 
 
@@ -250,7 +250,7 @@ def test_events_between_two_readings() -> None:
     )
     assert told(before, image) == [(INFO, "Service web was changed"), (OK, "Service web was updated")]
     assert "web:2" in DOCKER.events(before, image)[0].text
-    new_leader = with_member(2, with_member(1, before, leader=False), leader=True, availability="drain")
+    new_leader = with_member(2, with_member(1, before, is_leader=False), is_leader=True, availability="drain")
     assert told(before, new_leader) == [
         (INFO, "node2 is now the Swarm leader"),
         (INFO, "Swarm node node2 was set to drain"),
@@ -265,11 +265,11 @@ def test_events_between_two_readings() -> None:
 
 def test_node_components_and_topology_rows() -> None:
     rows = {part.node: part for part in DOCKER.node_components(busy(), PROFILE)}
-    assert rows["node1"].row[:2] == ("ok", "Leader")
-    assert rows["node1"].vital
+    assert rows["node1"].row_status[:2] == ("ok", "Leader")
+    assert rows["node1"].outage_affects_users
     assert rows["node1"].removal_blocker
     lost = {part.node: part for part in DOCKER.node_components(TROUBLES["a worker is lost"], PROFILE)}
-    assert (lost["node4"].status_text, lost["node4"].vital) == ("Docker unreachable", False)
+    assert (lost["node4"].status_text, lost["node4"].outage_affects_users) == ("Docker unreachable", False)
     (swarm,) = DOCKER.topology_rows(busy(), FailureScenario())
     roles = [(member.node, member.label) for member in swarm.members]
     assert roles[:3] == [("node1", "leader"), ("node2", "manager"), ("node3", "manager")]
@@ -277,7 +277,7 @@ def test_node_components_and_topology_rows() -> None:
 
 
 def test_nodes_outside_swarm_and_first_step_suggestion() -> None:
-    outside = with_engine(4, local_node_state="inactive", id="")
+    outside = with_engine(4, local_node_state="inactive", swarm_node_id="")
     outside = replace(outside, members=outside.members[:3])
     assert DOCKER.incomplete_nodes(outside, PROFILE) == {"node4": "not in the swarm"}
     assert DOCKER.incomplete_nodes(no_swarm(), PROFILE) == {}
@@ -291,28 +291,28 @@ def test_nodes_outside_swarm_and_first_step_suggestion() -> None:
 def test_effect_of_unreachable_node_is_described() -> None:
     state = with_engine(4, container("db"))
     state = replace(state, services=(service("web", task(1, 4)),), swarm_read_at=1000.0)
-    node = NodeState("node4", "", link=Link.LOST, seen_at=990.0)
+    node = NodeState("node4", "", connection_state=Link.LOST, last_seen_at=990.0)
     text = DOCKER.outage_text(state, node, ("node4",))
     assert text == "1 task is waiting to be rescheduled. Standalone containers on this node: db."
     assert not DOCKER.is_serving(state, node)
-    assert DOCKER.is_serving(state, replace(node, seen_at=900.0))
+    assert DOCKER.is_serving(state, replace(node, last_seen_at=900.0))
     two = DOCKER.outage_text(healthy(), NodeState("node1", ""), ("node1", "node2"))
-    assert "has no quorum without it" in two
+    assert "has no quorum without this node" in two
     assert "has no quorum" not in DOCKER.outage_text(healthy(), NodeState("node1", ""), ("node1",))
     assert DOCKER.online_nodes(TROUBLES["a worker is lost"]) == {"node1", "node2", "node3"}
 
 
 def test_tile_shows_worst_problem_and_staleness() -> None:
     (tile,) = DOCKER.overview_tiles(busy(), None)
-    assert (tile.value, tile.unit, tile.footer, tile.state) == (
+    assert (tile.value, tile.unit, tile.tooltip_detail, tile.display_state) == (
         "3",
         "of 5 healthy",
         "Service shop_worker: 1 of 2 tasks running",
         "warn",
     )
-    assert DOCKER.overview_tiles(healthy(), None)[0].footer == "all tasks running"
+    assert DOCKER.overview_tiles(healthy(), None)[0].tooltip_detail == "all tasks running"
     assert DOCKER.overview_tiles(replace(healthy(), queried_manager=""), None)[0].stale
-    assert DOCKER.stale_parts(replace(healthy(), queried_manager="")).startswith("Swarm data as of")
+    assert DOCKER.stale_parts_text(replace(healthy(), queried_manager="")).startswith("Swarm data as of")
 
 
 def test_settings_are_compared_without_secrets() -> None:
@@ -381,12 +381,12 @@ def test_container_usage_is_charted() -> None:
 )
 def test_stopped_docker_is_started_and_hung_docker_is_restarted(error: str, command: str) -> None:
     (problem,) = (problem for problem in problems(with_engine(2, error=error)) if error in problem.text)
-    assert problem.todo[0].endswith(command)
+    assert problem.advice[0].endswith(command)
 
 
 @pytest.mark.parametrize(("read_at", "text"), [(0.0, "No manager has reported"), (100.0, "Last read at")])
 def test_unknown_swarm_has_a_read_time_only_if_it_was_read(read_at: float, text: str) -> None:
-    state = replace(healthy(), queried_manager="", quorum=False, swarm_read_at=read_at)
+    state = replace(healthy(), queried_manager="", has_quorum=False, swarm_read_at=read_at)
     effect = next(impact(state, FailureScenario(frozenset({"node1"}))))
     assert effect.title == "It is unknown what the swarm is running"
     assert effect.text.startswith(text)

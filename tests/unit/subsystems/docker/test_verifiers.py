@@ -10,7 +10,7 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput, PlanOutdated, ServiceDown
 from nasclustergui.core.job import Job
-from nasclustergui.core.postcondition import BY_COMMAND, BY_FOLLOW, Postcondition
+from nasclustergui.core.postcondition import COMMAND_VERIFIER, TASK_WAITER_VERIFIER, Postcondition
 from nasclustergui.subsystems.docker import postconditions as expect
 from nasclustergui.subsystems.docker.manager import DRIVERS
 from nasclustergui.subsystems.docker.model import DockerState
@@ -19,10 +19,10 @@ from tests.plans.docker import examples
 from tests.recorded.docker_troubles import healthy, with_engine, with_member
 from tests.support.docker_states import busy, member, no_quorum, service, task, with_service_changes
 
-JOB = Job("verify", quiet=True)
+JOB = Job("verify", unlisted=True)
 WEB = service("web", task(1, 1), task(2, 2))
 BEFORE = healthy(WEB)
-NEW_TASKS = tuple(replace(each, force_update=1) for each in WEB.tasks)
+NEW_TASKS = tuple(replace(each, force_update_count=1) for each in WEB.tasks)
 
 
 def fake_manager(state: DockerState = BEFORE, inspected: Any = None, **more: Any) -> Any:
@@ -36,10 +36,10 @@ def difference(condition: Postcondition, manager: Any) -> str:
 def test_every_step_has_existing_verifiers() -> None:
     for step in (step for plan in examples() for step in plan.steps):
         assert step.postconditions, step.title
-        assert bool(step.undo_postconditions) == bool(step.undo), step.title
-        assert not step.check or step.check in DRIVERS.checks
+        assert bool(step.undo_postconditions) == bool(step.undo_command), step.title
+        assert not step.precondition or step.precondition in DRIVERS.preconditions
         for condition in (*step.postconditions, *step.undo_postconditions):
-            assert condition.verifier in (BY_COMMAND, BY_FOLLOW, *DRIVERS.verifiers)
+            assert condition.verifier in (COMMAND_VERIFIER, TASK_WAITER_VERIFIER, *DRIVERS.verifiers)
 
 
 @pytest.mark.parametrize(
@@ -49,12 +49,12 @@ def test_every_step_has_existing_verifiers() -> None:
             expect.service_has_settings(WEB.spec.with_setting("image", "web:2"), WEB.spec),
             with_service_changes(BEFORE, "web", spec=WEB.spec.with_setting("image", "web:2")),
         ),
-        (expect.tasks_replaced(WEB), with_service_changes(BEFORE, "web", force_update=1, tasks=NEW_TASKS)),
+        (expect.tasks_replaced(WEB), with_service_changes(BEFORE, "web", force_update_count=1, tasks=NEW_TASKS)),
         (expect.service_removed("web"), healthy()),
         (expect.resource_removed("volume", "old", "node2"), replace(BEFORE, objects=())),
-        (expect.member_availability(member(2), "drain"), with_member(2, availability="drain")),
-        (expect.member_role(member(4), "manager"), with_member(4, manager=True)),
-        (expect.member_labels(member(1), {"rack": "a"}, ["disk"]), with_member(1, labels=(("rack", "a"),))),
+        (expect.member_has_availability(member(2), "drain"), with_member(2, availability="drain")),
+        (expect.member_has_role(member(4), "manager"), with_member(4, is_manager=True)),
+        (expect.member_has_labels(member(1), {"rack": "a"}, ["disk"]), with_member(1, labels=(("rack", "a"),))),
         (expect.members_removed([member(4)]), replace(BEFORE, members=BEFORE.members[:3])),
         (expect.left_swarm("node4"), with_engine(4, local_node_state="inactive")),
     ],
@@ -82,9 +82,13 @@ def test_pull_is_verified_by_task_digests() -> None:
 
 
 def test_step_is_refused_if_plan_missed_rm_or_autolock() -> None:
-    stop = objects.plan_container(busy(), "node2", "grafana", "stop", "lab").steps[0]
+    stop = objects.plan_container_action(busy(), "node2", "grafana", "stop", "lab").steps[0]
     with pytest.raises(PlanOutdated, match="--rm"):
-        DRIVERS.checks[stop.check](fake_manager(inspected={"HostConfig": {"AutoRemove": True}}), stop, JOB)
+        DRIVERS.preconditions[stop.precondition](
+            fake_manager(inspected={"HostConfig": {"AutoRemove": True}}), stop, JOB
+        )
     first = swarm.plan_force_new_cluster(no_quorum(), "node1", "lab").steps[0]
     with pytest.raises(InvalidInput, match="autolock"):
-        DRIVERS.checks[first.check](fake_manager(no_quorum(), key_is_encrypted=lambda *_about: True), first, JOB)
+        DRIVERS.preconditions[first.precondition](
+            fake_manager(no_quorum(), key_is_encrypted=lambda *_about: True), first, JOB
+        )

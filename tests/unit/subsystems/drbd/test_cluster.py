@@ -122,15 +122,15 @@ def test_topology_shows_the_simulated_state(failed, expected):
 
 def test_maintenance_switches_over_in_a_plan_that_can_be_rolled_back():
     cluster = cluster_with(recorded("mounted"))
-    cluster = replace(cluster, states={"drbd": cluster.states["drbd"]})
+    cluster = replace(cluster, states_by_subsystem={"drbd": cluster.states_by_subsystem["drbd"]})
     assert maintenance_order(MaintenanceFacts(cluster), ["node1", "node2"]) == ("node2", "node1")
     facts = MaintenanceFacts(cluster, boot_ids={"node1": "boot"}, user="anna")
     plan = plan_maintenance(facts, ["node1"], MaintenanceWork(reboot=True))
-    assert plan.rollback
+    assert plan.rollback_on_failure
     assert [step.title.split()[0] for step in plan.steps] == ["Wait", "Unmount", "Demote", "Promote", "Mount"]
-    work = build_plan(plan.follow_up)
+    work = build_plan(plan.follow_up_recipe)
     assert work.steps[-1].title == "Reboot node1"
-    assert not any("switches_over" in step.args for step in work.steps)
+    assert not any("switches_over" in step.driver_args for step in work.steps)
 
 
 def test_maintenance_waits_for_the_resync_and_stops_at_a_split_brain():
@@ -157,8 +157,8 @@ def test_drift_ignores_layout_and_hides_the_secret():
 def test_discovery_finds_the_peer_and_offers_the_nodes():
     node = Mock(run=lambda *_arguments: Result(0, snapshot_output("node1", recorded_tags("mounted")["node1"])))
     node.name = "10.77.0.11"
-    (neighbour,) = discovery.detect(node, RUNS_DRBD, Job("detect")).neighbours
-    assert (neighbour.hosts, neighbour.confirmed) == (("node2", "10.77.0.12"), True)
+    (neighbour,) = discovery.detect(node, RUNS_DRBD, Job("detect")).peers
+    assert (neighbour.hosts, neighbour.is_current_member) == (("node2", "10.77.0.12"), True)
     inventory = DaemonInventory(PROFILE, {"node1": RUNS_DRBD, "node2": RUNS_DRBD})
     assert [gap.key for gap in discovery.find_gaps(None, inventory)] == ["drbd/node1", "drbd/node2"]
     extended = replace(inventory, profile=discovery.extend_profile(inventory, {}).profile)
@@ -171,7 +171,7 @@ def test_gluster_is_turned_off_only_while_no_node_runs_it():
 
     assert offer(PROFILE, node1=RUNS_DRBD).gluster
     turned_off = offer(PROFILE, node1=RUNS_DRBD, node2=RUNS_DRBD)
-    assert GLUSTER.absence_error(parse_profile(format_profile(turned_off), "nas.toml"))
+    assert GLUSTER.not_configured_error(parse_profile(format_profile(turned_off), "nas.toml"))
     scans = {"node1": NodeDaemons((Daemon("gluster", "glusterd"),))}
     assert [gap.key for gap in gluster_discovery.find_gaps(None, DaemonInventory(turned_off, scans))] == [
         "gluster/node1"

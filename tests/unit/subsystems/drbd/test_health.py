@@ -2,7 +2,7 @@
 
 import pytest
 
-from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.drbd.events import events
 from nasclustergui.subsystems.drbd.generations import DataRelation, GenerationIds, compare_generations
@@ -40,14 +40,14 @@ EXPECTED = {
     "disconnected-manually": ("disconnected", "not a split-brain. node1 has older data", "node2"),
     "outdated": ("disconnected", "node1 has older data", "node2"),
     "verifying": ("verifying", "stays available", "node1 node2"),
-    "verify-found-differences": ("out-of-sync", "Repair it", "node1 node2"),
+    "verify-found-differences": ("out-of-sync", "Repair the resource", "node1 node2"),
     "differences-repaired": ("healthy", "", "node1 node2"),
     "dual-primary": ("healthy", "", "node1 node2"),
     "resize-begins": ("syncing", "node1 is unusable until", "node2"),
     "detach-refused-while-syncing": ("syncing", "node1 is unusable until", "node2"),
     "primary-diskless": ("diskless", "replace the disk", "node1"),
-    "reconnect-of-two-secondaries": ("out-of-sync", "Repair it", "node1 node2"),
-    "another-file-is-broken": ("out-of-sync", "Repair it", "node1 node2"),
+    "reconnect-of-two-secondaries": ("out-of-sync", "Repair the resource", "node1 node2"),
+    "another-file-is-broken": ("out-of-sync", "Repair the resource", "node1 node2"),
 }
 
 
@@ -66,9 +66,9 @@ def test_recorded_state(name):
     state = recorded(name)
     finding = main_finding(state.resource("r0"))
     assert finding.status == expected_status
-    assert advice in f"{finding.text} {finding.todo}"
-    assert [replica.node for replica in state.resource("r0").current_replicas] == current.split()
-    assert from_plain(DrbdState, to_plain(state)) == state
+    assert advice in f"{finding.text} {finding.advice}"
+    assert [replica.node for replica in state.resource("r0").replicas_with_newest_data] == current.split()
+    assert from_json_data(DrbdState, to_json_data(state)) == state
     assert SECRET not in repr(state)
 
 
@@ -81,7 +81,7 @@ def test_forced_promotion_is_advised_if_all_disks_are_outdated():
     nodes = recorded_tags("both-inconsistent").items()
     state = state_of(**{node: edited(tags, "Inconsistent", "Outdated") for node, tags in nodes})
     assert status(state) == "no-valid-data"
-    assert "Force the promotion" in main_finding(state.resource("r0")).todo
+    assert "Force the promotion" in main_finding(state.resource("r0")).advice
 
 
 def test_broken_file_is_named():
@@ -141,13 +141,13 @@ def test_ordinary_file_system_on_two_primaries_is_critical():
 def test_promotion_is_not_offered_against_a_cluster_manager():
     finding = main_finding(recorded("primary-lost", node2={"Pacemaker": ["r0"]}).resource("r0"))
     assert finding.action is None
-    assert "Pacemaker" in finding.todo
+    assert "Pacemaker" in finding.advice
 
 
 def test_peer_outside_the_profile_is_never_healthy():
     (problem,) = problems(state_of(node1=recorded_tags("mounted")["node1"]))
     assert problem.severity is Severity.WARN
-    assert "Add node2" in problem.todo[0]
+    assert "Add node2" in problem.advice[0]
 
 
 def test_independent_pairs_with_one_name_stay_apart():

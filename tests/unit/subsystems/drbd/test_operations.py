@@ -99,14 +99,14 @@ def test_nothing_to_do(planner: Any) -> None:
 def test_managed_resources_are_left_to_their_manager(manager: ClusterManager) -> None:
     refusals = {}
     for plan in examples():
-        first, *others = plan.recipe.args
+        first, *others = plan.rebuild_recipe.args
         state = first.state if isinstance(first, InspectedResource) else first
-        state = replace(state, resources=(replace(state.resource("r0"), managers=(manager,)),))
+        state = replace(state, resources=(replace(state.resource("r0"), external_managers=(manager,)),))
         first = replace(first, state=state) if isinstance(first, InspectedResource) else state
         try:
-            build_plan(replace(plan.recipe, args=(first, *others)))
+            build_plan(replace(plan.rebuild_recipe, args=(first, *others)))
         except InvalidInput as error:
-            refusals[plan.recipe.function.__name__.removeprefix("plan_")] = str(error)
+            refusals[plan.rebuild_recipe.plan_function.__name__.removeprefix("plan_")] = str(error)
     expected = ["delete", "up", "down", "enable_dual_primary", "disable_dual_primary"]
     if manager is ClusterManager.LINSTOR:
         expected += ["limit_sync", "resize", "attach", "replace_disk"]
@@ -128,13 +128,13 @@ def test_switch_over_refuses_what_it_cannot_move() -> None:
 
 def test_creation_takes_a_free_port_and_minor_and_hides_the_secret() -> None:
     plan = creation(IDLE)
-    first, second = (step for step in plan.steps if step.command.secret)
+    first, second = (step for step in plan.steps if step.command.stdin_secret)
     assert first.command == second.command
-    assert "10.77.0.12:7789;" in first.line
-    assert "device /dev/drbd1;" in first.line
-    shown = f"{plan!r} {plan_data(plan)} {first.line}"
-    assert first.command.secret.reveal() not in shown
-    assert build_plan(plan.recipe).steps == plan.steps
+    assert "10.77.0.12:7789;" in first.command_text
+    assert "device /dev/drbd1;" in first.command_text
+    shown = f"{plan!r} {plan_data(plan)} {first.command_text}"
+    assert first.command.stdin_secret.reveal() not in shown
+    assert build_plan(plan.rebuild_recipe).steps == plan.steps
 
 
 def test_overwriting_says_what_is_lost() -> None:

@@ -20,12 +20,12 @@ def test_streamed_snapshot_is_used_until_the_node_falls_silent(monkeypatch):
     for byte in f"{OUTPUT}@alive\n{OUTPUT}@alive\n".encode():
         watcher.received(bytes([byte]))
     on_change.assert_called_once()
-    assert watcher.read_watched(Job("read")).replicas["r0"].is_primary
+    assert watcher.read_cached(Job("read")).replicas["r0"].is_primary
 
     monkeypatch.setattr(read, "MAX_SILENCE", 0)
     with pytest.raises(Unreachable) as raised:
-        watcher.read_watched(Job("read"))
-    remembered = watcher.failed_snapshot(raised.value)
+        watcher.read_cached(Job("read"))
+    remembered = watcher.snapshot_with_error(raised.value)
     assert remembered.node.config("r0")
     assert not remembered.replicas
 

@@ -24,7 +24,7 @@ def unrelated() -> DrbdState:
 
 def test_unrelated_data_is_not_a_second_copy(unrelated):
     (node_loss,) = impact(unrelated, FailureScenario(frozenset({"node2"})))
-    (disk_loss,) = impact(unrelated, FailureScenario(disks=frozenset({("node2", "/dev/vdb")})))
+    (disk_loss,) = impact(unrelated, FailureScenario(failed_disks=frozenset({("node2", "/dev/vdb")})))
     assert (node_loss.harm, disk_loss.harm) == (Harm.OUTAGE, Harm.DATA_LOSS)
     resource = unrelated.resource("r0")
     assert {replica_badge(resource, replica)[1] for replica in resource.replicas} == {"Unrelated data"}

@@ -91,7 +91,7 @@ def test_waiting_ends_if_the_only_resync_is_paused(monkeypatch):
     monkeypatch.setattr(driver, "read_snapshot", Mock(side_effect=[Mock(replicas={"r0": replica})]))
     monkeypatch.setattr(driver, "START_SECONDS", -1)
     with pytest.raises(NasError, match="not running"):
-        driver.FOLLOWS["resync"](MagicMock(), Mock(args={"resource": "r0"}), Mock())
+        driver.TASK_WAITERS["resync"](MagicMock(), Mock(driver_args={"resource": "r0"}), Mock())
 
 
 def test_failed_role_change_restores_the_role_of_all_volumes(manager_with):
@@ -103,10 +103,10 @@ def test_failed_role_change_restores_the_role_of_all_volumes(manager_with):
 
 def test_nothing_is_unmounted_if_drbdadm_rejects_the_files(manager_with):
     step = plan_switch_over(recorded_volumes("healthy"), "r0", "node2", "lab").steps[0]
-    assert step.args["nodes"].split() == ["node1", "node2"]
+    assert step.driver_args["nodes"].split() == ["node1", "node2"]
     manager = manager_with(drbdadm=f"echo 'drbd.d/r0.res:3: Parse error: got {SECRET}' >&2; exit 10")
     with pytest.raises(PlanOutdated, match=r"r0\.res:3: drbdadm on node1 rejects"):
-        driver.CHECKS[step.check](manager, step, Job("check"))
+        driver.PRECONDITIONS[step.precondition](manager, step, Job("check"))
 
 
 def test_changed_address_is_found_without_revealing_the_secret(manager_with):
@@ -119,7 +119,9 @@ def test_changed_address_is_found_without_revealing_the_secret(manager_with):
 def test_blank_disk_is_attached_only_with_new_metadata(manager_with):
     def check(step, *, content: str, current_uuid: int):
         drbdadm = f'[ "$1" = get-gi ] && echo {current_uuid:016X}:0 || echo /dev/vdb'
-        driver.CHECKS[step.check](manager_with(drbdadm=drbdadm, dd=f"head -c 1M {content}"), step, Job("check"))
+        driver.PRECONDITIONS[step.precondition](
+            manager_with(drbdadm=drbdadm, dd=f"head -c 1M {content}"), step, Job("check")
+        )
 
     attach = plan_attach(recorded_volumes("one-detached"), "r0", "", "lab")
     up = plan_up(state_of(node1=FILES, node2=FILES), "r0", "node2", "lab")

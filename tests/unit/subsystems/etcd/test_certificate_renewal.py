@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.local.certificates import read_certificate
+from nasclustergui.local.certificates import parse_certificate
 from nasclustergui.subsystems.etcd.certificates.read import parse_node_files
 from nasclustergui.subsystems.etcd.certificates.renewal import plan_renew
 from tests.plans.certificates import PROFILE, examples
@@ -25,13 +25,13 @@ def test_each_restart_waits_for_all_members() -> None:
 def test_whatever_is_left_out_is_named() -> None:
     inventory = example_inventory()
     foreign = replace(
-        inventory.files[0], certificate=read_certificate(example_authority("other").issue("x").certificate)
+        inventory.files[0], certificate=parse_certificate(example_authority("other").issue("x").certificate)
     )
-    inventory = replace(inventory, files=(foreign, inventory.files[2]), errors={"node3": "node3: timed out"})
+    inventory = replace(inventory, files=(foreign, inventory.files[2]), errors_by_node={"node3": "node3: timed out"})
     plan = plan_renew(inventory, PROFILE)
     assert [step.title for step in plan.steps] == ["Renew /etc/etcd/pki/node.crt on node2"]
     titles = [consequence.title for consequence in plan.consequences]
-    assert titles[:2] == ["/etc/etcd/pki/node.crt on node1 is not renewed", "node3 is left out"]
+    assert titles[:2] == ["/etc/etcd/pki/node.crt on node1 is not renewed", "The certificates of node3 are not renewed"]
     with pytest.raises(InvalidInput, match="node3 cannot be read"):
         plan_renew(inventory, PROFILE, include_ca=True)
 

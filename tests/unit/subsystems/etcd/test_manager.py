@@ -67,17 +67,17 @@ class FakeClient:
         self.asked: list[tuple[str, ...]] = []
         self.watched: Any = None
 
-    def statuses(self, endpoints: Any = (), *, seconds: float, job: object) -> tuple[MemberStatus, ...]:
+    def statuses(self, endpoints: Any = (), *, timeout_seconds: float, job: object) -> tuple[MemberStatus, ...]:
         self.asked.append(tuple(endpoints))
         return tuple(MemberStatus(url, error="timed out") for url in endpoints) if endpoints else self.answers
 
-    def members(self, *, seconds: float, job: object) -> tuple[MemberInfo, ...]:
+    def members(self, *, timeout_seconds: float, job: object) -> tuple[MemberInfo, ...]:
         return self.infos
 
-    def get(self, key: bytes, *, seconds: float, job: object) -> KeyValue | None:
+    def get(self, key: bytes, *, timeout_seconds: float, job: object) -> KeyValue | None:
         return next((item for item in self.keys if item.key == key), None)
 
-    def get_prefix(self, prefix: str, *, seconds: float, job: object) -> Listing:
+    def get_prefix(self, prefix: str, *, timeout_seconds: float, job: object) -> Listing:
         if isinstance(self.keys, StoreError):
             raise self.keys
         return Listing(tuple(self.keys), 9)
@@ -105,13 +105,13 @@ def without_leader(statuses: tuple[MemberStatus, ...]) -> tuple[MemberStatus, ..
 
 def test_a_healthy_cluster() -> None:
     state = read(FakeClient(recorded_statuses()))
-    assert [(m.name, m.node, m.leader, m.healthy) for m in state.members] == [
+    assert [(m.name, m.node, m.is_leader, m.healthy) for m in state.members] == [
         ("c1e2", "node2", False, True),
         ("c1e1", "node1", True, True),
         ("c1e3", "node3", False, True),
     ]
     assert state.leader is not None
-    assert (state.leader.version, state.leader.db_size, state.leader.db_in_use) == ("3.4.23", 20480, 16384)
+    assert (state.leader.version, state.leader.db_size, state.leader.db_size_in_use) == ("3.4.23", 20480, 16384)
     assert [r.name for r in state.registrations] == ["node1", "node2", "node3", "node4"]
     assert (state.quorum.online_voters, state.quorum.majority, state.node_records.unregistered_nodes, state.alarms) == (
         3,
@@ -130,7 +130,7 @@ def test_one_member_is_offline() -> None:
     (problem,) = problems(state)
     assert (problem.severity, problem.title) == (Severity.WARN, "2 of 3 etcd members online")
     assert problem.text == "One more failure would block all writes to etcd."
-    assert "node3" in problem.todo[0]
+    assert "node3" in problem.advice[0]
 
 
 def test_rejected_login_is_reported() -> None:
@@ -140,8 +140,8 @@ def test_rejected_login_is_reported() -> None:
     assert state.login_refused
     (problem,) = problems(state)
     assert problem.severity is Severity.WARN
-    assert problem.title == "etcd login failed, node heartbeats are unavailable"
-    assert (problem.text, problem.todo) == (str(client.keys), ("Enter it anew.",))
+    assert problem.title == "etcd login failed, node heartbeats cannot be read"
+    assert (problem.text, problem.advice) == (str(client.keys), ("Enter it anew.",))
     assert problem.action == Action("etcd.read", "", "Refresh")
 
 
@@ -155,13 +155,13 @@ def test_online_members_are_known_without_a_leader() -> None:
     assert "no leader" in state.registrations_error
     (problem,) = problems(state)
     assert (problem.severity, problem.title) == (Severity.CRITICAL, "etcd has no leader")
-    assert "1 of 3 etcd members online; 2 are required." in problem.text
-    assert [todo.split(":")[0] for todo in problem.todo] == ["Start etcd on node2", "Start etcd on node1"]
+    assert "1 of 3 etcd members online; 2 are required for quorum." in problem.text
+    assert [todo.split(":")[0] for todo in problem.advice] == ["Start etcd on node2", "Start etcd on node1"]
 
 
 def test_all_members_online_but_no_leader() -> None:
     (problem,) = problems(read(FakeClient(without_leader(recorded_statuses()))))
-    assert "cannot reach each other" in problem.todo[0]
+    assert "cannot reach each other" in problem.advice[0]
 
 
 def test_highest_raft_term_determines_the_leader() -> None:
@@ -236,7 +236,7 @@ def test_keys_without_a_lease_are_not_registrations() -> None:
 
 def test_no_member_responds() -> None:
     class Silent(FakeClient):
-        def members(self, *, seconds: float, job: object) -> tuple[MemberInfo, ...]:
+        def members(self, *, timeout_seconds: float, job: object) -> tuple[MemberInfo, ...]:
             raise StoreError("No etcd endpoint is reachable.")
 
     with pytest.raises(StoreError, match="No etcd endpoint"):
@@ -263,7 +263,7 @@ def test_watch_fires_for_registrations_but_not_heartbeats() -> None:
     assert len(called) == 4
 
 
-MEMBERS = tuple(Member(n, f"m{n}", f"node{n}", healthy=True, leader=n == 1, version="3.4.23") for n in (1, 2, 3))
+MEMBERS = tuple(Member(n, f"m{n}", f"node{n}", healthy=True, is_leader=n == 1, version="3.4.23") for n in (1, 2, 3))
 BEFORE = EtcdState(MEMBERS, (Registration("node1"), Registration("node2")), (), 100.0, ("node1", "node2"))
 
 
@@ -272,14 +272,14 @@ def with_member(n: int, **change: Any) -> Callable[[EtcdState], EtcdState]:
 
 
 def new_leader(state: EtcdState) -> EtcdState:
-    return replace(state, members=tuple(replace(m, leader=m.id == 2) for m in state.members))
+    return replace(state, members=tuple(replace(m, is_leader=m.id == 2) for m in state.members))
 
 
 @pytest.mark.parametrize(
     ("change", "title", "severity"),
     [
         (new_leader, "node2 is now the etcd leader", Severity.INFO),
-        (with_member(1, leader=False), "etcd lost its leader", Severity.CRITICAL),
+        (with_member(1, is_leader=False), "etcd lost its leader", Severity.CRITICAL),
         (with_member(3, healthy=False, error="gone"), "etcd member node3 went offline", Severity.WARN),
         (lambda s: replace(s, members=s.members[:2]), "node3 was removed from etcd", Severity.INFO),
         (
@@ -309,7 +309,7 @@ def test_a_change_becomes_one_event(change: Callable[[EtcdState], EtcdState], ti
 @pytest.mark.parametrize(
     ("change", "title"),
     [
-        (with_member(1, leader=False), "node1 is now the etcd leader"),
+        (with_member(1, is_leader=False), "node1 is now the etcd leader"),
         (with_member(3, healthy=False), "etcd member node3 is back online"),
         (lambda s: replace(s, alarms=(MemberAlarm("CORRUPT", "node1"),)), "etcd alarm CORRUPT on node1 is cleared"),
         (lambda s: replace(s, registrations=()), "Node node1 registered in etcd"),
@@ -337,7 +337,7 @@ def test_unknown_registrations_cause_no_events() -> None:
     ],
 )
 def test_remaining_fault_tolerance_text(healthy: int, total: int, text: str) -> None:
-    members = tuple(Member(n, f"m{n}", healthy=n < healthy, leader=n == 0, error="x") for n in range(total))
+    members = tuple(Member(n, f"m{n}", healthy=n < healthy, is_leader=n == 0, error="x") for n in range(total))
     assert problems(EtcdState(members))[0].text == text
 
 
@@ -354,10 +354,10 @@ def test_a_corrupt_member_and_different_versions() -> None:
 
 def test_advice_names_member_recovery_only_where_it_can_run() -> None:
     state = read(FakeClient(with_offline(recorded_statuses(), 2)))
-    assert problems(state)[0].todo[-1].endswith("nasclustergui etcd recover member node3")
-    assert "recover" not in " ".join(problems(state, offline_nodes=["node3"])[0].todo)
+    assert problems(state)[0].advice[-1].endswith("nasclustergui etcd recover member node3")
+    assert "recover" not in " ".join(problems(state, offline_nodes=["node3"])[0].advice)
 
 
 def test_advice_for_a_full_database_names_the_command() -> None:
     full = replace(BEFORE, alarms=(MemberAlarm("NOSPACE", "node1"),))
-    assert "nasclustergui etcd recover nospace" in problems(full)[0].todo[-1]
+    assert "nasclustergui etcd recover nospace" in problems(full)[0].advice[-1]

@@ -10,7 +10,7 @@ from nasclustergui.core.cluster_lock import LockHolder
 from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
-from nasclustergui.execution.verification import verify
+from nasclustergui.execution.verification import wait_for_postconditions
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, plan_break_lock
 from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.remote.etcd.client import EtcdClient
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.etcd.manager import EtcdManager
 from nasclustergui.subsystems.etcd.members import plans as members
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd, wait_for
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 @pytest.fixture(scope="module")
@@ -38,7 +38,7 @@ def etcd(tmp_path_factory):
         manager = EtcdManager(EtcdClient(EtcdProfile(cluster.endpoints, **files)), {}, NO_NODES)
         wait_for(lambda: all(status.leader_id for status in manager.store.client.statuses()), 60)
         yield manager
-        manager.store.holdings.close()
+        manager.store.held_leases.close()
         manager.store.client.close()
     finally:
         cluster.stop()
@@ -49,7 +49,7 @@ def run_and_verify(etcd, plan):
         (condition,) = step.postconditions
         assert etcd.verify(condition, step, JOB), f"holds before the step: {condition.description}"
         etcd.run(step.node, step.command, JOB)
-        verify(step.postconditions, step, {"etcd": etcd}, JOB)
+        wait_for_postconditions(step.postconditions, step, {"etcd": etcd}, JOB)
 
 
 def test_keys(etcd):
@@ -94,7 +94,7 @@ def test_users_and_roles(etcd):
 
 def test_leases_locks_and_elections(etcd):
     client = etcd.store.client
-    run_and_verify(etcd, coordination.plan_revoke_lease("lab", client.time_to_live(client.lease(600))))
+    run_and_verify(etcd, coordination.plan_revoke_lease("lab", client.time_to_live(client.grant_lease(600))))
     run_and_verify(etcd, coordination.plan_lock("lab", "backup", 60))
     run_and_verify(etcd, coordination.plan_elect("lab", "scheduler", "desk"))
 
@@ -105,11 +105,13 @@ def test_members_and_history(etcd):
     run_and_verify(etcd, members.plan_compact(etcd.read(), "lab", keep=1))
     state = etcd.read()
     run_and_verify(
-        etcd, members.plan_move_leader(state, "lab", next(each for each in state.members if not each.leader))
+        etcd, members.plan_move_leader(state, "lab", next(each for each in state.members if not each.is_leader))
     )
     run_and_verify(etcd, members.plan_add_member(etcd.read(), "lab", "new", ["127.0.0.1:9"]))
     state = etcd.read()
-    run_and_verify(etcd, members.plan_remove_member(state, "lab", next(each for each in state.members if each.learner)))
+    run_and_verify(
+        etcd, members.plan_remove_member(state, "lab", next(each for each in state.members if each.is_learner))
+    )
 
 
 def test_each_member_reports_the_others_as_active_peers(etcd):

@@ -15,18 +15,18 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.recipe import Replanner
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.access.plans import plan_delete_user
-from nasclustergui.subsystems.etcd.manager import readers
+from nasclustergui.subsystems.etcd.manager import plan_input_readers
 from nasclustergui.subsystems.etcd.members.plans import plan_move_leader, plan_remove_member
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 
 PROFILE = Profile("lab", tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3)))
-MEMBERS = tuple(Member(n, f"node{n}", f"node{n}", healthy=True, leader=n == 1, endpoint="e") for n in (1, 2, 3))
+MEMBERS = tuple(Member(n, f"node{n}", f"node{n}", healthy=True, is_leader=n == 1, endpoint="e") for n in (1, 2, 3))
 STATE = EtcdState(MEMBERS)
 
 
 def replan(plan: Plan, *members: Member) -> Plan:
-    store = SimpleNamespace(read=lambda _job: EtcdState(members))
-    return Replanner(readers(lambda: store), Job("t")).replan(plan)
+    store = SimpleNamespace(read_state=lambda _job: EtcdState(members))
+    return Replanner(plan_input_readers(lambda: store), Job("t")).replan(plan)
 
 
 def test_plan_is_unchanged_if_the_members_are() -> None:

@@ -11,13 +11,13 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.rpc import messages
+from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.types import Alarm
-from nasclustergui.subsystems.etcd.coordination.holdings import HoldingKind, acquire
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeaseKind, acquire
 from nasclustergui.subsystems.etcd.coordination.read import read_coordination
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager
-from nasclustergui.subsystems.etcd.model import EtcdState, hidden_info_text
+from nasclustergui.subsystems.etcd.model import EtcdState, root_only_info_text
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, free_ports, require_etcd, wait_for
 from tests.support.etcd_proxy import ROOT_ONLY_BY_RELEASE, RestrictingProxy
 
@@ -42,8 +42,8 @@ def guard(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RestrictingProxy
 
 
 def add_users(client: EtcdClient) -> None:
-    client.get("/x", seconds=20)
-    m = messages()
+    client.get("/x", timeout_seconds=20)
+    m = etcd_protos()
     client._call("Auth.RoleAdd", m.AuthRoleAddRequest(name="nas"))
     grant = m.AuthRoleGrantPermissionRequest(name="nas")
     grant.perm.permType = 2
@@ -68,14 +68,14 @@ def login(guard: RestrictingProxy) -> Iterator[Login]:
 
     yield log_in
     for each in made:
-        each.store.holdings.close()
+        each.store.held_leases.close()
         each.store.admin_login.close()
         each.store.client.close()
 
 
 def visibility(state: EtcdState) -> tuple[bool, bool, str]:
     """Return (has a leader, the leader is known, description of what is hidden)."""
-    return state.has_leader, state.leader is not None, hidden_info_text(state)
+    return state.has_leader, state.leader is not None, root_only_info_text(state)
 
 
 @pytest.mark.parametrize("release", ROOT_ONLY_BY_RELEASE)
@@ -83,7 +83,11 @@ def test_root_sees_everything(guard: RestrictingProxy, login: Login, release: st
     guard.release = release
     state = login("root").read()
     assert visibility(state) == (True, True, "")
-    assert (state.quorum.online_voters, state.alarms_hidden, [m.node for m in state.members]) == (1, False, ["node1"])
+    assert (state.quorum.online_voters, state.alarms_require_root, [m.node for m in state.members]) == (
+        1,
+        False,
+        ["node1"],
+    )
 
 
 def test_any_user_sees_the_status_in_3_5_32(guard: RestrictingProxy, login: Login) -> None:
@@ -95,8 +99,8 @@ def test_members_are_listed_if_only_the_status_is_restricted(guard: RestrictingP
     guard.release = "3.5.31"
     etcd = login("nas")
     state = etcd.read()
-    assert visibility(state) == (True, False, "Only root may see the leader and the database sizes.")
-    assert [(m.healthy, m.hidden, m.version) for m in state.members] == [(True, True, "")]
+    assert visibility(state) == (True, False, "Only etcd's root user may see the leader and the database sizes.")
+    assert [(m.healthy, m.status_requires_root, m.version) for m in state.members] == [(True, True, "")]
     assert problems(state) == ()  # alarms are listed separately, and there are none
     etcd.store.log_in("root", Secret("root-pw"))
     assert visibility(etcd.read()) == (True, True, "")
@@ -105,13 +109,13 @@ def test_members_are_listed_if_only_the_status_is_restricted(guard: RestrictingP
 def test_registrations_are_read_if_the_member_list_is_restricted(guard: RestrictingProxy, login: Login) -> None:
     guard.release = "3.5.28"
     etcd = login("nas")
-    etcd.store.client.put("/cluster/nodes/node1/role", "manager", lease=etcd.store.client.lease(60))
+    etcd.store.client.put("/cluster/nodes/node1/role", "manager", lease=etcd.store.client.grant_lease(60))
     state = etcd.read()
     assert visibility(state)[:2] == (True, False)
-    assert "Only root may see the etcd members" in hidden_info_text(state)
+    assert "Only etcd's root user may see the members" in root_only_info_text(state)
     assert [each.name for each in state.registrations] == ["node1"]
     (said,) = problems(state)
-    assert said.title == "Only root may see etcd alarms"
+    assert said.title == "Only etcd's root user may see alarms"
     etcd.store.log_in("root", Secret("root-pw"))
     assert visibility(etcd.read()) == (True, True, "")
 
@@ -119,7 +123,7 @@ def test_registrations_are_read_if_the_member_list_is_restricted(guard: Restrict
 def test_alarms_are_listed_if_the_status_is_restricted(guard: RestrictingProxy, login: Login) -> None:
     guard.release = "3.5.31"
     root = login("root")
-    m = messages()
+    m = etcd_protos()
     number = root.read().members[0].id
     root.store.client._call("Maintenance.Alarm", m.AlarmRequest(action=1, memberID=number, alarm=1))
     try:
@@ -135,23 +139,25 @@ def test_locks_are_shown_if_leases_may_not_be_listed(guard: RestrictingProxy, lo
     job = Job("x")
     held = acquire(
         etcd.store.client,
-        holdings=etcd.store.holdings,
-        kind=HoldingKind.LOCK,
+        held_leases=etcd.store.held_leases,
+        kind=HeldLeaseKind.LOCK,
         name="/cluster/locks/backup",
         ttl=30,
         job=job,
     )
     foreign = acquire(
-        root.store.client, holdings=root.store.holdings, kind=HoldingKind.LOCK, name="/other", ttl=30, job=job
+        root.store.client, held_leases=root.store.held_leases, kind=HeldLeaseKind.LOCK, name="/other", ttl=30, job=job
     )
     seen = read_coordination(etcd.store, job)
-    assert (seen.leases_error, seen.is_partial) == (None, True)
-    assert [(queue.name, queue.contenders[0].lease) for queue in seen.queues] == [("/cluster/locks/backup", held.lease)]
+    assert (seen.leases_error, seen.only_readable_leases) == (None, True)
+    assert [(queue.name, queue.contenders[0].lease) for queue in seen.contender_queues] == [
+        ("/cluster/locks/backup", held.lease)
+    ]
     life = next(life for life in seen.leases if life.id == held.lease)
     assert (life.granted_ttl, life.keys) == (30, (held.key,))
     etcd.store.log_in("root", Secret("root-pw"))
     seen = read_coordination(etcd.store, job)
-    assert not seen.is_partial
+    assert not seen.only_readable_leases
     assert {held.lease, foreign.lease} <= {life.id for life in seen.leases}
 
 

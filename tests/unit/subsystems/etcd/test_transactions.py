@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
 from nasclustergui.remote.etcd import txn as keys
-from nasclustergui.remote.etcd.txn import txn
+from nasclustergui.remote.etcd.txn import txn_command
 from nasclustergui.remote.keyvalue.txn import Txn, parse_txn, quoted, unquoted
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, TxnResult
 from nasclustergui.subsystems.etcd.manager import EtcdManager
@@ -34,7 +34,7 @@ def test_quoting_round_trips_any_bytes(value: bytes) -> None:
 
 
 def test_transaction_has_the_syntax_of_etcdctl() -> None:
-    command = keys.put_if_unchanged("/a b", 'x"\n', 7, lease=0xAB)
+    command = keys.put_if_unchanged_command("/a b", 'x"\n', 7, lease=0xAB)
     assert command.argv == ("etcdctl", "txn")
     assert command.stdin == b'mod("/a b") = "7"\n\nput --lease=ab -- "/a b" "x\\"\\n"\n\n\n'
 
@@ -50,7 +50,7 @@ CASES = [
 
 @pytest.mark.parametrize("wanted", CASES)
 def test_transaction_round_trip(wanted: Txn) -> None:
-    assert parse_txn(txn(*wanted).stdin.decode()) == wanted
+    assert parse_txn(txn_command(*wanted).stdin.decode()) == wanted
 
 
 @pytest.mark.parametrize(
@@ -79,21 +79,21 @@ def run(answer: TxnResult | StoreError, command: Command) -> tuple[FakeClient, s
 
 
 def test_a_step_runs_its_transaction() -> None:
-    client, out = run(TxnResult(True, 12), keys.put_if_unchanged("k", "v", 3))
+    client, out = run(TxnResult(True, 12), keys.put_if_unchanged_command("k", "v", 3))
     assert client.asked == [((Compare(b"k", CompareTarget.MOD_REVISION, 3),), (Put(b"k", b"v"),))]
     assert out == "SUCCESS revision 12\n"
 
 
 def test_concurrently_changed_key_is_not_overwritten() -> None:
     with pytest.raises(PlanOutdated, match="Changed by another client in the meantime: k"):
-        run(TxnResult(False, 12), keys.put_if_unchanged("k", "v", 3))
+        run(TxnResult(False, 12), keys.put_if_unchanged_command("k", "v", 3))
 
 
 def test_unanswered_write_raises_outcome_unknown() -> None:
     with pytest.raises(OutcomeUnknown):
-        run(StoreError("connection timeout", ambiguous=True), keys.apply_atomically([Put("k", "v")]))
+        run(StoreError("connection timeout", outcome_unknown=True), keys.unconditional_txn_command([Put("k", "v")]))
     with pytest.raises(StoreError):
-        run(StoreError("no leader"), keys.apply_atomically([Put("k", "v")]))
+        run(StoreError("no leader"), keys.unconditional_txn_command([Put("k", "v")]))
 
 
 def test_unknown_command_is_rejected() -> None:
@@ -102,7 +102,7 @@ def test_unknown_command_is_rejected() -> None:
 
 
 def test_exported_script_runs_the_transaction_locally_in_ascii() -> None:
-    step = Step("Save k", "", keys.put_if_unchanged("k", "it's", 3), "etcd")
+    step = Step("Save k", "", keys.put_if_unchanged_command("k", "it's", 3), "etcd")
     plan = Plan("Save k", "lab", (step,))
     text = to_script(plan, PROFILE)
     assert "ssh" not in text.replace("ETCDCTL", "")
@@ -111,4 +111,4 @@ def test_exported_script_runs_the_transaction_locally_in_ascii() -> None:
     at_node = replace(step, node="node1")
     with pytest.raises(InvalidInput, match="password or file content"):
         to_script(replace(plan, steps=(at_node,)), PROFILE)
-    assert txn([], [Put("k", b"\xff")]).stdin.isascii()
+    assert txn_command([], [Put("k", b"\xff")]).stdin.isascii()

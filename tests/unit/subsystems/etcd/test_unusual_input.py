@@ -48,7 +48,7 @@ def test_values_in_a_plan_are_quoted() -> None:
 
 
 def test_negative_number_of_kept_revisions_is_rejected() -> None:
-    member = Member(id=1, name="node1", leader=True, revision=90)
+    member = Member(id=1, name="node1", is_leader=True, revision=90)
     with pytest.raises(InvalidInput, match="must not be negative"):
         compact_step(EtcdState(members=(member,)), -1)
 
@@ -86,13 +86,13 @@ def test_export_does_not_replace_a_pipe(tmp_path: Path) -> None:
     os.mkfifo(pipe)
     with pytest.raises(InvalidInput, match="device or a pipe"):
         files.save_archive(
-            pipe, KeyArchive(prefix=b"/a/", keys=(), leased=(), cluster="c", revision=1, exported_at=0.0)
+            pipe, KeyArchive(prefix=b"/a/", unleased_keys=(), leased_keys=(), cluster="c", revision=1, exported_at=0.0)
         )
     assert pipe.is_fifo()
 
 
 def test_exported_script_stops_if_a_transaction_fails() -> None:
-    step = Step("Save /a", "", keys.put_if_unchanged("/a", "1", 7), "etcd")
+    step = Step("Save /a", "", keys.put_if_unchanged_command("/a", "1", 7), "etcd")
     text = to_script(Plan("Save /a", "lab", (step,)), Profile("lab", ()))
     assert "*SUCCESS*) ;;" in text  # etcdctl prints FAILURE but exits with status 0
 

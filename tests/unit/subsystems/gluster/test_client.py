@@ -23,12 +23,12 @@ from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.peers import parse_peers
 from nasclustergui.subsystems.gluster.commands.status import parse_status
-from nasclustergui.subsystems.gluster.parallel import gather
+from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 from tests.recorded.fake_gluster import BUSY, DOWN, TIMED_OUT, FakeNodes, Reply, ok, recorded, refused
 
 POOL = recorded("pool-list-3nodes")
 STATUS = recorded("volume-status-no-volumes")
-JOB = Job("ask", quiet=True)
+JOB = Job("ask", unlisted=True)
 
 
 @pytest.fixture(autouse=True)
@@ -41,7 +41,7 @@ def by_node(**replies: Reply) -> FakeNodes:
 
 
 def sent(error: Unreachable, value: bool) -> Unreachable:
-    error.sent = value
+    error.may_have_been_sent = value
     return error
 
 
@@ -51,7 +51,7 @@ def test_last_good_node_is_preferred() -> None:
     assert client.query(commands.pool_list(), parse_peers, JOB)[1] == "node2"
     assert client.query(commands.pool_list(), parse_peers, JOB)[1] == "node2"
     assert [node for node, _ in nodes.ran] == ["node1", "node2", "node2"]
-    assert client.faults["node1"].unreachable
+    assert client.faults_by_node["node1"].unreachable
 
 
 @pytest.mark.parametrize(
@@ -60,7 +60,7 @@ def test_last_good_node_is_preferred() -> None:
 def test_node_with_unavailable_glusterd_is_skipped_and_reported(reply: Reply) -> None:
     client = GlusterClient(by_node(node1=reply))
     assert client.query(commands.pool_list(), parse_peers, JOB)[1] == "node2"
-    assert client.faults["node1"].message.startswith("node1: ")
+    assert client.faults_by_node["node1"].message.startswith("node1: ")
 
 
 def test_successful_command_clears_fault() -> None:
@@ -69,7 +69,7 @@ def test_successful_command_clears_fault() -> None:
     client.query(commands.pool_list(), parse_peers, JOB)
     nodes.script = lambda _node, _words: POOL
     client.query_node("node1", commands.pool_list(), parse_peers, JOB)
-    assert client.faults == {}
+    assert client.faults_by_node == {}
 
 
 def test_rejection_is_not_retried_on_other_nodes() -> None:
@@ -114,7 +114,7 @@ def test_locking_timeout_is_not_retried_on_other_nodes() -> None:
     with pytest.raises(ServiceDown):
         client.query(commands.volume_status(), parse_status, JOB)
     assert len(nodes.ran) == 1
-    assert client.faults == {}
+    assert client.faults_by_node == {}
 
 
 def test_locking_commands_are_serialized() -> None:
@@ -130,14 +130,14 @@ def test_locking_commands_are_serialized() -> None:
     nodes = FakeNodes(script)
     client = GlusterClient(nodes)
     tasks = {n: lambda: client.query(commands.volume_status(), parse_status, JOB) for n in range(3)}
-    assert all(answer == ((), "node1") for answer in gather(tasks).values())
+    assert all(answer == ((), "node1") for answer in gather_results_or_errors(tasks).values())
     assert nodes.at_once == 1
 
 
 def test_waiting_for_own_lock_can_be_cancelled() -> None:
     client = GlusterClient(by_node())
     job = Job("wait")
-    with client._locking_slot.held(Job("first")):
+    with client._locking_slot.hold_slot(Job("first")):
         job.cancel()
         with pytest.raises(Cancelled):
             client.run_change("node1", commands.volume_stop("data"), job)
@@ -196,9 +196,9 @@ def test_gather_returns_errors_and_raises_bugs() -> None:
     def fails() -> int:
         raise Unreachable("node2")
 
-    found = gather({"a": lambda: 1, "b": fails})
+    found = gather_results_or_errors({"a": lambda: 1, "b": fails})
     assert found["a"] == 1
     assert isinstance(found["b"], Unreachable)
     with pytest.raises(ZeroDivisionError):
-        gather({"a": lambda: 1, "b": lambda: 1 // 0})
-    assert gather({}) == {}
+        gather_results_or_errors({"a": lambda: 1, "b": lambda: 1 // 0})
+    assert gather_results_or_errors({}) == {}

@@ -13,7 +13,7 @@ VOLUME = Volume("files", "id", VolumeType.REPLICATE, VolumeStatus.STARTED, (BRIC
 
 def test_connections_are_grouped_by_the_peer_that_most_nodes_have_lost() -> None:
     state = GlusterState(lost_peer_connections=(("a", "c"), ("b", "c"), ("c", "a"), ("d", "e")))
-    assert [problem.hidden_if_unreachable for problem in peer_connection_problems(state)] == ["c", "e"]
+    assert [problem.hidden_by_outage_of for problem in peer_connection_problems(state)] == ["c", "e"]
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,12 @@ from hypothesis import strategies as st
 
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, RateEstimator
 from nasclustergui.subsystems.gluster.model import TaskState, VolumeType
-from nasclustergui.subsystems.gluster.rebalance.meter import RebalanceMeter, Workload, files_for_inodes, total_workload
+from nasclustergui.subsystems.gluster.rebalance.meter import (
+    RebalanceMeter,
+    Workload,
+    estimate_file_count,
+    total_workload,
+)
 from tests.recorded.pools import task, volume, with_bricks
 
 
@@ -18,12 +23,12 @@ from tests.recorded.pools import task, volume, with_bricks
 )
 def test_files_are_fewer_than_inodes(inodes: int, files: int) -> None:
     """Small volumes use nearly two inodes per file; large ones use one, plus 65,792 directories."""
-    assert files_for_inodes(inodes) == pytest.approx(files, rel=0.02, abs=2)
+    assert estimate_file_count(inodes) == pytest.approx(files, rel=0.02, abs=2)
 
 
 @given(st.integers(0, 10**9), st.integers(0, 10**6))
 def test_more_inodes_never_mean_fewer_files(inodes: int, more: int) -> None:
-    assert files_for_inodes(inodes) <= files_for_inodes(inodes + more) + 1e-6 <= inodes + more + 1
+    assert estimate_file_count(inodes) <= estimate_file_count(inodes + more) + 1e-6 <= inodes + more + 1
 
 
 def test_a_replica_set_counts_its_files_once() -> None:
@@ -51,7 +56,7 @@ def test_rebalance_progress_rises_to_99_percent_until_completed() -> None:
     progress = [meter.add(float(t), task(lookups=n)).progress for t, n in enumerate((0, 400, 900, 5000))]
     assert progress == [0.0, 0.4, 0.9, 0.99]
     done = meter.add(9.0, task(status=TaskState.COMPLETED, lookups=5000))
-    assert (done.progress, done.seconds_left) == (1.0, (0.0, 0.0, 0.0))
+    assert (done.progress, done.seconds_left_range) == (1.0, (0.0, 0.0, 0.0))
 
 
 def test_rebalance_progress_never_decreases() -> None:
@@ -71,15 +76,15 @@ def test_unknown_total_gives_rate_but_no_percentage() -> None:
     meter = RebalanceMeter(None)
     meter.add(0.0, task(lookups=0))
     found = meter.add(10.0, task(lookups=500))
-    assert (found.progress, found.seconds_left, found.rate) == (None, None, 50.0)
+    assert (found.progress, found.seconds_left_range, found.rate) == (None, None, 50.0)
 
 
 def test_remaining_time_has_range_around_likely_value() -> None:
     meter = RebalanceMeter(Workload(1000))
     for t in range(0, 20, 2):
         found = meter.add(float(t), task(lookups=t * 10))
-    assert found.seconds_left is not None
-    low, likely, high = found.seconds_left
+    assert found.seconds_left_range is not None
+    low, likely, high = found.seconds_left_range
     assert likely == pytest.approx((1000 - 180) / 10)
     assert 0 < low < likely < high
 
@@ -95,12 +100,12 @@ def test_new_entries_reset_heal_progress() -> None:
 
 def test_no_estimate_without_enough_progress() -> None:
     rates = RateEstimator()
-    assert rates.time_for(100) is None
+    assert rates.estimate_seconds_range(100) is None
     rates.add(0.0, 5)
     rates.add(1.0, 10)
-    assert rates.time_for(100) is None  # one second is too short
+    assert rates.estimate_seconds_range(100) is None  # one second is too short
     rates.add(60.0, 5)  # a decreasing counter resets the estimator
     rates.add(70.0, 5)
-    assert rates.time_for(100) is None
+    assert rates.estimate_seconds_range(100) is None
     rates.add(80.0, 25)
     assert rates.rate == 2.0  # the ten seconds without progress are ignored

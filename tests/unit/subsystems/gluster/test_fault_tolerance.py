@@ -42,7 +42,9 @@ def describe_first_set(found: GlusterState) -> tuple[str, str, set[Availability]
     (only,) = found.volumes
     (problem, *_others) = (p for p in find_problems(found) if p.key == f"gluster/{only.name}/set/1")
     health = brick_set_health(only, 0, found.peers)
-    losses = (loss for loss in quorum_status(only, found).losses if not loss.parent_node and not loss.already_down)
+    losses = (
+        loss for loss in quorum_status(only, found).simulated_losses if not loss.parent_node and not loss.already_down
+    )
     return (
         problem.text.split(" Offline:")[0],
         brick_set_tolerance_text(health),
@@ -69,7 +71,9 @@ def test_node_is_identified_by_uuid_across_host_names() -> None:
     assert (tolerated_failures(both, 0), worst_availability(both, 1)) == (0, Availability.NONE)
     assert node_loss_impact(found, {"nas1.lan"}).worst_availability is Availability.NONE
     assert [
-        (loss.name, loss.impact.availability) for loss in quorum_status(both, found).losses if not loss.parent_node
+        (loss.name, loss.impact.availability)
+        for loss in quorum_status(both, found).simulated_losses
+        if not loss.parent_node
     ] == [
         ("nas1.lan", Availability.NONE),
         ("node2", Availability.FULL),

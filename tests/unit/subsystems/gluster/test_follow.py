@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster import client as client_module
 from nasclustergui.subsystems.gluster import follow as module
 from nasclustergui.subsystems.gluster.assemble import with_split_brain
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.follow import ProgressFollower
+from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.split_brain.watch import SplitBrainWatch
 from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, make_response, ok, recorded
@@ -55,13 +55,13 @@ def replies_of(replies: Sequence[Reply]) -> Callable[[str, tuple[str, ...]], Rep
 
 def follower(
     *replies: Reply, states: Sequence[GlusterState] = (), clock: SteppingClock | None = None
-) -> ProgressFollower:
+) -> TaskProgressWaiter:
     left = list(states) or [state(volume(VolumeType.DISTRIBUTE, name="dist"))]
 
     def read(_job: Job) -> GlusterState:
         return left.pop(0) if len(left) > 1 else left[0]
 
-    return ProgressFollower(GlusterClient(FakeNodes(replies_of(replies))), read, clock or SteppingClock())
+    return TaskProgressWaiter(GlusterClient(FakeNodes(replies_of(replies))), read, clock or SteppingClock())
 
 
 def lines(job: Job) -> str:
@@ -73,7 +73,7 @@ def test_completed_rebalance_ends_following() -> None:
     follower(RUNNING, RUNNING, COMPLETED).wait_for_rebalance("dist", job)
     assert job.progress == 1.0
     assert "completed" in lines(job)
-    assert "8,004 scanned" in job.step
+    assert "8,004 scanned" in job.activity_text
 
 
 @pytest.mark.parametrize(
@@ -133,8 +133,8 @@ def test_progress_increases_when_sizes_are_known() -> None:
     )
     job = Job("Rebalance")
     seen = []
-    report = job.report
-    job.report = lambda step, progress=None: (seen.append(progress), report(step, progress))[1]  # type: ignore[method-assign]
+    report = job.report_progress
+    job.report_progress = lambda step, progress=None: (seen.append(progress), report(step, progress))[1]  # type: ignore[method-assign]
     follower(RUNNING, recorded("rebalance-status-inprogress-mid"), COMPLETED, states=[state(sized)]).wait_for_rebalance(
         "dist", job
     )
@@ -147,8 +147,8 @@ def heal_states(*pending: int | None, **more: object) -> list[GlusterState]:
     made = []
     for n, count in enumerate(pending):
         found = with_bricks(volume(), *({"heal_pending": count} | more,) * 3)
-        made.append(state(found, status_at=4e9 + n, read_at=4e9 + n))
-    made.append(replace(made[-1], status_at=4e9 + len(pending)))
+        made.append(state(found, status_read_at=4e9 + n, read_at=4e9 + n))
+    made.append(replace(made[-1], status_read_at=4e9 + len(pending)))
     return made
 
 
@@ -162,7 +162,7 @@ def test_heal_ends_when_backlog_is_empty() -> None:
 def test_a_full_heal_waits_for_the_crawl() -> None:
     crawling = Result(0, "Crawl statistics for brick no 0\nStarting time of crawl: x\nType of crawl: FULL\nsuccessful")
     ended = replace(crawling, stdout=crawling.stdout + "\nEnding time of crawl: y\n")
-    states = [*heal_states(0), *(replace(heal_states(0)[0], status_at=4e9 + n) for n in range(5, 12))]
+    states = [*heal_states(0), *(replace(heal_states(0)[0], status_read_at=4e9 + n) for n in range(5, 12))]
     watched = follower(crawling, crawling, ended, states=states)
     watched.wait_for_heal("data", True, Job("Heal"))
     assert len(watched._client._nodes.ran) == 3  # type: ignore[attr-defined]
@@ -173,12 +173,12 @@ def test_heal_does_not_end_while_brick_is_offline() -> None:
     job_states = heal_states(0, online=False)
     with pytest.raises(NasError, match="has stalled"):
         follower(ok(), states=job_states, clock=SteppingClock(500)).wait_for_heal("data", False, job)
-    assert "not online: node1" in job.step
+    assert "not online: node1" in job.activity_text
 
 
 def test_heal_reports_remaining_split_brains() -> None:
     with pytest.raises(NasError, match="2 files of data are in split-brain"):
-        follower(ok(), states=heal_states(2, split_brain=2)).wait_for_heal("data", False, Job("Heal"))
+        follower(ok(), states=heal_states(2, split_brain_count=2)).wait_for_heal("data", False, Job("Heal"))
 
 
 def test_heal_of_deleted_volume_raises() -> None:
@@ -191,7 +191,7 @@ def test_waits_for_bricks_to_start() -> None:
     up = replace(down, stdout=down.stdout.replace("<status>0</status>", "<status>1</status>"))
     job = Job("Start")
     follower(down, down, up).wait_for_bricks("rep3", job)
-    assert job.step == "Waiting for node2:/bricks/d1/rep3"
+    assert job.activity_text == "Waiting for node2:/bricks/d1/rep3"
 
 
 def test_bricks_that_do_not_start_are_named() -> None:
@@ -264,7 +264,7 @@ def test_split_brain_counts_are_added_to_online_bricks_only() -> None:
     degraded = with_bricks(volume(name="sb"), {"heal_pending": 1}, {"online": False})
     unchecked = volume(name="other")
     merged = with_split_brain([degraded, unchecked], {("sb", brick.name): 4 for brick in degraded.bricks[:2]})
-    assert [brick.split_brain for brick in merged[0].bricks[:2]] == [4, degraded.bricks[1].split_brain]
+    assert [brick.split_brain_count for brick in merged[0].bricks[:2]] == [4, degraded.bricks[1].split_brain_count]
     assert merged[1] is unchecked
 
 
@@ -293,7 +293,7 @@ def test_heal_does_not_end_while_the_backlog_of_a_possible_source_is_unknown() -
 
 
 def test_heal_reports_the_split_brains_of_all_sets() -> None:
-    two_sets = with_bricks(volume(nodes=(1, 2, 3, 4), size=2), *[{"heal_pending": 2, "split_brain": 2}] * 4)
+    two_sets = with_bricks(volume(nodes=(1, 2, 3, 4), size=2), *[{"heal_pending": 2, "split_brain_count": 2}] * 4)
     states = [replace(reading, volumes=(two_sets,)) for reading in heal_states(0, 0)]
     with pytest.raises(NasError, match="4 files of data are in split-brain"):
         follower(ok(), states=states, clock=SteppingClock(500)).wait_for_heal("data", False, Job("Heal"))

@@ -50,7 +50,7 @@ def test_set_with_offline_brick() -> None:
     assert "One more node failure may interrupt access." in found.text
     assert "node1:/bricks/d1/data0" in found.text
     assert found.action == START
-    assert (found.key, found.nodes) == ("gluster/data/set/1", ("node1",))
+    assert (found.key, found.responsible_nodes) == ("gluster/data/set/1", ("node1",))
 
 
 def test_arbiter_does_not_count_as_replica() -> None:
@@ -63,7 +63,7 @@ def test_arbiter_does_not_count_as_replica() -> None:
 
 def test_no_reboot_warning_if_no_other_bricks_exist() -> None:
     (found,) = find_problems(state(with_bricks(volume(VolumeType.DISTRIBUTE, (1,)), {"online": False})))
-    assert not [todo for todo in found.todo if "other nodes" in todo]
+    assert not [todo for todo in found.advice if "other nodes" in todo]
 
 
 def test_degraded_set_among_several() -> None:
@@ -104,18 +104,18 @@ def test_unknown_bricks_are_as_severe_as_offline_ones() -> None:
     unknown = with_bricks(volume(), {"online": None}, {"online": None})
     (found,) = find_problems(state(unknown))
     assert (found.severity, found.key) == (Severity.CRITICAL, "gluster/data/unknown")
-    assert found.text.endswith("If they are offline: Volume data: clients have no access.")
+    assert found.text.endswith("If these bricks are offline: Volume data: clients have no access.")
     assert "node1:/bricks/d1/data0, node2:" in found.text
     assert [p.key for p in find_problems(state(unknown, status_error="It hangs"))] == ["gluster/status"]
     (odd,) = find_problems(state(with_bricks(volume(), {"online": None, "path": "/bricks/d1/\udcff"})))
     assert "node1:/bricks/d1/\\xff." in odd.text
-    assert "not valid UTF-8" in odd.todo[0]
+    assert "not valid UTF-8" in odd.advice[0]
 
 
 def test_pending_brick_status_is_not_critical() -> None:
     new = with_bricks(volume(), {"online": None, "status_pending": True})
     assert [(p.severity, p.key) for p in find_problems(state(new))] == [(Severity.UNKNOWN, "gluster/data/unknown")]
-    late = state(new, status_error="GlusterFS is slow to report the brick status.", status_at=0.0)
+    late = state(new, status_error="GlusterFS is slow to report the brick status.", status_read_at=0.0)
     assert [(p.severity, p.key) for p in find_problems(late)] == [(Severity.UNKNOWN, "gluster/status")]
 
 
@@ -135,7 +135,7 @@ def test_rejected_peer_outranks_the_unknown_brick_status_that_it_causes() -> Non
     peers = [peer(1), peer(2, PeerState.REJECTED), peer(3)]
     cause, consequence = find_problems(state(with_bricks(volume(), {}, {"online": None}), peers=peers))
     assert cause.title == "Peer node2 is rejected by the pool"
-    assert cause.text.endswith("GlusterFS reports no status for its bricks of data.")
+    assert cause.text.endswith("GlusterFS reports no status for this peer's bricks of data.")
     assert (cause.severity, cause.urgency) > (consequence.severity, consequence.urgency)
     assert consequence.action == cause.action
 
@@ -145,7 +145,7 @@ def test_disconnected_peer_with_running_bricks() -> None:
     running = find_problems(state(volume(), peers=peers))
     dead = find_problems(state(with_bricks(volume(), {"online": False}), peers=peers))
     assert "still serving files" in running[0].text
-    assert any("Its bricks are offline" in p.text for p in dead)
+    assert any("The peer's bricks are offline" in p.text for p in dead)
 
 
 def test_backlog_is_in_progress_and_split_brain_is_critical() -> None:
@@ -153,7 +153,7 @@ def test_backlog_is_in_progress_and_split_brain_is_critical() -> None:
     (found,) = find_problems(state(healing))
     assert (found.severity, found.title) == (Severity.BUSY, "Volume data: 15 entries pending heal")
     assert found.action == Action("gluster.healing", "data", "Show self-heal")
-    split = with_bricks(healing, {"split_brain": 2})
+    split = with_bricks(healing, {"split_brain_count": 2})
     assert titles(state(split)) == [(Severity.CRITICAL, "Volume data: 2 files are in split-brain")]
 
 
@@ -196,7 +196,7 @@ def test_unreadable_brick_status() -> None:
     (found,) = find_problems(
         state(volume(), status_error="glusterd on node3 does not answer.", status_hint="Restart it.")
     )
-    assert (found.severity, found.todo) == (Severity.UNKNOWN, ("Restart it.",))
+    assert (found.severity, found.advice) == (Severity.UNKNOWN, ("Restart it.",))
     assert "Brick status as of" in found.text
 
 
@@ -213,11 +213,11 @@ def test_node_blocking_glusterfs_is_a_warning() -> None:
 def test_bricks_of_disconnected_peer_need_its_glusterd() -> None:
     peers = [peer(1, PeerState.DISCONNECTED), peer(2), peer(3)]
     found = find_problems(state(with_bricks(volume(), {"online": False}), peers=peers))[0]
-    assert found.todo[0].startswith("Bring node1 back online, or start glusterd there")
+    assert found.advice[0].startswith("Bring node1 back online, or start glusterd there")
     assert found.action == Action("gluster.peers", "node1", "Show peer")
     both = find_problems(state(with_bricks(volume(), {"online": False}, {"online": False}), peers=peers))[0]
-    assert both.todo[0].startswith("Bring node1 back")
-    assert both.todo[1] == "If the node is online, start the offline bricks."
+    assert both.advice[0].startswith("Bring node1 back")
+    assert both.advice[1] == "If the node is online, start the offline bricks."
     assert both.action == START
 
 
@@ -228,7 +228,7 @@ def test_lost_server_quorum_is_reported_as_cause() -> None:
     found = find_problems(state(down, peers=peers))[0]
     assert found.title == "Volume data: server quorum lost, clients have no access"
     assert found.text.startswith("2 of 4 peers are connected, but 3 are required")
-    assert found.todo[0].startswith("Bring node3, node4 back")
+    assert found.advice[0].startswith("Bring node3, node4 back")
     assert found.action == Action("gluster.quorum", "data", "Show quorum")
     assert find_problems(state(guarded, peers=peers[:3]))[0].severity is Severity.WARN
 
@@ -288,7 +288,7 @@ def test_heal_events_report_peak_backlog() -> None:
     few = with_bricks(clean, {"heal_pending": 3}, {"heal_pending": 3})
     assert events(state(clean), state(few)) == ["data: 3 files pending heal"]
     assert events(state(few), state(clean)) == ["data: 3 files healed"]
-    assert events(state(replace(few, heal_peak=15)), state(clean)) == ["data: 15 files healed"]
+    assert events(state(replace(few, peak_heal_backlog=15)), state(clean)) == ["data: 15 files healed"]
 
 
 def test_backlog_hidden_by_offline_brick_is_not_reported_as_healed() -> None:
@@ -310,7 +310,9 @@ def test_task_events() -> None:
 
 def test_bricks_with_files_left_behind_are_not_announced_as_empty() -> None:
     running = task(TaskKind.REMOVE_BRICK)
-    completed = replace(running, state=TaskState.COMPLETED, nodes=(replace(running.nodes[0], skipped=3),))
+    completed = replace(
+        running, state=TaskState.COMPLETED, node_progress=(replace(running.node_progress[0], skipped=3),)
+    )
     (event,) = events_between(state(volume(tasks=(running,))), state(volume(tasks=(completed,))))
     assert event.title == "Volume data: brick removal did not migrate all files"
     assert event.severity is Severity.WARN

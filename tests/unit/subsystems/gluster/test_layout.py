@@ -117,8 +117,8 @@ def test_valid_spec_can_be_previewed_as_volume() -> None:
     check_spec(spec(), state())
     previewed = preview_volume(spec(VolumeType.ARBITER))
     assert [brick.arbiter for brick in previewed.bricks] == [False, False, True]
-    assert previewed.usable == 100 * GIB
-    assert preview_volume(spec(VolumeType.DISPERSE, (1, 2, 3, 4), redundancy=1)).usable == 300 * GIB
+    assert previewed.usable_bytes == 100 * GIB
+    assert preview_volume(spec(VolumeType.DISPERSE, (1, 2, 3, 4), redundancy=1)).usable_bytes == 300 * GIB
     check_shape(spec(VolumeType.DISPERSE, tuple(range(1, 19)), redundancy=2))  # 16 data bricks is the maximum
 
 
@@ -176,7 +176,7 @@ def test_sibling_of_used_directory_is_accepted() -> None:
     [
         (spec(nodes=(1, 1, 2)), "If that node fails", Severity.WARN),
         (distributed_spec(spec_brick(1, "/bricks/d1")), "mount point", Severity.WARN),
-        (distributed_spec(spec_brick(1, "/srv/x", mount="/")), "system disk", Severity.WARN),
+        (distributed_spec(spec_brick(1, "/srv/x", mount_point="/")), "system disk", Severity.WARN),
     ],
 )
 def test_risky_layouts_require_force(wanted: VolumeSpec, word: str, severity: Severity) -> None:
@@ -228,14 +228,19 @@ def test_rack_diversity_takes_priority_over_size() -> None:
 
 
 def test_used_and_faulty_disks_are_skipped() -> None:
-    disks = [disk(1), disk(2, unusable_reason="read-only"), disk(3, used_by=("data",)), disk(4)]
+    disks = [disk(1), disk(2, unusable_reason="read-only"), disk(3, used_by_volumes=("data",)), disk(4)]
     assert [[d.node for d in group] for group in arrange_disks(disks, 2)] == [["node1", "node4"]]
     assert arrange_disks(disks, 3) == ()
 
 
 def test_brick_uses_pool_host_name_and_directory_below_mount_point() -> None:
     found = brick_on_disk(disk(2, rack="a"), "data", state())
-    assert (found.name, found.node, found.rack, found.mount) == ("node2:/bricks/d1/data", "node2", "a", "/bricks/d1")
+    assert (found.name, found.node, found.rack, found.mount_point) == (
+        "node2:/bricks/d1/data",
+        "node2",
+        "a",
+        "/bricks/d1",
+    )
     other_name = replace(peer(2), hostnames=("10.0.0.2", "storage-b"))
     known = with_bricks(volume(), None, {"host": "storage-b"})
     assert pool_host_name(state(known, peers=[peer(1), other_name]), "node2") == "storage-b"

@@ -85,7 +85,7 @@ def made(request: pytest.FixtureRequest) -> Iterator[ManagerFactory]:
 
 
 def read(manager: GlusterManager) -> GlusterState:
-    return manager.read(Job("poll", quiet=True), status_timeout=5.0)
+    return manager.read(Job("poll", unlisted=True), status_timeout=5.0)
 
 
 ALL_UP = {
@@ -105,9 +105,9 @@ def test_state_combines_info_status_and_heal_counts(made: ManagerFactory) -> Non
     ]
     assert [b.size for b in volume.bricks] == [1006632960] * 3
     assert [b.heal_pending for b in volume.bricks] == [7, None, 7]
-    assert volume.heal_pending == volume.heal_peak == 7
+    assert volume.heal_pending == volume.peak_heal_backlog == 7
     assert volume.shd_online == {"node1": True, "node2": True, "node3": True, "node4": True}
-    assert state.status_at >= state.read_at - 5
+    assert state.status_read_at >= state.read_at - 5
 
 
 def test_localhost_is_resolved_to_queried_node(made: ManagerFactory) -> None:
@@ -144,7 +144,7 @@ def test_slow_node_does_not_delay_status_of_other_bricks(made: ManagerFactory) -
     pool.nodes.script = answer
     manager = made(pool)
     try:
-        while not (found := manager.read(Job("poll", quiet=True), status_timeout=0.05).volumes[0]).bricks[0].online:
+        while not (found := manager.read(Job("poll", unlisted=True), status_timeout=0.05).volumes[0]).bricks[0].online:
             pass
         assert [(b.online, b.status_pending) for b in found.bricks] == [(True, False), (False, False), (None, True)]
         assert found.bricks[0].size == 1006632960
@@ -165,7 +165,7 @@ def test_unreadable_brick_status_is_unknown(made: ManagerFactory) -> None:
     pool = FakePool(status=refused("Quorum not met. Volume operation not allowed."), **ALL_UP)
     state = read(made(pool))
     assert [b.online for b in state.volumes[0].bricks] == [None, None, None]
-    assert state.status_at == 0.0
+    assert state.status_read_at == 0.0
     assert "quorum" in state.status_error
 
 
@@ -216,10 +216,10 @@ def test_previous_brick_status_is_kept_with_its_timestamp(made: ManagerFactory) 
     manager = made(pool)
     first = read(manager)
     pool.replies["status"] = refused("Commit failed on node2. Please check log file for details.")
-    manager.expire()
+    manager.invalidate_cache()
     second = read(manager)
     assert [b.online for b in second.volumes[0].bricks] == [True, False, True]
-    assert second.status_at == first.status_at
+    assert second.status_read_at == first.status_read_at
     assert second.status_error == "node1: the operation failed on node2"
 
 
@@ -244,7 +244,7 @@ def test_bricks_of_newly_unreachable_node_become_unknown(made: ManagerFactory) -
     manager = made(pool)
     read(manager)
     pool.replies |= {"status": TIMED_OUT, "node4-down": Unreachable("node4")}
-    manager.expire()
+    manager.invalidate_cache()
     state = read(manager)
     assert [b.online for b in state.volumes[0].bricks] == [True, False, None]
     assert "node4 cannot be reached" in state.status_error
@@ -317,7 +317,7 @@ def test_running_rebalance_includes_progress(made: ManagerFactory) -> None:
         **ALL_UP,
     )
     (task,) = read(made(pool)).volumes[0].tasks
-    assert (task.state, len(task.nodes)) == (TaskState.RUNNING, 4)
+    assert (task.state, len(task.node_progress)) == (TaskState.RUNNING, 4)
 
 
 def test_rebalance_without_status_is_stale(made: ManagerFactory) -> None:
@@ -360,7 +360,14 @@ USED = {"bricks": "node1:/bricks/d1/rep3"}
 
 
 def step(check: str, **args: str) -> Step:
-    return Step("step", "node1", commands.volume_start("rep3"), "gluster", check=check, args={"volume": "rep3"} | args)
+    return Step(
+        "step",
+        "node1",
+        commands.volume_start("rep3"),
+        "gluster",
+        precondition=check,
+        driver_args={"volume": "rep3"} | args,
+    )
 
 
 @pytest.mark.parametrize(
@@ -385,7 +392,7 @@ def test_preconditions_are_checked_against_current_state(
     made: ManagerFactory, check: str, args: dict[str, str], sentence: str
 ) -> None:
     with pytest.raises(PlanOutdated) as caught:
-        made(FakePool()).check(step(check, **args), Job("check"))
+        made(FakePool()).check_precondition(step(check, **args), Job("check"))
     assert str(caught.value) == sentence
 
 
@@ -393,9 +400,9 @@ def test_satisfied_preconditions_pass(made: ManagerFactory) -> None:
     manager = made(FakePool())
     good = "volume_exists volume_started same_volume bricks_unused no_task"
     uuid = read(manager).volumes[0].uuid
-    manager.check(step(good, id=uuid, bricks="node1:/bricks/d1/other"), Job("check"))
-    manager.check(step("volume_absent", volume="new"), Job("check"))
-    manager.check(step(""), Job("check"))
+    manager.check_precondition(step(good, id=uuid, bricks="node1:/bricks/d1/other"), Job("check"))
+    manager.check_precondition(step("volume_absent", volume="new"), Job("check"))
+    manager.check_precondition(step(""), Job("check"))
 
 
 def test_preconditions_detect_running_task(made: ManagerFactory) -> None:
@@ -404,8 +411,8 @@ def test_preconditions_detect_running_task(made: ManagerFactory) -> None:
         status=recorded("volume-status-dist-tasks-inprogress"),
     )
     with pytest.raises(PlanOutdated, match="A rebalance of dist has started in the meantime"):
-        made(pool).check(step("no_task", volume="dist"), Job("check"))
-    made(pool).check(step("rebalance_running", volume="dist"), Job("check"))
+        made(pool).check_precondition(step("no_task", volume="dist"), Job("check"))
+    made(pool).check_precondition(step("rebalance_running", volume="dist"), Job("check"))
 
 
 def test_change_expires_cached_status(made: ManagerFactory) -> None:
@@ -449,7 +456,7 @@ def test_heal_is_retried_until_daemons_are_ready(
 
 def test_unknown_follower_is_rejected(made: ManagerFactory) -> None:
     with pytest.raises(InvalidInput, match="follow"):
-        made(FakePool()).follow(replace(step(""), follow="the-money"), Job("x"))
+        made(FakePool()).wait_for_task(replace(step(""), background_task="the-money"), Job("x"))
 
 
 def test_stopped_volume_has_no_online_bricks(made: ManagerFactory) -> None:

@@ -37,10 +37,10 @@ def answer(node: str, words: tuple[str, ...]) -> Reply:
 def test_state_is_read_from_pool_even_if_outside_node_is_first() -> None:
     nodes = FakeNodes(answer, NODES)
     manager = GlusterManager(nodes, {name: name for name in NODES}, "lab")
-    state = manager.pool.read_info(Job("read"))
+    state = manager.pool.read_volumes_and_peers(Job("read"))
     assert state.queried_node in ("node1", "node2")
     assert {peer.node for peer in state.peers} == {"node1", "node2"}
-    assert manager.pool.client.candidates()[-1] == "node9"
+    assert manager.pool.client.nodes_by_preference()[-1] == "node9"
     assert manager.pool.client.non_pool_nodes == {"node9"}
     manager.close()
 
@@ -50,12 +50,12 @@ def test_change_never_falls_back_to_outside_node() -> None:
         if node == "node9" or "pool" in words or "info" in words:
             return answer(node, words)
         error = Unreachable(node)
-        error.sent = False
+        error.may_have_been_sent = False
         return error
 
     nodes = FakeNodes(dead, NODES)
     manager = GlusterManager(nodes, {name: name for name in NODES}, "lab")
-    manager.pool.read_info(Job("read"))
+    manager.pool.read_volumes_and_peers(Job("read"))
     asked = len(nodes.ran)
     with pytest.raises(NasError):
         manager.pool.client.run_change("node1", commands.peer_probe("node5"), Job("probe"))

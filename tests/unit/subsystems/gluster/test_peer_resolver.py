@@ -21,11 +21,11 @@ from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, VolumeType
 from nasclustergui.subsystems.gluster.peer_resolver import PeerResolver
 from nasclustergui.subsystems.gluster.placement import brick_on_disk, pool_host_name, resolve_host
-from nasclustergui.subsystems.gluster.pool import change_command as change_of
+from nasclustergui.subsystems.gluster.pool import gluster_change_command as change_of
 from nasclustergui.subsystems.gluster.volumes.plans import plan_create_volume
 from tests.recorded.fake_gluster import FakeNodes, Reply, make_response, ok
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 POOL = {"nas1": "files-a.example", "nas2": "files-b.example"}  # profile name → host name in the pool
 
 
@@ -103,7 +103,7 @@ def test_only_peer_changes_expire_host_names() -> None:
     for change in (None, change_of("volume", "set", "data", "nfs.disable", "on"), change_of("peer", "probe", "nas3")):
         if change is not None:
             manager.run("nas1", change, JOB)
-        manager.pool.read_info(JOB)
+        manager.pool.read_volumes_and_peers(JOB)
         asked.append(len(nodes.commands("pool", "list")))
     assert asked == [3, 4, 6]  # the first read also identifies the peers
 

@@ -13,7 +13,7 @@ from nasclustergui.core.plan_changes import describe_changes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.recipe import Replanner
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.connected_clients import unqueried_clients
+from nasclustergui.subsystems.gluster.connected_clients import clients_placeholder
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.plans import plan_detach
@@ -45,7 +45,7 @@ def replan(plan: Plan, state: GlusterState, known: SnapshotInventory | None = No
 
 
 def test_replan_detects_stopped_deleted_or_recreated_volume() -> None:
-    shown = plans.plan_delete(DATA, pools.state(DATA), "lab", unqueried_clients("data"))
+    shown = plans.plan_delete(DATA, pools.state(DATA), "lab", clients_placeholder("data"))
     stopped = replan(shown, pools.state(replace(DATA, status=VolumeStatus.STOPPED)))
     assert len(stopped.steps) == len(shown.steps) - 1
     assert "One step was removed" in " ".join(describe_changes(shown, stopped, PROFILE))

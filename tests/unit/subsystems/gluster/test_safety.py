@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.subsystems.gluster.model import PeerState, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, peers_needed
+from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact, worst_availability
 from tests.recorded.pools import peer, state, volume, with_bricks
 
@@ -75,7 +75,7 @@ def test_dispersed_sets(options: dict[str, str], up: int, expected: Access) -> N
 
 @pytest.mark.parametrize(("ratio", "needed"), [("", 3), ("50%", 2), ("51%", 3), ("75%", 3), ("90%", 4), ("x", 3)])
 def test_server_quorum_with_four_peers(ratio: str, needed: int) -> None:
-    assert peers_needed(4, {"cluster.server-quorum-ratio": ratio} if ratio else {}) == needed
+    assert peers_needed_for_quorum(4, {"cluster.server-quorum-ratio": ratio} if ratio else {}) == needed
 
 
 @pytest.mark.parametrize(
@@ -144,7 +144,7 @@ def test_files_pending_heal_need_a_source_brick() -> None:
     assert not safe.volumes[0].loses_unhealed_files
     assert unsafe.volumes[0].availability is Availability.FULL
     assert unsafe.volumes[0].loses_unhealed_files
-    assert unsafe.volumes[0].sets[0].pending == 60
+    assert unsafe.volumes[0].sets[0].heal_pending == 60
 
 
 def test_arbiter_set_needs_its_up_to_date_data_brick() -> None:

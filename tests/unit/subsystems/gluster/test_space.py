@@ -8,8 +8,8 @@ from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import Volume, VolumeType
 from nasclustergui.subsystems.gluster.page.labels import volume_badge
 from nasclustergui.subsystems.gluster.page.volume_rows import pool_summary
-from nasclustergui.subsystems.gluster.quorum_rules import peers_needed
-from nasclustergui.subsystems.gluster.space import combined_space, fullest_set
+from nasclustergui.subsystems.gluster.quorum_rules import peers_needed_for_quorum
+from nasclustergui.subsystems.gluster.space import combined_space, fullest_set_usage
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.recorded.pools import GIB, state, volume, with_bricks
 
@@ -22,26 +22,26 @@ def on_one_disk(volume_: Volume) -> Volume:
 
 def test_bricks_on_one_disk_count_its_space_once() -> None:
     two = on_one_disk(volume(VolumeType.DISTRIBUTE, (1, 1)))
-    assert (two.usable, two.available) == (100 * GIB, 80 * GIB)
+    assert (two.usable_bytes, two.available_bytes) == (100 * GIB, 80 * GIB)
     elsewhere = on_one_disk(volume(VolumeType.DISTRIBUTE, (1, 2)))
-    assert (elsewhere.usable, elsewhere.available) == (200 * GIB, 160 * GIB)
+    assert (elsewhere.usable_bytes, elsewhere.available_bytes) == (200 * GIB, 160 * GIB)
 
 
 def test_volumes_on_same_disks_are_not_summed() -> None:
     one = on_one_disk(volume(name="one"))
     two = on_one_disk(volume(name="two"))
-    assert one.usable == two.usable == 100 * GIB, "each may fill the disks: so do clients see it"
+    assert one.usable_bytes == two.usable_bytes == 100 * GIB, "each may fill the disks: so do clients see it"
     assert combined_space([one, two]) == (100 * GIB, 80 * GIB)
     found = state(one, two)
     assert "20.0 of 100.0 GiB used" in pool_summary(found).replace("\u00a0", " ")
-    assert GLUSTER.overview_tiles(found, None)[0].level == pytest.approx(0.2)
+    assert GLUSTER.overview_tiles(found, None)[0].fill_fraction == pytest.approx(0.2)
 
 
 def test_nearly_full_warning_names_brick_with_least_free_space() -> None:
     small = {"size": 634 * GIB, "free": 543 * GIB}
     large = {"size": 9000 * GIB, "free": 1170 * GIB}
     uneven = with_bricks(volume(), small, large, large)  # the large ones are 87 % full
-    found = fullest_set(uneven)
+    found = fullest_set_usage(uneven)
     assert found is not None
     assert (found.brick, found.nearly_full) == (uneven.bricks[0], False)
     assert find_problems(state(uneven)) == ()
@@ -54,6 +54,6 @@ def test_nearly_full_warning_names_brick_with_least_free_space() -> None:
 
 def test_server_quorum_ratio_can_be_fractional() -> None:
     ratio = "cluster.server-quorum-ratio"
-    assert peers_needed(3, {ratio: "66.7%"}) == 3, "glusterd rounds 2.001 up"
-    assert peers_needed(3, {ratio: "66%"}) == 2
-    assert [peers_needed(n, {}) for n in (2, 3, 4, 5)] == [2, 2, 3, 3]
+    assert peers_needed_for_quorum(3, {ratio: "66.7%"}) == 3, "glusterd rounds 2.001 up"
+    assert peers_needed_for_quorum(3, {ratio: "66%"}) == 2
+    assert [peers_needed_for_quorum(n, {}) for n in (2, 3, 4, 5)] == [2, 2, 3, 3]

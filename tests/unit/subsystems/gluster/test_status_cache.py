@@ -37,13 +37,13 @@ def keeper(reader: CountingReader) -> Iterator[StatusCache]:
 
 def renew(keeper: StatusCache, absent: tuple[str, ...] = (), failed: tuple[str, ...] = ()) -> None:
     keeper.refresh((), absent, failed)
-    keeper.wait(10, Job("poll", quiet=True))
+    keeper.wait(10, Job("poll", unlisted=True))
 
 
 def test_reads_immediately_and_then_waits(keeper: StatusCache, reader: CountingReader) -> None:
     renew(keeper)
     renew(keeper)
-    assert (reader.count, keeper.reading) == (1, StatusReading(read_at=1.0))
+    assert (reader.count, keeper.latest_reading) == (1, StatusReading(read_at=1.0))
 
 
 def test_peer_change_triggers_immediate_reading(keeper: StatusCache, reader: CountingReader) -> None:

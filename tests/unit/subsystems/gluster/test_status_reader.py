@@ -85,7 +85,7 @@ class FakeCluster:
     def read(self, absent: tuple[str, ...] = ()) -> int:
         """Read the status once, and return the number of commands that took the lock."""
         before = len(self.nodes.ran)
-        self.reading = self.reader.read((VOLUME,), absent, self.reading, Job("read", quiet=True))
+        self.reading = self.reader.read((VOLUME,), absent, self.reading, Job("read", unlisted=True))
         assert bool(self.reading.error) == bool(self.hung)
         return sum(words[0] == "volume" for _node, words in self.nodes.ran[before:])
 
@@ -97,7 +97,7 @@ def test_lock_is_not_taken_while_samples_are_unchanged() -> None:
     cluster.samples["node1"] = SAMPLE.replace("79947", "70000")
     assert cluster.read() == 0
     assert cluster.reading.read_at >= first
-    (brick, _other) = cluster.reading.details["rb"].bricks
+    (brick, _other) = cluster.reading.detail_reports["rb"].bricks
     assert (brick.free, brick.inodes) == (4096 * 70000, 204800)  # the sizes are still up to date
 
 
@@ -123,10 +123,10 @@ def test_running_brick_unknown_to_glusterd_is_orphaned(monkeypatch: pytest.Monke
     assert cluster.reading.untracked_bricks == {("rb", brick.name) for brick in BRICKS}
     assert cluster.read() == 0, "it stays so, and that is no reason to take the lock each time"
     (shown,) = merge_status((VOLUME,), (), cluster.reading)
-    assert [(brick.online, brick.orphaned) for brick in shown.bricks] == [(False, True)] * 2
+    assert [(brick.online, brick.has_orphaned_process) for brick in shown.bricks] == [(False, True)] * 2
     assert brick_badge(shown.bricks[0], started=True).label == "Orphaned"
-    (problem,) = find_problems(GlusterState(volumes=(shown,), status_at=1.0))
-    assert "are running, but glusterd has lost track of them" in problem.todo[0]
+    (problem,) = find_problems(GlusterState(volumes=(shown,), status_read_at=1.0))
+    assert "are running, but glusterd has lost track of them" in problem.advice[0]
     assert problem.action == Action("gluster.start-force", "rb", "Start offline bricks…")
     cluster.online = "1"
     cluster.reader._locked_at = 0.0
@@ -191,7 +191,7 @@ def test_samples_provide_brick_status_before_first_report() -> None:
     cluster = FakeCluster()
     cluster.hung = "node2"
     published: list[StatusReading] = []
-    cluster.reader.on_partial = published.append
+    cluster.reader.on_partial_reading = published.append
     assert cluster.read() == 0
     (shown,) = merge_status((VOLUME,), (), cluster.reading)
     assert [(b.online, b.status_pending, b.free) for b in shown.bricks] == [
@@ -207,7 +207,7 @@ def test_disconnected_node_is_queried_last() -> None:
     cluster = FakeCluster()
     published: list[tuple[bool, bool]] = []
     asked = lambda: any(node == "node2" for node, _words in cluster.nodes.ran)  # noqa: E731
-    cluster.reader.on_partial = lambda reading: published.append(("rb" in reading.details, asked()))
+    cluster.reader.on_partial_reading = lambda reading: published.append(("rb" in reading.detail_reports, asked()))
     cluster.read(("node2",))
     assert set(published) == {(True, False)}
     assert cluster.reading.running_brick_paths == {"node2": frozenset()}
@@ -217,7 +217,9 @@ def test_status_is_read_again_after_change_or_expiry(monkeypatch: pytest.MonkeyP
     cluster = FakeCluster()
     cluster.read()
     # expired
-    cluster.reading = StatusReading(cluster.reading.read_at, 0.0, cluster.reading.reports, cluster.reading.details)
+    cluster.reading = StatusReading(
+        cluster.reading.read_at, 0.0, cluster.reading.reports, cluster.reading.detail_reports
+    )
     assert cluster.read() == 2
     assert cluster.read() == 0
     now = time.time()
@@ -233,7 +235,7 @@ def test_task_progress_is_not_queried_on_every_read() -> None:
     assert cluster.reading.task_progress["rb"].state is TaskState.RUNNING
     task = cluster.reading.task_progress["rb"]
     assert cluster.read() == 0
-    assert cluster.reading.task_progress["rb"].nodes == task.nodes
+    assert cluster.reading.task_progress["rb"].node_progress == task.node_progress
 
 
 def test_jitter_of_free_space_is_ignored_but_does_not_accumulate() -> None:
@@ -242,7 +244,7 @@ def test_jitter_of_free_space_is_ignored_but_does_not_accumulate() -> None:
     def reported_blocks(free_blocks: int) -> int:
         cluster.samples["node1"] = SAMPLE.replace("79947", str(free_blocks))
         cluster.read()
-        return cluster.reading.details["rb"].bricks[0].free // 4096
+        return cluster.reading.detail_reports["rb"].bricks[0].free // 4096
 
     assert [reported_blocks(n) for n in (79947, 79942, 79900, 79850)] == [79947, 79947, 79947, 79850]
     assert [reported_blocks(n) for n in (100, 99, 0)] == [100, 99, 0]

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.page.labels import volume_badge, volume_type_label
 from nasclustergui.subsystems.gluster.quorum.model import allows_split_brain, describe_rule, quorum_status
 from nasclustergui.subsystems.gluster.safety import Availability
-from nasclustergui.subsystems.gluster.status_text import volume_data
+from nasclustergui.subsystems.gluster.status_text import volume_json
 from nasclustergui.subsystems.gluster.thin_arbiter import ThinArbiterCache
 from nasclustergui.subsystems.gluster.volumes.plans import plan_create_volume
 from tests.recorded.fake_gluster import FakeNodes, Result
@@ -55,39 +55,39 @@ def fake_nodes(connected: str) -> FakeNodes:
 def test_thin_arbiter_is_queried_once_and_only_for_replica_2() -> None:
     nodes = fake_nodes("up\nup\n")
     found = ThinArbiterCache(GlusterClient(nodes), {"witness.example": "node3"})
-    assert found.annotate([volume()], Job("t")) == (volume(),)
+    assert found.fill_in_thin_arbiters([volume()], Job("t")) == (volume(),)
     assert not nodes.ran
     for _time in range(2):
-        (pair,) = found.annotate([PAIR], Job("t"))
+        (pair,) = found.fill_in_thin_arbiters([PAIR], Job("t"))
         assert (pair.thin_arbiter, pair.thin_arbiter_node, pair.thin_arbiter_online) == (THIN_ARBITER, "node3", True)
     assert sum("info" in str(call) for call in nodes.ran) == 1
     assert volume_type_label(pair) == "Replicated 2 + thin arbiter"
-    assert volume_data(pair)["thin_arbiter"] == THIN_ARBITER
+    assert volume_json(pair)["thin_arbiter"] == THIN_ARBITER
 
 
 def test_thin_arbiter_without_connections_is_offline() -> None:
-    (pair,) = ThinArbiterCache(GlusterClient(fake_nodes("")), {}).annotate([PAIR], Job("t"))
+    (pair,) = ThinArbiterCache(GlusterClient(fake_nodes("")), {}).fill_in_thin_arbiters([PAIR], Job("t"))
     assert pair.thin_arbiter_online is False
 
 
 def test_volume_is_shown_when_thin_arbiter_query_fails() -> None:
     nodes = FakeNodes(lambda _node, _words: ServiceDown("glusterd"))
-    assert ThinArbiterCache(GlusterClient(nodes), {}).annotate([PAIR], Job("t")) == (PAIR,)
+    assert ThinArbiterCache(GlusterClient(nodes), {}).fill_in_thin_arbiters([PAIR], Job("t")) == (PAIR,)
 
 
 def test_thin_arbiter_counts_towards_quorum() -> None:
     pair = replace(PAIR, thin_arbiter=THIN_ARBITER)
     assert allows_split_brain(PAIR)
     assert not allows_split_brain(pair)
-    assert THIN_ARBITER in describe_rule(pair, pair.sets[0])
-    whole = {loss.name: loss.impact.availability for loss in quorum_status(pair, state(pair)).losses}
+    assert THIN_ARBITER in describe_rule(pair, pair.brick_sets[0])
+    whole = {loss.name: loss.impact.availability for loss in quorum_status(pair, state(pair)).simulated_losses}
     assert whole == {
         "node1": Availability.FULL,
         "node2": Availability.FULL,
         f"{THIN_ARBITER} (thin arbiter)": Availability.FULL,
     }
     one_left = with_bricks(pair, {"online": False})
-    assert quorum_status(one_left, state(one_left)).losses[-1].impact.availability is Availability.NONE
+    assert quorum_status(one_left, state(one_left)).simulated_losses[-1].impact.availability is Availability.NONE
 
 
 def test_volume_can_be_created_with_thin_arbiter() -> None:
@@ -97,7 +97,7 @@ def test_volume_can_be_created_with_thin_arbiter() -> None:
     spec = VolumeSpec("data", VolumeType.REPLICATE, bricks, 2, thin_arbiter=THIN_ARBITER)
     plan = plan_create_volume(spec, state(), "lab")
     assert str(plan.steps[0].command).endswith(f"replica 2 thin-arbiter 1 node1:/b/data node2:/b/data {THIN_ARBITER}")
-    assert plan.steps[0].prompts == ()
+    assert plan.steps[0].auto_confirmed_prompts == ()
     assert all(consequence.severity < Severity.WARN for consequence in plan.consequences)
     for wrong in ("node1:/thin", "witness.example", "-x:/thin"):
         with pytest.raises(InvalidInput):
@@ -114,7 +114,7 @@ def test_thin_arbiter_node_is_needed_while_a_replica_is_offline() -> None:
     assert [effect.harm for effect in failure_effects(state(one_left), reboot)] == [Harm.OUTAGE]
     (effect,) = failure_effects(state(pair), reboot)
     assert effect.harm is Harm.REDUCED_REDUNDANCY
-    assert effect.related_nodes == {"node1", "node2"}
+    assert effect.surviving_nodes == {"node1", "node2"}
 
 
 def test_unreachable_thin_arbiter_is_a_problem() -> None:

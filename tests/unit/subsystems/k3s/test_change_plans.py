@@ -9,7 +9,7 @@ from nasclustergui.core.plan import Risk
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.k3s.deletion.plans import plan_delete
-from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, Fate, pod_fates
+from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, DrainOutcome, forecast_drain
 from nasclustergui.subsystems.k3s.drain.plans import plan_drain
 from nasclustergui.subsystems.k3s.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.k3s.model import DisruptionBudget, Kind, ObjectRef
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.k3s.workloads.rollout import rollout_progress
 from tests.plans.k3s import AGENT, HISTORY, PODS, STATE, WEB
 from tests.support.k3s import budget, cluster, deployment, node
 
-BUDGET = DisruptionBudget(ObjectRef(Kind.BUDGET, "shop", "web"), selector=Selector(), disruptions_allowed=1)
+BUDGET = DisruptionBudget(ObjectRef(Kind.DISRUPTION_BUDGET, "shop", "web"), selector=Selector(), disruptions_allowed=1)
 
 
 def with_pods(**fields):
@@ -33,18 +33,18 @@ def with_workload(**fields):
 @pytest.mark.parametrize(
     ("pod_fields", "budgets", "expected"),
     [
-        ({}, [BUDGET], [Fate.MOVES, Fate.MOVES]),
-        ({}, [BUDGET, BUDGET], [Fate.BLOCKS, Fate.BLOCKS]),
-        ({"cpu_request": 1.5}, [], [Fate.PENDING, Fate.MOVES]),
-        ({"cpu_request": 1.5}, [BUDGET], [Fate.PENDING, Fate.MOVES]),
-        ({"cpu_request": 3}, [BUDGET], [Fate.BLOCKS, Fate.PENDING]),
-        ({"node_lost": True}, [], [Fate.PENDING, Fate.PENDING]),
-        ({"is_static": True}, [], [Fate.IGNORED, Fate.IGNORED]),
+        ({}, [BUDGET], [DrainOutcome.MOVES, DrainOutcome.MOVES]),
+        ({}, [BUDGET, BUDGET], [DrainOutcome.BLOCKS_DRAIN, DrainOutcome.BLOCKS_DRAIN]),
+        ({"cpu_request": 1.5}, [], [DrainOutcome.PENDING, DrainOutcome.MOVES]),
+        ({"cpu_request": 1.5}, [BUDGET], [DrainOutcome.PENDING, DrainOutcome.MOVES]),
+        ({"cpu_request": 3}, [BUDGET], [DrainOutcome.BLOCKS_DRAIN, DrainOutcome.PENDING]),
+        ({"node_lost": True}, [], [DrainOutcome.PENDING, DrainOutcome.PENDING]),
+        ({"is_static": True}, [], [DrainOutcome.IGNORED, DrainOutcome.IGNORED]),
     ],
 )
 def test_fates_share_room_and_budgets(pod_fields, budgets, expected):
-    state = replace(with_pods(**pod_fields), budgets=tuple(budgets))
-    assert [entry.fate for entry in pod_fates(state, AGENT, DrainOptions())] == expected
+    state = replace(with_pods(**pod_fields), disruption_budgets=tuple(budgets))
+    assert [entry.outcome for entry in forecast_drain(state, AGENT, DrainOptions())] == expected
 
 
 @pytest.mark.parametrize("pod_fields", [{"empty_dirs": ("cache",)}, {"owner": None}])
@@ -63,9 +63,9 @@ def test_interrupted_drain_continues_unless_the_replacement_is_stuck():
     options = DrainOptions(only_movable=True)
     eviction, wait = plan_drain(cluster(*objects, starting), "Node//node2", options, "office").steps
     assert eviction.title == "Evict shop/web-0"
-    assert wait.args["ready"] == '[["Deployment/shop/web", 2]]'
+    assert wait.driver_args["ready"] == '[["Deployment/shop/web", 2]]'
     with pytest.raises(AlreadyInEffect, match="Still on the node: shop/web-0"):
-        plan_drain(cluster(*objects, replace(starting, stalled=True)), "Node//node2", options, "office")
+        plan_drain(cluster(*objects, replace(starting, is_stuck_unready=True)), "Node//node2", options, "office")
 
 
 def test_maintenance_ends_by_uncordoning():
@@ -81,13 +81,13 @@ def test_agent_leaves_but_a_server_does_not():
 def test_scaling_that_deletes_claims_is_destructive_and_never_an_undo():
     state = with_workload(deletes_claims_when_scaled=True)
     assert plan_scale(state, WEB.ref.key, 1, "office").risk is Risk.DESTRUCTIVE
-    assert plan_scale(state, WEB.ref.key, 3, "office").steps[0].undo is None
+    assert plan_scale(state, WEB.ref.key, 3, "office").steps[0].undo_command is None
 
 
 @pytest.mark.parametrize("fields", [{"paused": True}, {"update_strategy": "OnDelete"}])
 def test_no_rollout_is_promised_where_none_happens(fields):
     state = with_workload(**fields)
-    assert not plan_set_image(state, WEB.ref.key, "", "web:3", "office").steps[0].follow
+    assert not plan_set_image(state, WEB.ref.key, "", "web:3", "office").steps[0].background_task
     with pytest.raises(InvalidInput):
         plan_restart(state, WEB.ref.key, "office")
 

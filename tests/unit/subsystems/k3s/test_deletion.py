@@ -12,4 +12,6 @@ def test_stuck_namespace_names_its_obstacle(monkeypatch):
     namespace = {"metadata": {"uid": "1"}, "status": {"conditions": conditions}}
     monkeypatch.setattr(driver, "get_if_exists", Mock(return_value=namespace))
     condition = Postcondition("gone", "deleted", {"object": "Namespace//old", "uid": "1"})
-    assert driver.verify_deleted(Mock(), condition, Job("verify")) == "It is still terminating. Discovery failed."
+    assert (
+        driver.verify_deleted(Mock(), condition, Job("verify")) == "The object is still terminating. Discovery failed."
+    )

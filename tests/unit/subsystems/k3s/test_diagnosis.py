@@ -17,7 +17,7 @@ WEB = "Deployment/shop/web"
 
 
 def code_of(state: K3sState, key: str) -> str:
-    return diagnose(state, state.require(key)).code
+    return diagnose(state, state.require_object(key)).code
 
 
 @pytest.mark.parametrize(
@@ -52,7 +52,7 @@ def test_pods_of_a_dead_node_do_not_count(failure: dict[str, object]) -> None:
     assert code_of(state, WEB) == "degraded"
     outage = next(problem for problem in K3S.problems(state, ()) if problem.subject == "shop/single")
     assert (outage.severity, outage.caused_by_nodes) == (Severity.CRITICAL, ("node2",))
-    assert outage.nodes == (), "silencing the node must not hide an outage"
+    assert outage.responsible_nodes == (), "silencing the node must not hide an outage"
 
 
 def test_pod_that_stays_unready_becomes_a_fault_with_its_latest_warning() -> None:
@@ -82,7 +82,9 @@ def test_extra_pod_beside_enough_ready_ones(extra: dict[str, object], code: str)
 
 def test_cron_job_is_judged_by_its_latest_job() -> None:
     cron_job = Workload(ObjectRef(Kind.CRON_JOB, "shop", "backup"))
-    failed = Workload(ObjectRef(Kind.JOB, "shop", "a"), owner=cron_job.ref, created_at=1, failure="backoff limit")
+    failed = Workload(
+        ObjectRef(Kind.JOB, "shop", "a"), owner=cron_job.ref, created_at=1, failure_message="backoff limit"
+    )
     completed = Workload(ObjectRef(Kind.JOB, "shop", "b"), owner=cron_job.ref, created_at=2, completed=True)
     assert code_of(cluster(cron_job, failed), cron_job.ref.key) == "failed"
     assert K3S.problems(cluster(cron_job, failed, completed), ()) == ()

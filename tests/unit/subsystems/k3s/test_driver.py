@@ -6,7 +6,7 @@ from unittest.mock import Mock
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.k3s.commands import kubectl
+from nasclustergui.subsystems.k3s.commands import kubectl_command
 from nasclustergui.subsystems.k3s.driver import run_kubectl
 
 
@@ -20,7 +20,7 @@ def test_k3s_is_found_outside_the_secure_path(tmp_path: Path) -> None:
         return Result(0, subprocess.check_output(argv, input=command.stdin, env={"PATH": "/usr/bin:/bin"}).decode())
 
     manager = Mock()
-    manager.api().name = "node1"
-    manager.api().node.run = run_with_secure_path
-    result = run_kubectl(manager, "node1", kubectl("get", "a $b", stdin=b"input"), Job("test", quiet=True))
+    manager.find_ready_client().name = "node1"
+    manager.find_ready_client().node.run = run_with_secure_path
+    result = run_kubectl(manager, "node1", kubectl_command("get", "a $b", stdin=b"input"), Job("test", unlisted=True))
     assert result.stdout == "a $b\ninput"

@@ -33,8 +33,8 @@ def test_settings_are_merged_from_environment_files_and_flags():
         "config": [encoded("\ufeffdata-dir: /old\r\ndisable: traefik\r\n"), "", encoded("disable+: [servicelb]")],
     }
     host = parse_host("node1", tags)
-    assert (host.is_server, host.node_name, host.data_dir) == (True, "nas1", "/srv/k3s")
-    assert (host.disabled, host.datastore) == ({"traefik", "servicelb"}, Datastore.EXTERNAL)
+    assert (host.is_server, host.kube_node_name, host.data_dir) == (True, "nas1", "/srv/k3s")
+    assert (host.disabled_components, host.datastore) == ({"traefik", "servicelb"}, Datastore.EXTERNAL)
     assert "walrus" not in repr(host)
     with pytest.raises(InvalidInput, match="external datastore"):
         plan_snapshot(HostSurvey((host,)), "", "/backup", "office")
@@ -51,7 +51,7 @@ def test_expiry_is_reported_once_a_restart_would_help(days, expected):
 @pytest.mark.parametrize(("days", "checks", "waits"), [(30, ["servers"] * 3, [1, 1, 1]), (-1, [""] * 3, [0, 0, 3])])
 def test_servers_wait_for_each_other_unless_they_have_expired(days, checks, waits):
     steps = plan_renew_certificates(HostSurvey(tuple(server_host(name, days) for name in "abc")), "office").steps
-    assert [step.check for step in steps] == checks
+    assert [step.precondition for step in steps] == checks
     assert [sum("API server" in each.description for each in step.postconditions) for step in steps] == waits
 
 
@@ -65,7 +65,7 @@ def test_unit_and_configuration_file_may_have_other_names():
         "config": [encoded("with-node-id: false")],
     }
     host = parse_host("node1", tags)
-    assert (host.unit, host.node_name, host.config_file) == ("k3s-node", "pi", "/etc/my.yaml")
+    assert (host.unit, host.kube_node_name, host.config_file) == ("k3s-node", "pi", "/etc/my.yaml")
 
 
 @pytest.mark.parametrize(
@@ -115,10 +115,10 @@ def test_sqlite_snapshot_includes_the_write_ahead_log_and_is_never_partial(tmp_p
 @pytest.mark.parametrize(
     ("fields", "message"),
     [
-        ({"ports": frozenset({6443})}, "needs port 6443"),
-        ({"networks": ("10.42.7.0/24",)}, "overlaps"),
+        ({"listening_ports": frozenset({6443})}, "needs port 6443"),
+        ({"routed_networks": ("10.42.7.0/24",)}, "overlaps"),
         ({"host": K3sHost("node1", has_foreign_config=True)}, "Start it or remove it"),
-        ({"host": K3sHost("node1", node_name="node2")}, "unique names"),
+        ({"host": K3sHost("node1", kube_node_name="node2")}, "unique names"),
     ],
 )
 def test_collisions_prevent_the_installation(fields, message):
@@ -128,9 +128,9 @@ def test_collisions_prevent_the_installation(fields, message):
 
 
 def test_haproxy_node_joins_only_if_its_ports_stay_free():
-    facts = replace(new_installation(), balancers=("node2",))
+    facts = replace(new_installation(), haproxy_nodes=("node2",))
     with pytest.raises(InvalidInput, match="ports 80 and 443"):
         install_steps(replace(facts, server=replace(facts.server, host=server_host("node1"))), BINARY)
-    host = replace(server_host("node1"), disabled=frozenset({"servicelb"}))
+    host = replace(server_host("node1"), disabled_components=frozenset({"servicelb"}))
     steps = install_steps(replace(facts, server=replace(facts.server, host=host)), BINARY)
     assert {step.node for step in steps} == {"node2"}

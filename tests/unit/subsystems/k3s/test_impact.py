@@ -10,18 +10,18 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.core.errors import ServiceDown
-from nasclustergui.core.impact import Effect, FailureScenario, Harm, minimal_sets
+from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, minimal_sets
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind, KubeObject, NodeStatus, ObjectRef, PodPhase
 from nasclustergui.subsystems.k3s.selectors import Placement, Taint, Toleration
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from tests.support.k3s import budget, cluster, deployment, local_claim, node, office, pod, selector
 
-NO_EFFECT = Effect(Harm.NONE, "")
+NO_EFFECT = FailureEffect(Harm.NONE, "")
 TAINTED = [node(1, server=True, cordoned=True), node(3, taints=(Taint("gpu"),))]
 
 
-def worst(state: K3sState, *nodes: str) -> Effect:
+def worst(state: K3sState, *nodes: str) -> FailureEffect:
     return max(K3S.impact(state, FailureScenario(frozenset(nodes))), key=lambda effect: effect.harm, default=NO_EFFECT)
 
 
@@ -34,7 +34,10 @@ def worst(state: K3sState, *nodes: str) -> Effect:
         (cluster(nodes=5, servers=5), Harm.NONE),
         (cluster(node(3, server=True, status=NodeStatus.UNKNOWN), servers=3), Harm.OUTAGE),
         (cluster(node(1, is_server=True), node(2, is_server=True)), Harm.REDUCED_REDUNDANCY),  # external datastore
-        (replace(cluster(nodes=0), servers=(ApiServer("node1"), ApiServer("node2"))), Harm.OUTAGE),  # without agents
+        (
+            replace(cluster(nodes=0), api_servers=(ApiServer("node1"), ApiServer("node2"))),
+            Harm.OUTAGE,
+        ),  # without agents
     ],
 )
 def test_loss_of_a_server(state: K3sState, harm: Harm) -> None:
@@ -43,7 +46,7 @@ def test_loss_of_a_server(state: K3sState, harm: Harm) -> None:
 
 def test_etcd_members_that_forward_requests_are_no_api_servers() -> None:
     state = cluster(node(2, is_etcd_member=True), node(3, is_etcd_member=True))
-    state = replace(state, servers=tuple(ApiServer(member.name) for member in state.nodes))
+    state = replace(state, api_servers=tuple(ApiServer(member.name) for member in state.nodes))
     assert worst(state, "node1").harm is Harm.OUTAGE
 
 
@@ -60,9 +63,9 @@ def test_etcd_members_that_forward_requests_are_no_api_servers() -> None:
         ([*deployment("web", 2), *TAINTED], Harm.OUTAGE, "taints"),
         ([*deployment("web", 2, placement=Placement(tolerations=(Toleration(),))), *TAINTED], Harm.DEGRADED, "until"),
         (deployment("web", 1, 2, 3, placement=Placement(anti_affinity=(selector(app="web"),))), Harm.DEGRADED, "anti"),
-        (deployment("web", 2, cpu_request=5.0), Harm.OUTAGE, "has room"),
+        (deployment("web", 2, cpu_request=5.0), Harm.OUTAGE, "can satisfy"),
         (deployment("web", 2, 2, 2, cpu_request=3.0), Harm.UNKNOWN, "all displaced pods"),
-        (deployment("web", 2, placement=Placement(has_other_rules=True)), Harm.UNKNOWN, "not evaluated"),
+        (deployment("web", 2, placement=Placement(has_unevaluated_rules=True)), Harm.UNKNOWN, "does not evaluate"),
         ([pod("debug", 2)], Harm.OUTAGE, "no controller"),
         ([pod("db-1", 2, owner=ObjectRef("Cluster", "shop", "db"))], Harm.UNKNOWN, "own controller"),
     ],
@@ -135,5 +138,5 @@ def test_recovery_waits_for_the_kubelet_and_pods_but_not_for_those_that_need_the
     assert pending(*deployment("web", 3)) == []
     assert pending(*deployment("web", 3, ready=False)) == ["Deployment shop/web (0 of 1 pods)"]
     assert pending(*deployment("web", 3, ready=False, node_name="", phase=PodPhase.PENDING)) == []
-    manager.api().request.side_effect = ServiceDown("no route")
+    manager.find_ready_client().request.side_effect = ServiceDown("no route")
     assert pending(*deployment("web", 3)) == ["the kubelet"]

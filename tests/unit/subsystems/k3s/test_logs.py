@@ -22,8 +22,10 @@ def manager_of(state: K3sState, logs: dict[str, list[bytes]]) -> Mock:
         on_lines(logs.get("previous" if query.get("previous") == "true" else path.split("/")[-2], []))
 
     manager = Mock()
-    manager.read.return_value = manager.read_watched.return_value = state
-    manager.api().stream_lines.side_effect = manager.client().stream_lines.side_effect = stream_lines
+    manager.read.return_value = manager.read_state_from_watches.return_value = state
+    manager.find_ready_client().stream_lines.side_effect = manager.client_for_node().stream_lines.side_effect = (
+        stream_lines
+    )
     manager.cluster.playback = None
     return manager
 
@@ -40,7 +42,7 @@ def test_lines_are_merged_by_time_across_time_zones() -> None:
 
 def test_following_repeats_nothing_and_catches_up_on_a_missed_run() -> None:
     logs = {"web-0": [b"2026-01-01T10:00:01.000000001Z first"]}
-    client = manager_of(cluster(), logs).api()
+    client = manager_of(cluster(), logs).find_ready_client()
     log = ContainerLog(pod("web-0", 2), "app")
     lines = log.read_tail(client, RUNNING, QUERY, Job("test"))
     logs["web-0"].append(b"2026-01-01T10:00:01.000000002Z a nanosecond later")
@@ -55,7 +57,7 @@ def test_limit_on_containers_is_stated() -> None:
     lines: list[PodLogLine] = []
     read_logs(manager, QUERY, lines.extend, Job("test"))
     assert [line.text for line in lines] == ["Only the 50 newest containers are shown."]
-    assert len(manager.api().stream_lines.call_args_list) == MAX_CONTAINERS
+    assert len(manager.find_ready_client().stream_lines.call_args_list) == MAX_CONTAINERS
 
 
 def test_closed_pipe_ends_following() -> None:

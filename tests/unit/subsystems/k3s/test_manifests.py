@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.script import to_script
 from nasclustergui.remote.kubernetes.client import ApiError
-from nasclustergui.subsystems.k3s.manifests.diff import compare_objects
+from nasclustergui.subsystems.k3s.manifests.diff import yaml_diff
 from nasclustergui.subsystems.k3s.manifests.model import InvalidManifests, ManifestFile
-from nasclustergui.subsystems.k3s.manifests.parse import MAX_BYTES, MAX_OBJECTS, parse_manifests
+from nasclustergui.subsystems.k3s.manifests.parse import MAX_OBJECTS, MAX_TOTAL_MANIFEST_BYTES, parse_manifests
 from nasclustergui.subsystems.k3s.manifests.rejections import problems_of
 from tests.plans.add_service import PROFILE
 from tests.plans.k3s import creation_plan
@@ -36,7 +36,7 @@ REFUSALS = {
     "deep YAML": ("[" * 100_000, "nested too deeply"),
     "deep JSON": ('{"a":' * 10_000, "more than 50 levels"),
     "aliases": (ALIAS_BOMB, "more than 100,000 values"),
-    "size": (b"#" * (MAX_BYTES + 1), "larger than 8"),
+    "size": (b"#" * (MAX_TOTAL_MANIFEST_BYTES + 1), "larger than 8"),
     "count": (f"{config_map('a')}---\n" * (MAX_OBJECTS + 1), ":2501: At most 500"),
 }
 
@@ -74,7 +74,9 @@ def test_refusals_name_file_and_line(case):
 )
 def test_damaged_files_are_read_or_refused(content, start, length, inserted):
     try:
-        places = [each.problem("") for each in parse(content[:start] + inserted.encode() + content[start + length :])]
+        places = [
+            each.problem_at("") for each in parse(content[:start] + inserted.encode() + content[start + length :])
+        ]
     except InvalidManifests as error:
         places = error.problems
     assert min(place.line for place in places) >= 1
@@ -95,7 +97,7 @@ def test_damaged_files_are_read_or_refused(content, start, length, inserted):
 def test_secret_values_are_marked_as_changed_but_never_shown(text):
     old, new = (parse(version)[0].body for version in (text, text.replace("walrus", "walrus2")))
     plan = creation_plan(text)
-    shown = "\n".join((*compare_objects("a", old, new).diff(), plan.steps[0].line, repr(plan)))
+    shown = "\n".join((*yaml_diff("a", old, new).diff(), plan.steps[0].command_text, repr(plan)))
     assert "(changed)" in shown
     assert "walrus" not in shown
     assert "d2FscnVz" not in shown

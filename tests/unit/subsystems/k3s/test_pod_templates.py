@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Risk
 from nasclustergui.subsystems.k3s.deletion.plans import plan_delete
-from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, Fate, pod_fates
+from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, DrainOutcome, forecast_drain
 from nasclustergui.subsystems.k3s.drain.plans import plan_drain
 from nasclustergui.subsystems.k3s.lifecycle import WITHOUT_LOSS
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, KubeObject
@@ -48,29 +48,49 @@ def deployed(settings: dict[str, Any], *others: KubeObject, nodes: tuple[int, ..
     return cluster(top, replace(replica_set, owner=top.ref), *pods, *others)
 
 
-def fates(state: K3sState, options: DrainOptions) -> list[Fate]:
-    return [entry.fate for entry in pod_fates(state, node(2), options)]
+def fates(state: K3sState, options: DrainOptions) -> list[DrainOutcome]:
+    return [entry.outcome for entry in forecast_drain(state, node(2), options)]
 
 
 @pytest.mark.parametrize(
     ("state", "harm", "in_drain", "in_maintenance"),
     [
-        (deployed({"nodeName": "node2"}), Harm.OUTAGE, Fate.BLOCKS, Fate.LEFT),
-        (deployed(host_path("/srv/db")), Harm.UNKNOWN, Fate.MOVES, Fate.LEFT),
-        (deployed(host_path("/srv/db", read_only=True)), Harm.DEGRADED, Fate.MOVES, Fate.MOVES),
-        (deployed(host_path("/etc/localtime")), Harm.DEGRADED, Fate.MOVES, Fate.MOVES),
-        (deployed(CLAIM, *local_claim("data", 2), HOST_PATH_VOLUME), Harm.UNKNOWN, Fate.MOVES, Fate.LEFT),
-        (deployed(GPU), Harm.OUTAGE, Fate.PENDING, Fate.LEFT),
-        (deployed({"tolerations": [{"operator": "Exists"}]}), Harm.OUTAGE, Fate.MOVES, Fate.LEFT),
-        (deployed({"tolerations": [UNREACHABLE]}), Harm.OUTAGE, Fate.MOVES, Fate.MOVES),
-        (deployed({"tolerations": [{**UNREACHABLE, "tolerationSeconds": 300}]}), Harm.DEGRADED, Fate.MOVES, Fate.MOVES),
-        (deployed(spread()), Harm.DEGRADED, Fate.MOVES, Fate.MOVES),
-        (deployed(spread(), nodes=(1, 2, 3)), Harm.DEGRADED, Fate.PENDING, Fate.LEFT),
-        (deployed(spread(maxSkew=2), nodes=(1, 2, 3)), Harm.REDUCED_REDUNDANCY, Fate.MOVES, Fate.MOVES),
-        (deployed(spread(nodeTaintsPolicy="Honor"), nodes=(1, 2, 3)), Harm.REDUCED_REDUNDANCY, Fate.MOVES, Fate.MOVES),
+        (deployed({"nodeName": "node2"}), Harm.OUTAGE, DrainOutcome.BLOCKS_DRAIN, DrainOutcome.STAYS_ON_NODE),
+        (deployed(host_path("/srv/db")), Harm.UNKNOWN, DrainOutcome.MOVES, DrainOutcome.STAYS_ON_NODE),
+        (deployed(host_path("/srv/db", read_only=True)), Harm.DEGRADED, DrainOutcome.MOVES, DrainOutcome.MOVES),
+        (deployed(host_path("/etc/localtime")), Harm.DEGRADED, DrainOutcome.MOVES, DrainOutcome.MOVES),
+        (
+            deployed(CLAIM, *local_claim("data", 2), HOST_PATH_VOLUME),
+            Harm.UNKNOWN,
+            DrainOutcome.MOVES,
+            DrainOutcome.STAYS_ON_NODE,
+        ),
+        (deployed(GPU), Harm.OUTAGE, DrainOutcome.PENDING, DrainOutcome.STAYS_ON_NODE),
+        (
+            deployed({"tolerations": [{"operator": "Exists"}]}),
+            Harm.OUTAGE,
+            DrainOutcome.MOVES,
+            DrainOutcome.STAYS_ON_NODE,
+        ),
+        (deployed({"tolerations": [UNREACHABLE]}), Harm.OUTAGE, DrainOutcome.MOVES, DrainOutcome.MOVES),
+        (
+            deployed({"tolerations": [{**UNREACHABLE, "tolerationSeconds": 300}]}),
+            Harm.DEGRADED,
+            DrainOutcome.MOVES,
+            DrainOutcome.MOVES,
+        ),
+        (deployed(spread()), Harm.DEGRADED, DrainOutcome.MOVES, DrainOutcome.MOVES),
+        (deployed(spread(), nodes=(1, 2, 3)), Harm.DEGRADED, DrainOutcome.PENDING, DrainOutcome.STAYS_ON_NODE),
+        (deployed(spread(maxSkew=2), nodes=(1, 2, 3)), Harm.REDUCED_REDUNDANCY, DrainOutcome.MOVES, DrainOutcome.MOVES),
+        (
+            deployed(spread(nodeTaintsPolicy="Honor"), nodes=(1, 2, 3)),
+            Harm.REDUCED_REDUNDANCY,
+            DrainOutcome.MOVES,
+            DrainOutcome.MOVES,
+        ),
     ],
 )
-def test_forecast(state: K3sState, harm: Harm, in_drain: Fate, in_maintenance: Fate) -> None:
+def test_forecast(state: K3sState, harm: Harm, in_drain: DrainOutcome, in_maintenance: DrainOutcome) -> None:
     assert [effect.harm for effect in K3S.impact(state, FailureScenario(frozenset({"node2"})))] == [harm]
     assert fates(state, DrainOptions()) == [in_drain]
     assert fates(state, WITHOUT_LOSS) == [in_maintenance]
@@ -84,7 +104,7 @@ def test_forecast(state: K3sState, harm: Harm, in_drain: Fate, in_maintenance: F
     ],
 )
 def test_only_one_pod_gets_the_last_place(state: K3sState) -> None:
-    assert fates(state, DrainOptions()) == [Fate.PENDING, Fate.MOVES]
+    assert fates(state, DrainOptions()) == [DrainOutcome.PENDING, DrainOutcome.MOVES]
 
 
 @pytest.mark.parametrize(("node_selector", "warns"), [({}, True), ({"host": "node2"}, False)])

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import InvalidInput, NotFound, UnexpectedOutput
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.remote.kubernetes.watch import parsing_response
@@ -21,7 +21,7 @@ from nasclustergui.subsystems.k3s.parse_selectors import parse_placement
 from nasclustergui.subsystems.k3s.redaction import format_yaml, redact
 from nasclustergui.subsystems.k3s.status_text import entry_json, list_entries, text_table
 from nasclustergui.subsystems.k3s.subsystem import K3S
-from nasclustergui.subsystems.k3s.tables import Listing
+from nasclustergui.subsystems.k3s.tables import TableKind
 from tests.support.k3s import node, office, recorded_objects
 
 
@@ -74,23 +74,23 @@ def test_state_holds_no_secret_and_survives_a_recording() -> None:
         assert value in json.dumps(recorded_objects())
         assert value not in repr(state)
         assert not any(value in format_yaml(redact(raw)) for raw in recorded_objects())
-    played = from_plain(K3sState, json.loads(dump_masked(state)))
+    played = from_json_data(K3sState, json.loads(dump_masked(state)))
     assert replace(played, events=()) == replace(state, events=())
 
 
 @pytest.mark.parametrize(
     ("listing", "words"),
     [
-        (Listing.NODES, "node2 Ready Agent"),
-        (Listing.WORKLOADS, "portal office Deployment Running 2/2"),
-        (Listing.PODS, "database-0 office Pod Running 1/1 0 node2"),
-        (Listing.SERVICES, "portal.example.org/ → portal:80"),
-        (Listing.CLAIMS, "local-path node2"),
-        (Listing.CONFIGS, "database office Secret 1 Opaque"),
-        (Listing.EVENTS, "Scheduled Pod office/database-0"),
+        (TableKind.NODES, "node2 Ready Agent"),
+        (TableKind.WORKLOADS, "portal office Deployment Running 2/2"),
+        (TableKind.PODS, "database-0 office Pod Running 1/1 0 node2"),
+        (TableKind.SERVICES, "portal.example.org/ → portal:80"),
+        (TableKind.CLAIMS, "local-path node2"),
+        (TableKind.CONFIGS, "database office Secret 1 Opaque"),
+        (TableKind.EVENTS, "Scheduled Pod office/database-0"),
     ],
 )
-def test_listings(listing: Listing, words: str) -> None:
+def test_listings(listing: TableKind, words: str) -> None:
     entries = list_entries(office(), listing, namespace="office")
     assert any(words in " ".join(line) for line in text_table(listing, entries))
     assert "faulty" not in json.dumps([entry_json(entry) for entry in entries])
@@ -99,7 +99,7 @@ def test_listings(listing: Listing, words: str) -> None:
 def test_totals_for_the_other_pages() -> None:
     state = office()
     (tile,) = K3S.overview_tiles(state, None)
-    assert (tile.value, tile.unit, tile.state) == ("4", "of 10 healthy", "critical")
+    assert (tile.value, tile.unit, tile.display_state) == ("4", "of 10 healthy", "critical")
     values = {chart.id: chart.values_of(state) for chart in K3S.charts()["K3s"]}
     assert values["k3s.unready"] == {"faulty": 5, "office": 0}
     assert len(K3S.status_json(state)["k3s"]["workloads"]) == 10

@@ -15,11 +15,19 @@ from nasclustergui.subsystems.logs.collect import model
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup, digest
 from nasclustergui.subsystems.logs.collect.plans import plan_collect
 from nasclustergui.subsystems.logs.manager import LogSession
-from nasclustergui.subsystems.logs.model import JOURNAL, LogPage, LogPosition, LogQuery, LogSource, NodeLogs, SourceKind
+from nasclustergui.subsystems.logs.model import (
+    JOURNAL_SOURCE_ID,
+    LogPage,
+    LogPosition,
+    LogQuery,
+    LogSource,
+    NodeLogInventory,
+    SourceKind,
+)
 from nasclustergui.subsystems.logs.read.following import LogFollower
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline
 
-LOGS = NodeLogs("node1", (LogSource(JOURNAL, SourceKind.JOURNAL),))
+LOGS = NodeLogInventory("node1", (LogSource(JOURNAL_SOURCE_ID, SourceKind.JOURNAL),))
 QUERY = LogQuery(("node1",))
 SENDER = NodeLogSetup(
     "node2", ("10.0.0.2",), service_active=True, config_digest=digest(model.sender_config("node2", "10.0.0.1"))
@@ -35,26 +43,28 @@ COLLECTOR = NodeLogSetup(
 
 
 def test_collector_keeps_accepting_an_unreachable_node():
-    state = LogCollectionState((COLLECTOR, SENDER), unreachable=(("node3", NasError("offline")),))
+    state = LogCollectionState((COLLECTOR, SENDER), node_errors=(("node3", NasError("offline")),))
     with pytest.raises(AlreadyInEffect):
-        plan_collect(state, "node1", "10.0.0.1", days=30, cluster="lab")
-    assert plan_collect(LogCollectionState(state.setups), "node1", "10.0.0.1", days=30, cluster="lab").steps
+        plan_collect(state, "node1", "10.0.0.1", retention_days=30, cluster="lab")
+    assert plan_collect(LogCollectionState(state.setups), "node1", "10.0.0.1", retention_days=30, cluster="lab").steps
 
 
 def test_negative_retention_is_refused():
     with pytest.raises(InvalidInput, match="at least one day"):
-        plan_collect(LogCollectionState((COLLECTOR, SENDER)), "node1", "10.0.0.1", days=-5, cluster="lab")
+        plan_collect(LogCollectionState((COLLECTOR, SENDER)), "node1", "10.0.0.1", retention_days=-5, cluster="lab")
 
 
 def test_end_of_the_journal_stream_is_reported():
     session = LogSession({}, QUERY)
-    LogFollower(LOGS, QUERY, positions={}, last={}, sink=partial(session._on_new_entries, "node1")).received(b"j.\n")
-    assert "journalctl has exited" in str(session.status()[0].omission)
+    LogFollower(
+        LOGS, QUERY, positions={}, last_entry_by_source={}, sink=partial(session._on_new_entries, "node1")
+    ).received(b"j.\n")
+    assert "journalctl has exited" in str(session.node_statuses()[0].missing_entries_error)
 
 
 def test_search_says_that_it_stopped_early(monkeypatch, capsys):
-    page = LogPage("node1", JOURNAL, older_position=LogPosition("cursor"))
-    monkeypatch.setattr(node_logs, "read_logs", lambda *_: LOGS)
+    page = LogPage("node1", JOURNAL_SOURCE_ID, older_position=LogPosition("cursor"))
+    monkeypatch.setattr(node_logs, "read_log_inventory", lambda *_: LOGS)
     monkeypatch.setattr(node_logs, "read_page", lambda *_, **_options: page)
     monkeypatch.setattr(node_logs, "LogTimeline", partial(LogTimeline, limit=0))
     options = Namespace(source=[], corrected=False, number=10)

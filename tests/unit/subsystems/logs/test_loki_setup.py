@@ -26,8 +26,8 @@ SECOND = LokiNodeFacts("node2", ("10.0.0.2",))
         ({"node": "node9"}, "node"),
         ({"address": "10.0.0.2"}, "address"),
         ({"retention_days": 0}, "days"),
-        ({"storage": "/srv/../etc"}, "storage"),
-        ({"storage": "/srv\nUser=root"}, "storage"),
+        ({"storage_directory": "/srv/../etc"}, "storage"),
+        ({"storage_directory": "/srv\nUser=root"}, "storage"),
         ({"loki_file": PackageFile("/loki.deb")}, "loki-sha256"),
         ({"alloy_file": PackageFile("alloy.deb", "0" * 64)}, "alloy-file"),
     ],
@@ -50,21 +50,23 @@ def test_node_with_promtail_is_admitted_and_unchanged() -> None:
 
 
 def test_offline_node_stays_admitted_and_removed_node_does_not() -> None:
-    stored = replace(SPEC, senders={"node2": ("10.0.0.2",), "removed": ("10.0.0.3",)})
-    state = LokiSetupState((replace(FIRST, spec=stored),), (("node2", Unreachable("node2")),))
+    stored = replace(SPEC, sender_addresses={"node2": ("10.0.0.2",), "removed": ("10.0.0.3",)})
+    state = LokiSetupState((replace(FIRST, stored_spec=stored),), (("node2", Unreachable("node2")),))
     assert with_current_senders(state, SPEC).allowed_addresses == ("10.0.0.1", "10.0.0.2")
 
 
 def test_stored_logs_are_protected() -> None:
-    state = LokiSetupState((replace(FIRST, spec=SPEC),))
+    state = LokiSetupState((replace(FIRST, stored_spec=SPEC),))
     assert plan_set_up_loki(state, replace(SPEC, retention_days=7), "test").risk is Risk.DESTRUCTIVE
-    with pytest.raises(InvalidInput, match="remove it first"):
-        plan_set_up_loki(state, replace(SPEC, storage="/srv"), "test")
+    with pytest.raises(InvalidInput, match="remove Loki first"):
+        plan_set_up_loki(state, replace(SPEC, storage_directory="/srv"), "test")
 
 
 def test_leaving_node_restarts_only_a_running_loki() -> None:
-    server = replace(FIRST, spec=replace(SPEC, senders={"node1": FIRST.addresses, "node2": SECOND.addresses}))
-    leaving = replace(SECOND, managed=("alloy",))
+    server = replace(
+        FIRST, stored_spec=replace(SPEC, sender_addresses={"node1": FIRST.addresses, "node2": SECOND.addresses})
+    )
+    leaving = replace(SECOND, programs_set_up_by_app=("alloy",))
     running = _leave_steps(LokiSetupState((replace(server, port_in_use=True), leaving)), "node2")
     assert "Start Loki" in [step.title for step in running.steps]
     stopped = _leave_steps(LokiSetupState((server, leaving)), "node2")
@@ -73,9 +75,11 @@ def test_leaving_node_restarts_only_a_running_loki() -> None:
 
 
 def test_running_loki_with_full_storage_is_reported() -> None:
-    spec = replace(SPEC, senders={"node1": FIRST.addresses})
+    spec = replace(SPEC, sender_addresses={"node1": FIRST.addresses})
     digests = (loki_files(spec).digest,)
-    server = replace(FIRST, spec=spec, installed=("loki",), running_config_digests=digests, runs_promtail=True)
+    server = replace(
+        FIRST, stored_spec=spec, installed_programs=("loki",), running_config_digests=digests, runs_promtail=True
+    )
     assert not list(loki_drifts(LokiSetupState((server,))))
     state = LokiSetupState((replace(server, is_storage_full=True),))
     assert [drift.running_value for drift in loki_drifts(state)] == ["Loki refuses new lines"]

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 
 NODE = "6f2a"
 OTHER = "77bc"
@@ -51,7 +51,7 @@ class FakeGlusterNode:
 
     def run_script(self) -> list[str]:
         """Run the script and return the metrics it wrote."""
-        script: dict[str, Any] = runpy.run_path(str(resource("monitoring", "bricks.py")))
+        script: dict[str, Any] = runpy.run_path(str(bundled_path("monitoring", "bricks.py")))
         script["main"].__globals__.update(KNOWN=self.state_dir, RUN=self.run, FIGURES=self.metrics_file)
         script["main"]()
         return self.metrics_file.read_text().splitlines()

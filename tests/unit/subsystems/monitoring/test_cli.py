@@ -74,7 +74,7 @@ STATE = MonitoringState(
     silences=(
         Silence(
             id="7",
-            key_prefixes=("monitoring/cpu/",),
+            problem_key_prefixes=("monitoring/cpu/",),
             nodes=(),
             starts_at=1.0,
             ends_at=4e9,
@@ -126,10 +126,10 @@ class FakeSession:
     def write(self, entry: AuditEntry) -> None:
         """Ignore the entry; the audit log has its own tests."""
 
-    def check(self, step: Step, job: Job) -> None:
+    def check_precondition(self, step: Step, job: Job) -> None:
         """Accept every step."""
 
-    follow = check
+    wait_for_task = check_precondition
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         self.ran.append((node, command))

@@ -77,8 +77,10 @@ def prometheus(folder: Path) -> Iterator[ServerProfile]:
     """Run Prometheus behind a login, TLS and a sub-path."""
     passphrase = Secret("passphrase")
     key = certificates.create_encrypted_key(passphrase)
-    ca = certificates.create_authority("CA", key, seconds=86400, passphrase=passphrase)
-    issued = certificates.issue_certificate(ca, key, "server", ["127.0.0.1"], seconds=86400, passphrase=passphrase)
+    ca = certificates.create_authority("CA", key, lifetime_seconds=86400, passphrase=passphrase)
+    issued = certificates.issue_certificate(
+        ca, key, "server", ["127.0.0.1"], lifetime_seconds=86400, passphrase=passphrase
+    )
     for name, content in {"ca": ca, "crt": issued.certificate, "key": issued.key}.items():
         (folder / name).write_bytes(content)
     users = {"reader": bcrypt.hashpw(PASSWORD.encode(), bcrypt.gensalt(4)).decode()}
@@ -130,7 +132,7 @@ def check(session: Session) -> str:
     try:
         return MONITORING.check_server(session.profile, session.nodes, JOB)[1]
     except NasError as error:
-        return error.with_hint
+        return error.message_with_hint
 
 
 def wait_for_chart(session: Session) -> float:
@@ -155,7 +157,7 @@ def test_real_server_feeds_the_charts(
     session = open_session(prometheus=replace(request.getfixturevalue(server), node=node))
     assert 0 <= round(wait_for_chart(session)) <= 100
     assert "has metrics of all nodes" in check(session)
-    session.require_manager(MONITORING).expire()
+    session.require_manager(MONITORING).invalidate_cache()
     state = session.require_manager(MONITORING).read(JOB)
     assert state.external_error == ""
     assert [target.node for target in state.targets] == ["nas-1"]
@@ -191,7 +193,7 @@ def test_each_failure_is_named(prometheus: ServerProfile, open_session: OpenSess
 def test_invalid_url_is_refused_without_repeating_it(url: str) -> None:
     (error,) = profile_errors(Profile("test", (NodeProfile("a", "a"),), loki=ServerProfile(url)))
     assert error.field == "loki.url"
-    assert "secret" not in error.with_hint
+    assert "secret" not in error.message_with_hint
 
 
 def test_commands_with_token_and_tenant_of_a_fake_loki(
@@ -213,13 +215,16 @@ def test_commands_with_token_and_tenant_of_a_fake_loki(
     fake.write(time.time_ns(), "hello", machine="nas-1.lan")
     with serving(fake) as port:
         connect = ("connect", f"http://127.0.0.1:{port}", "--token", "--node-label", "machine")
-        for token, cause in (("wrong-4711", "It is wrong, has expired"), (fake.token, "requires a tenant")):
+        for token, cause in (
+            ("wrong-4711", "The password or token is wrong, has expired"),
+            (fake.token, "requires a tenant"),
+        ):
             monkeypatch.setenv("NASCLUSTERGUI_LOKI_SECRET", token)
             with pytest.raises(NasError) as refused:
                 run(*connect)
             assert cause in refused.value.hint
             assert token not in str(refused.value) + refused.value.details
-        assert not session.stored_profile().loki.url
+        assert not session.read_stored_profile().loki.url
         run(*connect, "--tenant", "other")
         assert run("test-connection") is Exit.FAILED
         run(*connect, "--tenant", "nas")
@@ -227,6 +232,6 @@ def test_commands_with_token_and_tenant_of_a_fake_loki(
         assert fake.token not in session.file.read_text() + capsys.readouterr().out
         run("search", "--json")
         assert [entry["node"] for entry in json.loads(capsys.readouterr().out)["entries"]] == ["nas-1"]
-        assert find_collected_logs(open_session(loki=session.stored_profile().loki).nodes, "nas-1") is not None
+        assert find_collected_logs(open_session(loki=session.read_stored_profile().loki).nodes, "nas-1") is not None
     run("disconnect")
-    assert session.stored_profile().loki == ServerProfile()
+    assert session.read_stored_profile().loki == ServerProfile()

@@ -16,13 +16,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile, ServerProfile
 from nasclustergui.core.prompts import PromptAnswer
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
-from nasclustergui.remote.http import HttpNode
-from nasclustergui.remote.http_server import HttpServer
+from nasclustergui.remote.http import NodeHttpClient
+from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.remote.port_forward import PortForward
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.monitoring.dashboards import all_dashboards
-from nasclustergui.subsystems.monitoring.grafana.commands import SET_PASSWORD
+from nasclustergui.subsystems.monitoring.grafana.commands import SET_PASSWORD_COMMAND
 from nasclustergui.subsystems.monitoring.grafana.data_sources import with_data_sources
 from nasclustergui.subsystems.monitoring.grafana.drift import grafana_drift
 from nasclustergui.subsystems.monitoring.grafana.model import SETTINGS_FILE, GrafanaNodeFacts, GrafanaSpec
@@ -46,7 +46,7 @@ PROFILE = Profile("lab", (NodeProfile("node1", "127.0.0.1"),))
         (FIRST, GrafanaSpec("node9"), "no node"),
         (FIRST, GrafanaSpec("node2"), "only local connections"),
         (replace(FIRST, listeners=(("*", 3000),)), SPEC, "already in use"),
-        (replace(FIRST, spec=SPEC), GrafanaSpec("node2"), "remove it first"),
+        (replace(FIRST, stored_spec=SPEC), GrafanaSpec("node2"), "remove it first"),
     ],
 )
 def test_refusals_name_the_cause(first: GrafanaNodeFacts, spec: GrafanaSpec, cause: str) -> None:
@@ -58,9 +58,9 @@ def test_later_loki_is_added_without_touching_the_password() -> None:
     with pytest.raises(AlreadyInEffect):
         plan_set_up_grafana(grafana_facts(grafana_server()).grafana, SPEC, PROFILE)
     (drift,) = grafana_drift(grafana_facts(grafana_server(replace(SPEC, loki_url=""))).grafana, PROFILE)
-    commands = [step.command for step in drift.enforce("lab").steps]
+    commands = [step.command for step in drift.enforce_plan_factory("lab").steps]
     assert any(b'"url": "http://[fd00::2]:3100"' in command.stdin for command in commands)
-    assert SET_PASSWORD not in commands
+    assert SET_PASSWORD_COMMAND not in commands
 
 
 def test_existing_server_is_a_data_source_only_without_a_login() -> None:
@@ -70,7 +70,7 @@ def test_existing_server_is_a_data_source_only_without_a_login() -> None:
 
 
 def test_repository_stays_for_alloy() -> None:
-    state = grafana_facts(replace(grafana_server(), own_packages=("alloy", "grafana"))).grafana
+    state = grafana_facts(replace(grafana_server(), packages_installed_by_app=("alloy", "grafana"))).grafana
     assert [step.title for step in plan_remove_grafana(state, "lab").steps] == ["Remove Grafana"]
 
 
@@ -112,9 +112,9 @@ def test_push_to_stand_in_asks_again_after_401_and_403(stand_in: StandInGrafana)
     with session_with_answers("glsa_wrong", VIEWER_TOKEN, EDITOR_TOKEN) as session:
         for _attempt in range(2):
             with pytest.raises(LoginRefused):
-                session.executor.run(plan, Job("push"), confirmed="lab")
+                session.executor.run(plan, Job("push"), typed_confirmation="lab")
         for _attempt in range(2):
-            session.executor.run(plan, Job("push"), confirmed="lab")
+            session.executor.run(plan, Job("push"), typed_confirmation="lab")
         assert "glsa_" not in session.audit.path.read_text()
     assert len(stand_in.dashboards) == len(all_dashboards())
 
@@ -122,7 +122,7 @@ def test_push_to_stand_in_asks_again_after_401_and_403(stand_in: StandInGrafana)
 def test_working_token_is_kept_if_only_another_path_is_forbidden(stand_in: StandInGrafana) -> None:
     settings = ServerProfile(f"http://127.0.0.1:{stand_in.server_port}", token=True)
     with session_with_answers(VIEWER_TOKEN, "next") as session:
-        server = HttpServer(PROFILE, "grafana", session.nodes, settings)
+        server = ExternalServerClient(PROFILE, "grafana", session.nodes, settings)
         server.request("/api/search", None)
         with pytest.raises(CommandFailed):
             server.request("/api/folders", None, body=b"{}")
@@ -140,7 +140,7 @@ def test_forwarded_port_leads_to_the_stand_in(stand_in: StandInGrafana, tmp_path
     with ExitStack() as cleanup:
         cleanup.callback(sshd.stop)
         session = cleanup.enter_context(closing(Session(profile, credentials)))
-        forward = PortForward(HttpNode(session.nodes[profile.nodes[0].name], stand_in.server_port))
+        forward = PortForward(NodeHttpClient(session.nodes[profile.nodes[0].name], stand_in.server_port))
         cleanup.callback(forward.close)
         for _request in range(3):
             with build_opener(ProxyHandler({})).open(f"{forward.url}/api/health", timeout=60) as response:

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.monitoring.history import MetricHistory
 from nasclustergui.subsystems.monitoring.metrics import node_metrics
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 PROFILE = Profile("lab", (NodeProfile("a", "10.0.0.1"), NodeProfile("b", "10.0.0.2")))
 NOON = datetime(2026, 12, 20, 12).timestamp()
 

@@ -17,7 +17,7 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.subsystems.monitoring import health, parse
-from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression, rules_file
+from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file, rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import evaluate_rules, firing_periods
 from nasclustergui.subsystems.monitoring.alerts.status_text import alert_problems, preview_text
@@ -36,7 +36,7 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 from tests.unit.subsystems.monitoring.alerts.test_rules import assert_prometheus_alerts
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 NODES = (NodeProfile("alpha", "192.0.2.1"), NodeProfile("beta", "store7.lan"), NodeProfile("gamma", "2001:db8::3"))
 PROFILE = Profile("lab", NODES)
 WEAR = AlertRule("wear", query="ssd_wear", threshold=80, for_seconds=0)
@@ -49,8 +49,8 @@ def exporter_labels(disk: str) -> dict[str, str]:
 
 def manager_answering(values: list[tuple[dict[str, str], float]], monkeypatch: pytest.MonkeyPatch) -> MonitoringManager:
     """Return a manager with one unmanaged Prometheus that returns these series for every query."""
-    machines = SimpleNamespace(read=lambda: SimpleNamespace(nodes=()))
-    manager = MonitoringManager(SimpleNamespace(profile=PROFILE, machines=machines))  # type: ignore[arg-type]
+    machines = SimpleNamespace(current_state=lambda: SimpleNamespace(nodes=()))
+    manager = MonitoringManager(SimpleNamespace(profile=PROFILE, nodes_manager=machines))  # type: ignore[arg-type]
 
     def get(node: str, path: str, job: Job, make: Any, query: Any = None, **_more: Any) -> Any:
         times = [query.get("start", 0) + n * query.get("step", 1) for n in range(5)]
@@ -89,7 +89,7 @@ def test_each_prometheus_alert_is_silenced_separately() -> None:
     labels = {"alertname": "wear", "node": "alpha", "instance": "127.0.0.1:9100", "severity": "warning"}
     answer = {"alerts": [{**common, "labels": labels | {"mount": mount}} for mount in mounts]}
     first, second = alert_problems(
-        MonitoringState(rules=(WEAR,), alerts=parse.parse_alerts(answer, PROFILE.hosts, "beta")), ()
+        MonitoringState(rules=(WEAR,), alerts=parse.parse_alerts(answer, PROFILE.node_names_by_host, "beta")), ()
     )
     assert first.title == 'wear: alpha {mount="/srv/beta/a"} is at 90'
     silence = Silence("1", (first.key,))
@@ -101,10 +101,12 @@ def test_each_prometheus_alert_is_silenced_separately() -> None:
 
 def test_series_that_differ_only_in_job_or_port_stay_apart() -> None:
     jobs = [{"instance": "alpha:9100", "job": job} for job in ("a", "b")]
-    assert len(set(identify_series(jobs, PROFILE.hosts, "beta"))) == 2
-    (service,) = identify_series([{"node": "alpha", "instance": "127.0.0.1:2381"}], PROFILE.hosts, "beta")
+    assert len(set(identify_series(jobs, PROFILE.node_names_by_host, "beta"))) == 2
+    (service,) = identify_series([{"node": "alpha", "instance": "127.0.0.1:2381"}], PROFILE.node_names_by_host, "beta")
     assert service == SeriesIdentity("alpha", (("instance", "127.0.0.1:2381"),))
-    assert identify_series([{"volume": "data"}], PROFILE.hosts, "beta") == [SeriesIdentity("", (("volume", "data"),))]
+    assert identify_series([{"volume": "data"}], PROFILE.node_names_by_host, "beta") == [
+        SeriesIdentity("", (("volume", "data"),))
+    ]
 
 
 @pytest.mark.parametrize(
@@ -127,7 +129,7 @@ def test_series_that_differ_only_in_job_or_port_stay_apart() -> None:
     }.items(),
 )
 def test_instance_label_is_mapped_to_node(instance: str, node: str) -> None:
-    assert parse.node_of({"instance": instance}, PROFILE.hosts, "asked") == node
+    assert parse.node_of({"instance": instance}, PROFILE.node_names_by_host, "asked") == node
 
 
 @pytest.mark.parametrize(("limit", "text"), [(9876543210, "9876543210"), (0.123456789, "0.123456789"), (-5.0, "-5")])
@@ -138,7 +140,7 @@ def test_thresholds_keep_their_digits(limit: float, text: str) -> None:
 
 def test_prometheus_accepts_comments_and_names_the_series(tmp_path: Path) -> None:
     rule = replace(WEAR, query="ssd_wear # percent", clear_threshold=70, nodes=("alpha",))
-    (tmp_path / "rules.yml").write_text(rules_file([rule]))
+    (tmp_path / "rules.yml").write_text(render_rules_file([rule]))
     series = {f'ssd_wear{{node="alpha",disk="{disk}"}}': f"{value}+0x3" for disk, value in DISKS.items()}
     series['up{node="alpha"}'] = "1+0x3"
     worn = [({"node": "alpha", "disk": f"nvme{n}"}, f"alpha disk=nvme{n}: wear ({v})") for n, v in enumerate((93, 85))]
@@ -153,7 +155,7 @@ def test_clear_threshold_applies_only_once_firing(values: list[int], fires: bool
         alerts = evaluate_rules([rule], {"wear": {"alpha": value}}, alerts, 60.0 * minute)
     assert [alert.firing for alert in alerts] == [True] * fires
     assert len(firing_periods(rule, {"alpha": (60.0 * np.arange(6), np.array(values, np.float32))})) == fires
-    (tmp_path / "rules.yml").write_text(rules_file([rule]))
+    (tmp_path / "rules.yml").write_text(render_rules_file([rule]))
     expected = [({"node": "alpha"}, "alpha: wear (75)")] * fires
     assert_prometheus_alerts(
         tmp_path, "1m", {'ssd_wear{node="alpha"}': " ".join(map(str, values))}, [("5m", "wear", expected)]

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, Monitor
         (MonitoringComponent(PROMETHEUS_SERVER), IDLE_POLL_INTERVAL),
         (MonitoringComponent(PROMETHEUS_SERVER, "2.42"), IDLE_POLL_INTERVAL),
         (MonitoringComponent(PROMETHEUS_SERVER, "2.42", running=True), POLL_INTERVAL),
-        (MonitoringComponent(PROMETHEUS_SERVER, "2.42", managed=True), POLL_INTERVAL),
+        (MonitoringComponent(PROMETHEUS_SERVER, "2.42", is_managed_by_app=True), POLL_INTERVAL),
     ],
     ids=["absent", "only installed", "running", "set up but stopped"],
 )

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.events import Severity
@@ -67,7 +67,7 @@ def test_alerts_and_silences() -> None:
     assert parse_recorded("alerts") == (Alert("TargetDown", "node2", 0.0, at("19:08:42.358636"), from_prometheus=True),)
     [silence] = parse_recorded("silences")  # The silence for "node.*" is skipped
     about = ("monitoring/TargetDown/",), ("node2",), at("19:08:41.169"), at("20:08:41")
-    assert silence == Silence(silence.id, *about, "the exporter is renewed", "anna", external=True)
+    assert silence == Silence(silence.id, *about, "the exporter is renewed", "anna", only_in_alertmanager=True)
 
 
 def test_query_results() -> None:
@@ -112,7 +112,7 @@ def test_components_of_node_are_parsed() -> None:
 :238C 00000000:0000 0A
 """
     programs = (
-        MonitoringComponent(NODE_EXPORTER, running=True, managed=True, setup_marker="off 1a2b"),
+        MonitoringComponent(NODE_EXPORTER, running=True, is_managed_by_app=True, setup_marker="off 1a2b"),
         MonitoringComponent(PROMETHEUS_SERVER, config_modified=True),
         MonitoringComponent(ALERTMANAGER),
     )
@@ -133,7 +133,7 @@ def test_the_state_survives_a_recording() -> None:
         silences=silence,
         acknowledgements=(Acknowledgement("a", "anna", 1.0),),
     )
-    assert from_plain(MonitoringState, json.loads(dump_masked(state))) == state
+    assert from_json_data(MonitoringState, json.loads(dump_masked(state))) == state
 
 
 ARBITRARY_JSON = st.recursive(

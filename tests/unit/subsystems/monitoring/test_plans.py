@@ -42,7 +42,9 @@ def configured_node(n: int, is_central: bool = False) -> MonitoringNode:
         ),
         ALERTMANAGER: commands.alertmanager_settings(""),
     }
-    programs = [MonitoringComponent(name, "1.0", running=True, managed=True, setup_marker="off ") for name in settings]
+    programs = [
+        MonitoringComponent(name, "1.0", running=True, is_managed_by_app=True, setup_marker="off ") for name in settings
+    ]
     done = tuple(one._replace(setup_marker=commands.setup_marker_for(one, settings[one.name])) for one in programs)
     return MonitoringNode(
         f"node{n}", done if is_central else (*done[:2], MonitoringComponent(ALERTMANAGER)), host=f"10.0.0.{n}"

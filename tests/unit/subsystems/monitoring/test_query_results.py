@@ -16,7 +16,7 @@ from nasclustergui.recording.recorder import Recorder
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.query_results import (
     MAX_RECORDED_SERIES,
-    POINTS,
+    POINTS_PER_SERIES,
     SOURCE,
     PromqlResult,
     record_result,
@@ -29,7 +29,7 @@ from tests.support.cluster_scenes import PROFILE
 def result_with(series_count: int) -> PromqlResult:
     """Return series that lack their second value and end two steps early."""
     now = time.time()
-    times = np.delete(np.linspace(now - 900, now, POINTS + 1)[:-2], 1)
+    times = np.delete(np.linspace(now - 900, now, POINTS_PER_SERIES + 1)[:-2], 1)
     series = tuple(QuerySeries({"node": f"node{n}"}, times, np.full(times.size, n + 0.5)) for n in range(series_count))
     return PromqlResult(now, 900, series_count, series)
 
@@ -40,7 +40,7 @@ def record(path: Path, results: dict[str, PromqlResult]) -> Playback:
         for query, result in results.items():
             record_result(recorder, query, result)
     playback = Playback([path])
-    playback.clock.set(playback.clock.last)
+    playback.clock.seek(playback.clock.end_time)
     return playback
 
 
@@ -49,7 +49,7 @@ def test_result_is_played_back_with_its_gaps(tmp_path: Path) -> None:
         assert recorded_queries(playback) == ("node_load1", "up")
         second = replay_result(playback, "up").series[1]
         assert second.labels == {"node": "node1"}
-        assert len(second.values) == POINTS - 1
+        assert len(second.values) == POINTS_PER_SERIES - 1
         assert np.isnan(second.values).nonzero()[0].tolist() == [1]
         assert second.values[-1] == 1.5
         large = replay_result(playback, "node_load1")

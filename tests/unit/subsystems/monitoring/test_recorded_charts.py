@@ -14,7 +14,7 @@ from nasclustergui import registry
 from nasclustergui.core.job import Job
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
-from nasclustergui.recording.states import STATE
+from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, HaproxyNode, ServerStatus
 from nasclustergui.subsystems.balancer.subsystem import SUBSYSTEM as BALANCERS
 from nasclustergui.subsystems.docker.subsystem import SUBSYSTEM as DOCKER
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.monitoring.recorded_charts import load_recorded_ch
 from nasclustergui.ui.charts.rendering import bucket_maxima
 from tests.support.docker_states import busy
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 def values(subsystem: object, state: object) -> dict[str, dict[str, float]]:
@@ -56,7 +56,9 @@ def test_missing_values_are_nan() -> None:
     lost = values(GLUSTER, replace(pool(None), status_error="glusterd hung"))
     assert all(math.isnan(value) for things in lost.values() for value in things.values())
 
-    member = values(ETCD, EtcdState((Member(1, "a", db_size=1 << 20, seconds=0.004, raft_term=7), Member(2, "b"))))
+    member = values(
+        ETCD, EtcdState((Member(1, "a", db_size=1 << 20, response_seconds=0.004, raft_term=7), Member(2, "b")))
+    )
     assert [things["a"] for things in member.values()] == [4.0, 1.0, 7]
     assert all(math.isnan(things["b"]) for things in member.values())
 
@@ -73,7 +75,7 @@ def test_missing_values_are_nan() -> None:
 
 def test_tasks_are_counted_only_while_docker_responds() -> None:
     now = values(DOCKER, busy())
-    assert now["docker.tasks"] == {each.name: len(each.running) for each in busy().services}
+    assert now["docker.tasks"] == {each.name: len(each.running_tasks) for each in busy().services}
     old = values(DOCKER, replace(busy(), queried_manager=""))
     assert all(math.isnan(value) for value in old["docker.tasks"].values())
     assert old["docker.containers"] == now["docker.containers"]
@@ -83,7 +85,8 @@ def test_recorded_states_provide_chart_history(tmp_path: Path) -> None:
     with closing(RecordingFile.create(tmp_path / "day", {})) as file:
         spans = ((1000.0, 1100.0, 4), (1100.0, 1200.0, 2), (1600.0, 1700.0, 0))
         file.add(
-            [RecordedAnswer("gluster", STATE, since, until, dump_masked(pool(n))) for since, until, n in spans], {}
+            [RecordedAnswer("gluster", STATE_REQUEST, since, until, dump_masked(pool(n))) for since, until, n in spans],
+            {},
         )
         found = load_recorded_charts(files=[file], subsystem=GLUSTER, since=900, until=1900, points=100, job=JOB)
     times, heal = found["gluster.heal"]["data"]
@@ -95,7 +98,7 @@ def test_recorded_states_provide_chart_history(tmp_path: Path) -> None:
 
 def test_malformed_recorded_state_is_a_gap(tmp_path: Path) -> None:
     with closing(RecordingFile.create(tmp_path / "day", {})) as file:
-        file.add([RecordedAnswer("gluster", STATE, 1000.0, 1100.0, b'{"volumes": 3}')], {})
+        file.add([RecordedAnswer("gluster", STATE_REQUEST, 1000.0, 1100.0, b'{"volumes": 3}')], {})
         assert load_recorded_charts(files=[file], subsystem=GLUSTER, since=900, until=2000, points=110, job=JOB) == {
             chart.id: {} for chart in chain(*GLUSTER.charts().values())
         }

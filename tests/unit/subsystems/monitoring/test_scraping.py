@@ -11,32 +11,32 @@ import pytest
 
 from nasclustergui.core.dashboards import MetricsEndpoint
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState, ScrapingFacts
-from nasclustergui.subsystems.monitoring.scraping.access import access_drift, access_steps, parse_sources
+from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift, allowlist_steps, parse_allowed_sources
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
 
-EXPORTER = runpy.run_path(str(resource("monitoring", "exporter.py")))
-FACTS = ScrapingFacts(("10.0.0.1",), allowed_nodes=("10.0.0.1", "10.0.0.2"))
+EXPORTER = runpy.run_path(str(bundled_path("monitoring", "exporter.py")))
+FACTS = ScrapingFacts(("10.0.0.1",), allowed_node_addresses=("10.0.0.1", "10.0.0.2"))
 
 
 def test_offline_node_keeps_its_access_until_it_leaves() -> None:
-    state = MonitoringState((MonitoringNode("node1", scraping=FACTS), MonitoringNode("node2", unreachable=True)))
-    assert not list(access_steps(state, ["node1", "node2"], sources=()))
-    (step,) = access_steps(state, ["node1", "node2"], sources=(), leaving="node2")
+    state = MonitoringState((MonitoringNode("node1", scraping_facts=FACTS), MonitoringNode("node2", unreachable=True)))
+    assert not list(allowlist_steps(state, ["node1", "node2"], sources=()))
+    (step,) = allowlist_steps(state, ["node1", "node2"], sources=(), leaving_node="node2")
     assert step.command.stdin.endswith(b"IPAddressAllow=localhost 10.0.0.1\n")
 
 
 def test_ignored_filter_is_reported() -> None:
-    state = MonitoringState((MonitoringNode("node1", scraping=FACTS._replace(can_filter=False)),))
-    assert [drift.running_value for drift in access_drift(state)] == ["not restricted"]
+    state = MonitoringState((MonitoringNode("node1", scraping_facts=FACTS._replace(supports_ip_filter=False)),))
+    assert [drift.running_value for drift in allowlist_drift(state)] == ["not restricted"]
 
 
 def test_sources_are_addresses_or_networks() -> None:
-    assert parse_sources(" FD00::1,10.0.0.7/24, ") == ("10.0.0.0/24", "fd00::1")
-    assert parse_sources("") == ()
+    assert parse_allowed_sources(" FD00::1,10.0.0.7/24, ") == ("10.0.0.0/24", "fd00::1")
+    assert parse_allowed_sources("") == ()
     with pytest.raises(InvalidInput):
-        parse_sources("10.0.0.1\nUser=root")
+        parse_allowed_sources("10.0.0.1\nUser=root")
 
 
 @pytest.mark.parametrize(
@@ -70,5 +70,5 @@ def test_endpoint_of_a_subsystem_is_filtered(tmp_path: Path) -> None:
 def test_released_exporter_that_differs_only_in_names_needs_no_update() -> None:
     """This holds until the exporter's behaviour changes; `_EQUIVALENT_CHECKSUMS` is obsolete from then on."""
     released = FACTS._replace(exporter_checksum="d12cb69d82971d45968baf34965211acd55810304f3fd83f4c8e80df5f204ddf")
-    assert not list(exporter_steps(MonitoringNode("node1", scraping=released)))
-    assert list(exporter_steps(MonitoringNode("node1", scraping=released._replace(exporter_checksum="other"))))
+    assert not list(exporter_steps(MonitoringNode("node1", scraping_facts=released)))
+    assert list(exporter_steps(MonitoringNode("node1", scraping_facts=released._replace(exporter_checksum="other"))))

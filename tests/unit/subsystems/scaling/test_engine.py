@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.subsystems.scaling.manager import build_state
 from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
@@ -119,11 +119,13 @@ def swarm(cluster: EngineCluster, monkeypatch: pytest.MonkeyPatch) -> FakeSwarm:
 
 
 def decisions_of(cluster: EngineCluster) -> list[tuple[int, int, str, str]]:
-    return [(each.before, each.after, each.state, each.by) for each in reversed(cluster.state().decisions)]
+    return [
+        (each.replicas_before, each.replicas_after, each.state, each.by) for each in reversed(cluster.state().decisions)
+    ]
 
 
 def policy(cluster: EngineCluster, **fields: object) -> None:
-    cluster.write("policies/web", {**to_plain(BUSY), **fields})
+    cluster.write("policies/web", {**to_json_data(BUSY), **fields})
 
 
 def kill_at(swarm: FakeSwarm, moment: str) -> Callable[[], None]:
@@ -204,7 +206,7 @@ def test_invalid_policy_is_reported_and_affects_no_other(cluster: EngineCluster,
     engine.run_round()
     now = cluster.state()
     assert swarm.updates == [3]
-    assert {each.service for each in now.statuses if each.fault} >= {"none", "text"}
+    assert {each.service for each in now.statuses if each.has_error} >= {"none", "text"}
     assert set(now.invalid_keys) == {"policies/odd", "policies/text", "policies/none"}
 
 
@@ -215,7 +217,7 @@ def test_concurrent_manual_change_wins(cluster: EngineCluster, swarm: FakeSwarm)
     with pytest.raises(Killed):
         engine.run_round()
     swarm.tasks = 1
-    cluster.write("policies/web", {**to_plain(BUSY), "enabled": False})
+    cluster.write("policies/web", {**to_json_data(BUSY), "enabled": False})
     engine.run_round()
     assert (swarm.tasks, swarm.updates) == (1, [])
     assert cluster.state().decisions[0].error == "Someone else changed the number of replicas in the meantime."
@@ -239,11 +241,11 @@ def test_manual_scaling_starts_a_cooldown(cluster: EngineCluster, swarm: FakeSwa
 def test_engine_reports_busiest_hour_of_its_node(cluster: EngineCluster, swarm: FakeSwarm) -> None:
     engine = cluster.engine("a")
     engine.run_round()
-    assert cluster.state().engines[0].peak_usage.hours == 0, "no hour is over yet"
+    assert cluster.state().engines[0].peak_usage.history_hours == 0, "no hour is over yet"
     engine.peak_usage._hour_started_at -= 3600
     engine.run_round()
     week = cluster.state().engines[0].peak_usage
-    assert week.hours == 1
+    assert week.history_hours == 1
     assert 0 <= week.cores_used <= week.cores
     assert 0 < week.memory_used < week.memory
 

@@ -89,15 +89,20 @@ def test_engine_report_counts_when_node_is_unreachable() -> None:
     busy_one, off = build_state(
         texts, (ScalingEngine("node1", error="connection timeout"), ScalingEngine("node2", error="connection timeout"))
     ).engines
-    assert (busy_one.version, busy_one.running, busy_one.is_manager, busy_one.reported_at) == (1, True, True, 9.0)
-    assert (off.version, off.running) == (0, False)
+    assert (busy_one.installed_version, busy_one.running, busy_one.is_swarm_manager, busy_one.reported_at) == (
+        1,
+        True,
+        True,
+        9.0,
+    )
+    assert (off.installed_version, off.running) == (0, False)
 
 
 def test_preview_text() -> None:
     now = time.time()
     assert columns.preview_text(PolicyPreview(now - 3600, now, ())).endswith("this policy would have changed nothing.")
     assert "2 times" in columns.preview_text(PolicyPreview(now - 3600, now, active_scaling().decisions[:2]))
-    scaled_down = active_scaling().decisions[0]._replace(before=5, after=4)
+    scaled_down = active_scaling().decisions[0]._replace(replicas_before=5, replicas_after=4)
     assert "maximum replicas: 5" in columns.preview_text(PolicyPreview(now - 3600, now, (scaled_down,)))
 
 
@@ -128,5 +133,5 @@ def test_manual_scaling_warns_about_active_policy() -> None:
 def test_store_outage_is_a_problem_only_where_scaling_is_used() -> None:
     unused = ScalingState(engines=(ScalingEngine("node1"),), store_error="Consul has no leader.")
     assert not list(health.problems(unused, ()))
-    installed = replace(unused, engines=(ScalingEngine("node1", version=1),))
+    installed = replace(unused, engines=(ScalingEngine("node1", installed_version=1),))
     assert next(health.problems(installed, ())).key == "scaling/read"

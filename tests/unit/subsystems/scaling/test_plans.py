@@ -32,7 +32,7 @@ from nasclustergui.subsystems.scaling.rules import simulate_policy
 
 MONDAY = calendar.timegm((2026, 1, 5, 0, 0, 0))
 CPU = ScalingPolicy("web", high=70, low=25, seconds=60, cooldown=120, maximum=4)
-ENGINE = ScalingEngine("node1", in_swarm=True, is_manager=True)
+ENGINE = ScalingEngine("node1", in_swarm=True, is_swarm_manager=True)
 
 
 @pytest.fixture(autouse=True)
@@ -47,7 +47,7 @@ def utc(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 def changes(policy: ScalingPolicy, *values: float, tasks: int = 1, step: float = 10.0, at: float = MONDAY) -> list[int]:
     """Return the replica count after each decision for these measured values."""
     past = [(at + n * step, value) for n, value in enumerate(values)]
-    return [decision.after for decision in simulate_policy(policy, past, tasks)]
+    return [decision.replicas_after for decision in simulate_policy(policy, past, tasks)]
 
 
 def test_threshold_must_be_crossed_for_whole_duration() -> None:
@@ -114,8 +114,8 @@ def lines(plan: Plan) -> list[str]:
 def test_policy_is_validated_and_saved_atomically() -> None:
     now = ScalingState((ENGINE._replace(is_leader=True),), (CPU,))
     (step,) = plans.plan_save_policy(now, replace(CPU, maximum=8), "office").steps
-    assert '\\"maximum\\": 8' in step.line
-    assert step.undo is not None
+    assert '\\"maximum\\": 8' in step.command_text
+    assert step.undo_command is not None
     with pytest.raises(AlreadyInEffect):
         plans.plan_save_policy(now, CPU, "office")
     used = replace(now, usage=(ServiceUsage("web", 1, 50.0, 5.0),))
@@ -137,10 +137,12 @@ def test_scaling_can_be_paused_only_once() -> None:
     now = ScalingState(pause=ScalingPause("anna", 5.0))
     with pytest.raises(AlreadyInEffect, match="anna"):
         plans.plan_pause_scaling(now, "bert", "office")
-    assert "del" in plans.plan_resume_scaling(now, "office").steps[0].line
+    assert "del" in plans.plan_resume_scaling(now, "office").steps[0].command_text
     plan = plans.plan_pause_scaling(ScalingState(), "bert", "office")
-    assert "bert" in plan.steps[0].line
-    assert (plan.takes_cluster_lock, plan.touches, plan.recipe) == (False, (), None), "it waits for nobody"
+    assert "bert" in plan.steps[0].command_text
+    assert (plan.takes_cluster_lock, plan.affected_resources, plan.rebuild_recipe) == (False, (), None), (
+        "it waits for nobody"
+    )
 
 
 def test_engine_is_installed_only_where_it_can_run() -> None:
@@ -165,20 +167,25 @@ def test_engine_is_installed_only_where_it_can_run() -> None:
 
 def test_heartbeat_role_is_granted_and_revoked_with_last_engine() -> None:
     one = ENGINE._replace(uses_heartbeat_user=True)
-    assert "grant-permission" in plans.plan_install_engine(ScalingState((one,)), ("node1",), "office").steps[0].line
-    there = (one._replace(version=1), one._replace(node="node2", version=1))
+    assert (
+        "grant-permission"
+        in plans.plan_install_engine(ScalingState((one,)), ("node1",), "office").steps[0].command_text
+    )
+    there = (one._replace(installed_version=1), one._replace(node="node2", installed_version=1))
     assert len(plans.plan_remove_engine(ScalingState(there), ("node1",), "office").steps) == 2
     last = plans.plan_remove_engine(ScalingState(there), ("node1", "node2"), "office").steps[-1]
-    assert "revoke-permission" in last.line
+    assert "revoke-permission" in last.command_text
 
 
 def test_engine_follows_node_join_and_leave() -> None:
-    there = tuple(ENGINE._replace(node=f"node{n}", version=1, running=True) for n in (1, 2))
-    new = ScalingEngine("node3", outside_swarm=True, missing_prerequisites=("login",))  # Joining provides the login
+    there = tuple(ENGINE._replace(node=f"node{n}", installed_version=1, running=True) for n in (1, 2))
+    new = ScalingEngine(
+        "node3", has_docker_without_swarm=True, missing_prerequisites=("login",)
+    )  # Joining provides the login
     now = ScalingState((*there, new))
     steps = plans.lifecycle_steps(now, "node3", "join").steps
     assert {step.node for step in steps} == {"node3"}
-    assert steps[-1].line.endswith("exit 1'")
+    assert steps[-1].command_text.endswith("exit 1'")
     gone = plans.lifecycle_steps(now, "node2", "leave")
     assert [step.title for step in gone.steps] == [
         "Stop the scaling engine",
@@ -191,7 +198,7 @@ def test_engine_follows_node_join_and_leave() -> None:
     )
     nothing = ("node3", "leave"), ("node2", "join"), ("node2", "drain"), ("node9", "join")
     assert not any(plans.lifecycle_steps(now, *about).steps for about in nothing)
-    for other in (new._replace(outside_swarm=False), new._replace(missing_prerequisites=("python3",))):
+    for other in (new._replace(has_docker_without_swarm=False), new._replace(missing_prerequisites=("python3",))):
         assert not plans.lifecycle_steps(ScalingState((*there, other)), "node3", "join").steps
     assert not plans.lifecycle_steps(ScalingState((new,)), "node3", "join").steps, "nobody wants engines here"
 
@@ -204,7 +211,7 @@ def test_engine_status_is_parsed() -> None:
     assert found == ScalingEngine(
         "node1",
         shipped_version(),
-        is_manager=True,
+        is_swarm_manager=True,
         in_swarm=True,
         missing_prerequisites=("login",),
         error="etcd: no answer",
@@ -212,7 +219,7 @@ def test_engine_status_is_parsed() -> None:
 
 
 def test_engines_of_the_former_store_all_stop_before_one_starts() -> None:
-    engines = tuple(ENGINE._replace(node=f"node{n}", version=5, running=True) for n in (1, 2))
+    engines = tuple(ENGINE._replace(node=f"node{n}", installed_version=5, running=True) for n in (1, 2))
     steps = plans.plan_install_engine(ScalingState(engines, store=StoreKind.CONSUL), ("node1",), "office").steps
     assert [(step.node, step.title) for step in steps[:2]] == [
         (engine.node, "Stop the scaling engine") for engine in engines
@@ -224,6 +231,6 @@ def test_unparsable_policy_can_be_deleted() -> None:
     state = build_state({"policies/web": "{"}, engines=())
     (step,) = plans.plan_delete_policy(state, "web", "lab").steps
     assert step.command == plans.plan_delete_policy(ScalingState(policies=(CPU,)), "web", "lab").steps[0].command
-    assert step.undo is None
+    assert step.undo_command is None
     with pytest.raises(NotFound):
         plans.plan_delete_policy(state, "other", "lab")

@@ -39,7 +39,7 @@ def test_worker_is_spare_if_others_can_carry_its_load() -> None:
     assert spare_nodes(with_weekly_usage(cores_used=3.1)) == ["node4"], "12.4 of 16 processors, with one more node off"
     assert spare_nodes(with_weekly_usage(cores_used=3.3)) == []
     assert spare_nodes(with_weekly_usage(memory_used=13 * GIB)) == []
-    assert spare_nodes(with_weekly_usage(hours=167)) == []
+    assert spare_nodes(with_weekly_usage(history_hours=167)) == []
 
 
 def test_reservations_count_even_if_unused() -> None:
@@ -54,9 +54,9 @@ def test_node_with_bound_data_or_role_is_not_spare() -> None:
     assert spare_nodes_in_swarm(healthy(service("db", task(1, 4), mount="type=volume,source=db,target=/db"))) == []
     assert spare_nodes_in_swarm(healthy(service("db", task(1, 4), constraint="node.role==worker"))) == []
     assert spare_nodes_in_swarm(with_engine(4, container("backup"))) == []
-    assert spare_nodes_in_swarm(with_member(4, manager=True)) == []
+    assert spare_nodes_in_swarm(with_member(4, is_manager=True)) == []
 
 
 def test_no_node_is_spare_in_troubled_cluster() -> None:
     assert spare_nodes_in_swarm(with_member(3, availability="drain")) == []
-    assert spare_nodes(replace(spare(), errors={DOCKER.id: ServiceDown("connection timeout")})) == []
+    assert spare_nodes(replace(spare(), read_errors={DOCKER.id: ServiceDown("connection timeout")})) == []

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.nfs.impact import (
     nfs_takeover_effects,
     pending_exports,
 )
-from nasclustergui.subsystems.share.nfs.model import ForeignExport, NfsServer
+from nasclustergui.subsystems.share.nfs.model import NfsServer, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.read import parse_server
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
@@ -64,8 +64,8 @@ def test_crashing_release_is_replaced_or_refused() -> None:
 
 def test_made_up_kernel_server_is_listed_and_prevents_the_setup() -> None:
     server = parse_server("node1", Result(0, "@kernel_server\n@kernel_export /srv/a\\040b\t10.0.0.0/8(rw)\n@end\n"))
-    assert server.foreign_exports == (ForeignExport("/srv/a b", in_kernel=True, clients=("10.0.0.0/8",)),)
-    state = with_servers(NOT_SET_UP, "node1", has_foreign_server=server.has_foreign_server)
+    assert server.unmanaged_exports == (UnmanagedExport("/srv/a b", in_kernel=True, clients=("10.0.0.0/8",)),)
+    state = with_servers(NOT_SET_UP, "node1", has_unmanaged_server=server.has_unmanaged_server)
     with pytest.raises(InvalidInput, match="already has an NFS server"):
         plan_setup_nfs(state, setup_facts(), "lab")
 
@@ -82,7 +82,7 @@ def test_problem(title: str) -> None:
 
 
 def test_reboot_check() -> None:
-    scenario = FailureScenario(nodes=frozenset({"node1"}))
+    scenario = FailureScenario(failed_nodes=frozenset({"node1"}))
     assert not list(nfs_impact(SERVING.nfs, scenario))
     alone = with_servers(SERVING, "node2", "node3", responds=False, starts_at_boot=False).nfs
     assert [effect.harm for effect in nfs_impact(alone, scenario)] == [Harm.OUTAGE]
@@ -98,8 +98,10 @@ def test_reboot_with_an_edited_file_is_unknown(changes: dict[str, str | None]) -
 
 @pytest.mark.parametrize(("node", "harms"), [("node1", [Harm.OUTAGE]), ("node2", [])])
 def test_address_must_not_move_to_a_node_without_the_export(node: str, harms: list[Harm]) -> None:
-    state = with_servers(SERVING, "node2", served_ids=())
-    assert [effect.harm for effect in nfs_takeover_effects(state, FailureScenario(nodes=frozenset({node})))] == harms
+    state = with_servers(SERVING, "node2", loaded_export_ids=())
+    assert [
+        effect.harm for effect in nfs_takeover_effects(state, FailureScenario(failed_nodes=frozenset({node})))
+    ] == harms
 
 
 def test_adding_nfs4_restarts_but_adding_nfs3_reloads() -> None:
@@ -109,7 +111,7 @@ def test_adding_nfs4_restarts_but_adding_nfs3_reloads() -> None:
 
 
 def test_plan_names_the_exports_that_a_reload_removes() -> None:
-    state = with_servers(SERVING, "node2", foreign_exports=(ForeignExport("/scans"),))
+    state = with_servers(SERVING, "node2", unmanaged_exports=(UnmanagedExport("/scans"),))
     assert "node2 are removed: /scans" in plan_create_export(state, NEW, "lab").consequences[0].title
 
 
@@ -122,12 +124,14 @@ def test_caching_volume_and_invalid_central_version_are_drift(monkeypatch: pytes
 
 def test_topology_counts_the_working_servers() -> None:
     state = with_servers(SERVING, "node2", responds=False)
-    *_others, row = topology_rows(state, FailureScenario(nodes=frozenset({"node1"})))
-    assert (row.kind, row.status_text) == ("1 export", "1 of 3 online")
+    *_others, row = topology_rows(state, FailureScenario(failed_nodes=frozenset({"node1"})))
+    assert (row.type_label, row.status_text) == ("1 export", "1 of 3 online")
 
 
 def facts_with_candidate(server: NfsServer) -> SmbSetupFacts:
-    return replace(TWO_MEMBERS, state=SERVING, nfs_candidates={"node3": NfsCandidate(server, setup_facts().nodes[2])})
+    return replace(
+        TWO_MEMBERS, share_state=SERVING, nfs_candidates={"node3": NfsCandidate(server, setup_facts().nodes[2])}
+    )
 
 
 def test_added_node_serves_nfs_before_ctdb_starts() -> None:
@@ -138,7 +142,7 @@ def test_added_node_serves_nfs_before_ctdb_starts() -> None:
 
 
 def test_node_with_its_own_nfs_server_stays_out_of_ctdb() -> None:
-    joining = join_steps(facts_with_candidate(NfsServer("node3", has_foreign_server=True)), "node3")
+    joining = join_steps(facts_with_candidate(NfsServer("node3", has_unmanaged_server=True)), "node3")
     assert not joining.steps
     assert "already has an NFS server" in joining.consequences[0].text
 

@@ -9,7 +9,7 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.plan import Step
-from nasclustergui.machines.addresses import WITHOUT_CTDB_ADDRESSES
+from nasclustergui.machines.addresses import EXCLUDE_CTDB_IPS_SCRIPT
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps
@@ -52,8 +52,8 @@ def test_bad_input_is_refused_at_its_field(field: str, value: object) -> None:
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
-        ({"samba": SambaFacts(settings={"security": "ADS", "realm": "EXAMPLE.ORG"})}, "EXAMPLE.ORG"),
-        ({"samba": SambaFacts(settings={"bind interfaces only": "Yes"})}, "would not listen"),
+        ({"samba": SambaFacts(global_parameters={"security": "ADS", "realm": "EXAMPLE.ORG"})}, "EXAMPLE.ORG"),
+        ({"samba": SambaFacts(global_parameters={"bind interfaces only": "Yes"})}, "would not listen"),
         ({"samba": SambaFacts(has_share_acls=True)}, "share permissions"),
         ({"samba": SambaFacts(is_valid=False)}, "testparm"),
         ({"smb_listeners": ("haproxy",)}, "haproxy uses port 445"),
@@ -62,7 +62,7 @@ def test_bad_input_is_refused_at_its_field(field: str, value: object) -> None:
 def test_server_that_would_be_damaged_is_left_alone(changes: dict, reason: str) -> None:
     with pytest.raises(InvalidInput) as caught:
         plan_set_up_smb(changed(FRESH, "node3", **changes), SPEC)
-    assert reason in caught.value.with_hint
+    assert reason in caught.value.message_with_hint
     join = join_steps(changed(TWO_MEMBERS, "node3", **changes), "node3")
     assert not join.steps
     assert reason in join.consequences[0].text
@@ -76,7 +76,7 @@ def test_existing_shares_and_conflicting_users_are_shown() -> None:
 
 
 def test_central_configuration_provides_the_names() -> None:
-    plan = plan_set_up_smb(replace(FRESH, central_name="FILES", central_workgroup="OFFICE"), SPEC)
+    plan = plan_set_up_smb(replace(FRESH, central_netbios_name="FILES", central_workgroup="OFFICE"), SPEC)
     assert sum(b"netbios name = FILES\n   workgroup = OFFICE\n" in step.command.stdin for step in plan.steps) == 3
 
 
@@ -88,7 +88,7 @@ def test_second_setup_tells_the_same_cluster_from_another() -> None:
 
 
 def test_interrupted_setup_accepts_its_own_addresses() -> None:
-    facts = changed(FRESH, "node1", ctdb=replace(CTDB, is_unfinished=True), held_addresses=("10.0.0.201",))
+    facts = changed(FRESH, "node1", ctdb=replace(CTDB, is_setup_unfinished=True), all_addresses=("10.0.0.201",))
     plan = plan_set_up_smb(facts, SPEC)
     assert [step.node for step in plan.steps if step.title == "Configure CTDB"] == ["node1", "node2", "node3"]
     assert not any("unused" in step.title for step in plan.steps)
@@ -97,7 +97,7 @@ def test_interrupted_setup_accepts_its_own_addresses() -> None:
 def test_joining_node_gets_a_new_number_and_access_to_the_members() -> None:
     facts = changed(TWO_MEMBERS, "node1", "node3", firewall=FirewallFacts(FirewallKind.UFW))
     steps = join_steps(facts, "node3").steps
-    assert nodes_files(steps) == {name: [*CTDB.node_lines, "10.0.0.3"] for name in ("node1", "node2")}
+    assert nodes_files(steps) == {name: [*CTDB.nodes_file_lines, "10.0.0.3"] for name in ("node1", "node2")}
     opened = {step.node: step.title for step in steps if "ufw" in step.title}
     assert opened == {"node1": "Open 4379/tcp in ufw", "node3": "Open 445/tcp, 4379/tcp in ufw"}
 
@@ -116,14 +116,14 @@ def test_leaving_node_keeps_its_line_as_a_comment(facts: SmbSetupFacts) -> None:
 @pytest.mark.parametrize(("other_flags", "commands"), [((), ["ctdb disable"]), ((CtdbFlag.UNHEALTHY,), [])])
 def test_drain_never_disables_the_last_healthy_node(other_flags: tuple[CtdbFlag, ...], commands: list[str]) -> None:
     members = (CtdbMember(0, "10.0.0.1", "node1"), CtdbMember(1, "10.0.0.2", "node2", other_flags))
-    address = PublicAddress("10.0.0.201", "node1", candidates=("node1", "node2"))
+    address = PublicAddress("10.0.0.201", "node1", configured_nodes=("node1", "node2"))
     state = ShareState(nodes=(ShareNode("node1"), ShareNode("node2")), ctdb=Ctdb(members, (address,)))
     assert [str(step.command) for step in lifecycle_steps(state, "node1", LifecycleEvent.DRAIN).steps] == commands
 
 
 def test_addresses_of_ctdb_are_not_taken_for_the_nodes_own(tmp_path: Path) -> None:
     file = tmp_path / "public_addresses"
-    script = WITHOUT_CTDB_ADDRESSES.replace("/etc/ctdb/public_addresses", str(file))
+    script = EXCLUDE_CTDB_IPS_SCRIPT.replace("/etc/ctdb/public_addresses", str(file))
     own = "10.0.0.2\n2: eth0    inet 10.0.0.2/24 scope global eth0\n"
     both = own + "10.9.0.201\n2: eth0    inet6 fd00::9/64 scope global\n"
     assert subprocess.check_output(("sh", "-c", script), input=both, text=True) == both

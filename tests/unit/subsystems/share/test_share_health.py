@@ -87,7 +87,7 @@ def test_unlisted_ctdb_blocks_a_reboot_but_plain_samba_does_not() -> None:
         "node3": NodeDaemons((replace(smbd, in_container=True),)),
     }
     inventory = DaemonInventory(replace(PROFILE, share=ServiceProfile()), scans)
-    assert {gap.key: gap.blocks for gap in discovery.find_gaps(None, inventory)} == {
+    assert {gap.key: gap.blocks_reboot_of for gap in discovery.find_gaps(None, inventory)} == {
         "ctdb/node1": {"node1"},
         "samba/node2": set(),
     }

@@ -19,7 +19,9 @@ from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_del
 from tests.support.shares import NODE, NODE_DOWN, NODES, OFFICE, STANDALONE, UNHEALTHY, with_nodes
 
 SPEC = ShareSpec("new", "files", directory="new")
-IN_DOMAIN = with_nodes(OFFICE, *NODES, settings={**NODE.settings, "security": "ADS", "realm": "EXAMPLE.ORG"})
+IN_DOMAIN = with_nodes(
+    OFFICE, *NODES, global_parameters={**NODE.global_parameters, "security": "ADS", "realm": "EXAMPLE.ORG"}
+)
 
 
 def create(state: ShareState = OFFICE, **changes: Any) -> Plan:
@@ -103,8 +105,13 @@ def test_module_that_a_node_lacks_is_refused() -> None:
 
 
 def test_new_share_keeps_global_modules_but_not_global_guest_access() -> None:
-    defaults = {**NODE.settings, "vfs objects": "fruit streams_xattr", "guest ok": "Yes", "veto files": "/*.exe/"}
-    parameters = stored(create(with_nodes(OFFICE, *NODES, settings=defaults), directory="/", recycle_bin=True))
+    defaults = {
+        **NODE.global_parameters,
+        "vfs objects": "fruit streams_xattr",
+        "guest ok": "Yes",
+        "veto files": "/*.exe/",
+    }
+    parameters = stored(create(with_nodes(OFFICE, *NODES, global_parameters=defaults), directory="/", recycle_bin=True))
     assert parameters["vfs objects"] == "recycle fruit streams_xattr glusterfs_fuse"
     assert (parameters["guest ok"], parameters["veto files"]) == ("no", "/*.exe/.ctdb/")
 
@@ -120,13 +127,13 @@ def test_edit_admits_no_reader_that_had_no_access() -> None:
 
 
 def test_removing_readers_neither_opens_the_share_nor_lets_them_write() -> None:
-    assert edit(OFFICE.share("sales"), readers=())["valid users"] == "@sales"
+    assert edit(OFFICE.require_share("sales"), readers=())["valid users"] == "@sales"
     with pytest.raises(InvalidInput, match="Name the users"):
         edit(SmbShare("x", {"valid users": "bob", "read list": "bob", "read only": "no"}), readers=())
 
 
 def test_lifting_a_global_restriction_overrides_it() -> None:
-    assert edit(SmbShare("x", {}, inherited={"hosts allow": "10."}), networks=()) == {"hosts allow": ""}
+    assert edit(SmbShare("x", {}, inherited_parameters={"hosts allow": "10."}), networks=()) == {"hosts allow": ""}
 
 
 def test_configuration_files_are_left_alone() -> None:
@@ -135,7 +142,7 @@ def test_configuration_files_are_left_alone() -> None:
     with pytest.raises(InvalidInput, match="not clustered"):
         create(STANDALONE)
     with pytest.raises(InvalidInput, match="node2 does not load shares"):
-        create(with_nodes(OFFICE, "node2", settings={"clustering": "Yes"}))
+        create(with_nodes(OFFICE, "node2", global_parameters={"clustering": "Yes"}))
 
 
 def test_unreadable_is_not_taken_for_gone() -> None:

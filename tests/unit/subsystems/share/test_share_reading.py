@@ -9,7 +9,7 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.share.guards import configuration_error, sessions_error
+from nasclustergui.subsystems.share.guards import config_read_error, sessions_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.read import SambaReader
 from nasclustergui.subsystems.share.smb.parameters import share_spec
@@ -42,7 +42,7 @@ def scenes(kind: str) -> list[str]:
 
 
 def read(reader: SambaReader) -> ShareState:
-    reader.expire()
+    reader.mark_due()
     return reader.read(PROFILE, Job("read"), timeout=5)
 
 
@@ -53,7 +53,9 @@ def test_healthy_cluster_on_a_network_that_the_profile_does_not_use(scene: str) 
     assert tuple(member.node for member in state.ctdb.members) == NODES
     assert [(share.volume, share.directory) for share in state.shares] == [("files", "sales"), ("files", "team")]
     assert [
-        (session.node, file.name, file.is_exclusive, file.locks) for session in state.sessions for file in session.files
+        (session.node, file.name, file.is_exclusive, file.lock_count)
+        for session in state.sessions
+        for file in session.files
     ] == [
         ("node2", "budget.ods", True, 0),
         ("node2", "orders.ods", False, 1),
@@ -83,7 +85,7 @@ def test_hung_tools_leave_the_last_known_shares_marked_as_unreadable() -> None:
         node.outputs["sessions"] = TIMED_OUT
     state = read(reader)
     assert state.shares == before.shares
-    assert configuration_error(state).hint == sessions_error(state).hint == "timed out"
+    assert config_read_error(state).hint == sessions_read_error(state).hint == "timed out"
 
 
 @pytest.mark.parametrize("part", ["status", "config"])
@@ -91,7 +93,9 @@ def test_hung_tools_leave_the_last_known_shares_marked_as_unreadable() -> None:
 def test_malformed_output_makes_only_that_node_unreadable(part: str, output: object) -> None:
     nodes = recorded_nodes("healthy-4.17")
     nodes["node3"].outputs[part] = output
-    assert [problem.title for problem in SHARE.problems(read(SambaReader(nodes)))] == ["Samba cannot be read on node3"]
+    assert [problem.title for problem in SHARE.problems(read(SambaReader(nodes)))] == [
+        "Samba's status cannot be read on node3"
+    ]
 
 
 def output_of(text: str) -> dict[str, object]:
@@ -141,4 +145,4 @@ def test_registry_share_shows_what_a_section_in_smb_conf_adds() -> None:
     for node in nodes.values():
         effective = node.outputs["config"]["samba"]["effective"]
         effective["stdout"] = effective["stdout"].replace("[team]\n", "[team]\n\tguest ok = Yes\n")
-    assert share_spec(read(SambaReader(nodes)).share("team")).guest
+    assert share_spec(read(SambaReader(nodes)).require_share("team")).guest

@@ -26,8 +26,10 @@ def new_ids(plan: Plan) -> dict[str, str]:
 
 def test_password_is_only_sent_as_input() -> None:
     plan = add_user()
-    assert PASSWORD not in "".join([repr(plan), *plan_lines(plan), *(step.command.line() for step in plan.steps)])
-    assert plan.steps[-1].command.input() == f"{PASSWORD}\n".encode()
+    assert PASSWORD not in "".join(
+        [repr(plan), *plan_lines(plan), *(step.command.unmasked_command_line() for step in plan.steps)]
+    )
+    assert plan.steps[-1].command.stdin_with_secret() == f"{PASSWORD}\n".encode()
 
 
 @pytest.mark.parametrize("name", ["", "a b", "a'", 'a"', "jörg", "%U", "[a", "a\n", "-r", "root", "sales", "a" * 33])
@@ -45,7 +47,7 @@ def test_password_that_would_be_cut_is_refused(password: str) -> None:
 
 def test_id_is_free_on_all_nodes_and_outside_the_domains_range() -> None:
     users = (*NODE.users, LocalUser("backup", uid=2999, gid=100))
-    state = with_nodes(OFFICE, "node3", users=users, settings={"idmap config * : range": "3000 - 7999"})
+    state = with_nodes(OFFICE, "node3", users=users, global_parameters={"idmap config * : range": "3000 - 7999"})
     assert new_ids(add_user(state)) == dict.fromkeys(NODES, "8000")
 
 

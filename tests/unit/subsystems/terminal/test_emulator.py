@@ -8,18 +8,18 @@ import pytest
 
 from nasclustergui.subsystems.terminal.emulator.cells import (
     BOLD,
+    DEFAULT_STYLE,
     DIM,
     ITALIC,
-    PLAIN,
     REVERSE,
-    RGB,
+    TRUE_COLOR_FLAG,
     UNDERLINE,
     CellStyle,
 )
 from nasclustergui.subsystems.terminal.emulator.screen import (
+    APPLICATION_CURSOR_KEYS,
+    APPLICATION_KEYPAD,
     BRACKETED_PASTE,
-    CURSOR_KEYS,
-    KEYPAD,
     MOUSE_DRAGS,
     MOUSE_SGR,
     REVERSE_VIDEO,
@@ -57,15 +57,15 @@ class SmallTerminal:
     @property
     def scrollback(self) -> list[str]:
         """The lines in the scrollback."""
-        first, lines = self.terminal.lines(0, self.frame.screen_top)
+        first, lines = self.terminal.lines(0, self.frame.live_screen_top_line)
         assert first == self.frame.oldest_line
         return [line.text for line in lines]
 
     def style(self, line: int, column: int) -> CellStyle:
-        for first, end, style in self.frame.lines[line].runs:
+        for first, end, style in self.frame.lines[line].style_runs:
             if first <= column < end:
                 return style
-        return PLAIN
+        return DEFAULT_STYLE
 
 
 def filled_terminal() -> SmallTerminal:
@@ -269,26 +269,26 @@ def test_line_drawing_in_g0_and_g1() -> None:
     [
         ("1", CellStyle(flags=BOLD)),
         ("1;2;3;4;7", CellStyle(flags=BOLD | DIM | ITALIC | UNDERLINE | REVERSE)),
-        ("1;22", PLAIN),
+        ("1;22", DEFAULT_STYLE),
         ("31;42", CellStyle(1, 2)),
         ("91;102", CellStyle(9, 10)),
-        ("31;39", PLAIN),
+        ("31;39", DEFAULT_STYLE),
         ("38;5;208", CellStyle(208)),
         ("48;5;16", CellStyle(bg=16)),
-        ("38;2;1;2;3", CellStyle(RGB | 0x010203)),
-        ("38:2::1:2:3", CellStyle(RGB | 0x010203)),
-        ("38:2:1:2:3", CellStyle(RGB | 0x010203)),
+        ("38;2;1;2;3", CellStyle(TRUE_COLOR_FLAG | 0x010203)),
+        ("38:2::1:2:3", CellStyle(TRUE_COLOR_FLAG | 0x010203)),
+        ("38:2:1:2:3", CellStyle(TRUE_COLOR_FLAG | 0x010203)),
         ("38:5:7;1", CellStyle(7, flags=BOLD)),
         ("38;5;208;1", CellStyle(208, flags=BOLD)),
-        ("38;2;999;0;0", CellStyle(RGB | 0xFF0000)),
+        ("38;2;999;0;0", CellStyle(TRUE_COLOR_FLAG | 0xFF0000)),
         ("4:3", CellStyle(flags=UNDERLINE)),
-        ("4:0", PLAIN),
+        ("4:0", DEFAULT_STYLE),
         ("58;5;3;1", CellStyle(flags=BOLD)),
-        ("38;5;999", PLAIN),
-        ("38", PLAIN),
+        ("38;5;999", DEFAULT_STYLE),
+        ("38", DEFAULT_STYLE),
         ("38;2;1", CellStyle(flags=0)),
-        ("1;0", PLAIN),
-        ("", PLAIN),
+        ("1;0", DEFAULT_STYLE),
+        ("", DEFAULT_STYLE),
         ("77;1", CellStyle(flags=BOLD)),
     ],
 )
@@ -320,9 +320,16 @@ def test_mode_1049_restores_the_cursor() -> None:
 def test_modes_are_exposed_in_the_frame() -> None:
     screen = SmallTerminal().feed("\x1b[?1;2004;1002;1006;5h\x1b=")
     modes = screen.frame.modes
-    assert {CURSOR_KEYS, BRACKETED_PASTE, MOUSE_DRAGS, MOUSE_SGR, REVERSE_VIDEO, KEYPAD} <= modes
+    assert {
+        APPLICATION_CURSOR_KEYS,
+        BRACKETED_PASTE,
+        MOUSE_DRAGS,
+        MOUSE_SGR,
+        REVERSE_VIDEO,
+        APPLICATION_KEYPAD,
+    } <= modes
     assert screen.frame.reverse_video
-    assert not {CURSOR_KEYS, KEYPAD} & screen.feed("\x1b[!p").frame.modes
+    assert not {APPLICATION_CURSOR_KEYS, APPLICATION_KEYPAD} & screen.feed("\x1b[!p").frame.modes
 
 
 def test_cursor_shape_and_visibility() -> None:
@@ -439,7 +446,7 @@ def test_rewrapping_preserves_colours() -> None:
     for columns in (7, 3, 11, 20):
         screen.terminal.resize(columns, 5)
     after = screen.frame.lines[0]
-    assert (after.text, after.runs) == (before.text, before.runs)
+    assert (after.text, after.style_runs) == (before.text, before.style_runs)
     assert screen.style(1, 0) == screen.style(1, 1) == CellStyle(bg=4)
 
 
@@ -464,10 +471,10 @@ def test_history_is_bounded_and_line_numbers_are_stable() -> None:
     screen = SmallTerminal(history=50).feed("".join(f"line {n}\r\n" for n in range(1000)))
     assert len(screen.scrollback) == 50
     frame = screen.frame
-    assert (frame.oldest_line, frame.screen_top) == (946, 996)
+    assert (frame.oldest_line, frame.live_screen_top_line) == (946, 996)
     assert screen.scrollback[0] == "line 946"
     assert screen.terminal.frame(960).lines[0].text == "line 960"
-    assert screen.terminal.frame(3).top == 946
+    assert screen.terminal.frame(3).first_visible_line == 946
 
 
 def test_unchanged_lines_keep_their_identity() -> None:
@@ -479,11 +486,11 @@ def test_unchanged_lines_keep_their_identity() -> None:
 
 def test_new_shell_keeps_the_text_and_resets_modes() -> None:
     screen = SmallTerminal(30, 6).feed("$ vi\x1b[?1049h\x1b[?1000h\x1b[?2004h\x1b[31m\x1b[?25l\x1b]0;half a tit")
-    screen.terminal.new_shell("— new shell —")
+    screen.terminal.reset_for_new_shell("— new shell —")
     screen.feed("$ ")
     assert screen.text == ["$ vi", "— new shell —", "$"]
     frame = screen.frame
     assert not frame.alternate_screen
     assert not {BRACKETED_PASTE} & frame.modes
     assert frame.cursor == (2, 2)
-    assert screen.style(2, 0) == PLAIN
+    assert screen.style(2, 0) == DEFAULT_STYLE

@@ -64,17 +64,17 @@ def test_shell_processes_are_parsed() -> None:
     assert parse_shell_processes("junk\ns 1\n") is None
     processes = parse_shell_processes("s 10 10\nd /root\nd relative\n")
     assert processes is not None
-    assert (processes.running, processes.directories) == ((), ("/root",))
+    assert (processes.program_names, processes.directories) == ((), ("/root",))
     processes = parse_shell_processes(
         "s 10 20\np 20 vi\np 20 sh\np 30 sleep\np 30 sleep\np 10 awk\nd /root\nd /bricks/d1\n"
     )
     assert processes is not None
     assert (processes.foreground, processes.background) == ("vi", ("sleep",))
-    assert processes.running == ("vi", "sleep")
+    assert processes.program_names == ("vi", "sleep")
     hidden = parse_shell_processes("s 10 20\n")
     assert hidden is not None
-    assert hidden.running == ("?",)
-    assert ShellProcesses().running == ()
+    assert hidden.program_names == ("?",)
+    assert ShellProcesses().program_names == ()
 
 
 def test_only_directories_inside_a_brick_are_protected() -> None:

@@ -6,9 +6,9 @@ import pytest
 
 from nasclustergui.subsystems.terminal import keys
 from nasclustergui.subsystems.terminal.emulator.screen import (
+    APPLICATION_CURSOR_KEYS,
+    APPLICATION_KEYPAD,
     BRACKETED_PASTE,
-    CURSOR_KEYS,
-    KEYPAD,
     MOUSE_CLICKS,
     MOUSE_DRAGS,
     MOUSE_MOVES,
@@ -21,8 +21,8 @@ from nasclustergui.subsystems.terminal.keys import ALT, CONTROL, SHIFT
     ("name", "pressed", "modes", "data"),
     [
         ("up", 0, set(), b"\x1b[A"),
-        ("up", 0, {CURSOR_KEYS}, b"\x1bOA"),
-        ("left", CONTROL, {CURSOR_KEYS}, b"\x1b[1;5D"),
+        ("up", 0, {APPLICATION_CURSOR_KEYS}, b"\x1bOA"),
+        ("left", CONTROL, {APPLICATION_CURSOR_KEYS}, b"\x1b[1;5D"),
         ("home", 0, set(), b"\x1b[H"),
         ("end", SHIFT | CONTROL, set(), b"\x1b[1;6F"),
         ("f1", 0, set(), b"\x1bOP"),
@@ -37,7 +37,7 @@ from nasclustergui.subsystems.terminal.keys import ALT, CONTROL, SHIFT
         ("enter", 0, set(), b"\r"),
         ("enter", ALT, set(), b"\x1b\r"),
         ("keypad-enter", 0, set(), b"\r"),
-        ("keypad-enter", 0, {KEYPAD}, b"\x1bOM"),
+        ("keypad-enter", 0, {APPLICATION_KEYPAD}, b"\x1bOM"),
         ("backspace", 0, set(), b"\x7f"),
         ("backspace", CONTROL, set(), b"\x08"),
         ("backspace", ALT, set(), b"\x1b\x7f"),

@@ -23,5 +23,5 @@ def test_rendering_matches_tmux(program: str, piece: int) -> None:
     for offset in range(0, len(data), piece):
         terminal.feed(data[offset : offset + piece])
     screen = terminal._screen
-    assert [row.line().text.rstrip() for row in screen.rows] == expected
+    assert [row.to_line().text.rstrip() for row in screen.rows] == expected
     assert f"@cursor {screen.cursor_column()} {screen.cursor.y}" == cursor_line

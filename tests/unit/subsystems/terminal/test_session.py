@@ -220,7 +220,7 @@ def test_running_processes_are_polled(harness: SessionHarness) -> None:
     shell = harness.open()
     wait_for(lambda: harness.session.processes is not None)
     assert harness.session.processes is not None
-    assert harness.session.processes.running == ()
+    assert harness.session.processes.program_names == ()
     shell.process_report = "s 10 20\np 20 vi\nd /bricks/d1\n"
     wait_for(lambda: harness.session.processes is not None and harness.session.processes.foreground == "vi")
     shell.process_report = ""  # the node cannot report its processes

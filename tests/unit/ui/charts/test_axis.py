@@ -5,7 +5,7 @@ import math
 import pytest
 
 from nasclustergui.core.units import NBSP
-from nasclustergui.ui.charts.axis import ENTRIES, PERCENT, RATE, memory_quantity, nice_top
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, COUNT_QUANTITY, PERCENT, memory_quantity, nice_top
 
 
 @pytest.mark.parametrize(
@@ -17,11 +17,11 @@ def test_nice_top(value: float, top: float) -> None:
 
 def test_percent_always_ends_at_100() -> None:
     assert PERCENT.axis(3.0).labels == ("0", "50", f"100{NBSP}%")
-    assert PERCENT.axis(math.nan).top == 100.0
+    assert PERCENT.axis(math.nan).max_value == 100.0
 
 
 def test_plain_numbers_have_no_unit() -> None:
-    assert ENTRIES.axis(3500.0).labels == ("0", "2,000", "4,000")
+    assert COUNT_QUANTITY.axis(3500.0).labels == ("0", "2,000", "4,000")
 
 
 def test_memory_is_stored_as_percent_and_shown_in_bytes() -> None:
@@ -44,20 +44,20 @@ def test_memory_of_unknown_size_is_shown_as_percent() -> None:
     ],
 )
 def test_rate_axis(highest: float, labels: tuple[str, str, str]) -> None:
-    assert RATE.axis(highest).labels == labels
+    assert BYTE_RATE_QUANTITY.axis(highest).labels == labels
 
 
 def test_axis_is_kept_while_values_fit() -> None:
-    axis = RATE.axis(412e6)
-    assert RATE.axis(599e6, axis) is axis
-    assert RATE.axis(200e6, axis) is axis
-    assert RATE.axis(601e6, axis).top == pytest.approx(800e6)
-    assert RATE.axis(90e6, axis).top == pytest.approx(100e6)
+    axis = BYTE_RATE_QUANTITY.axis(412e6)
+    assert BYTE_RATE_QUANTITY.axis(599e6, axis) is axis
+    assert BYTE_RATE_QUANTITY.axis(200e6, axis) is axis
+    assert BYTE_RATE_QUANTITY.axis(601e6, axis).max_value == pytest.approx(800e6)
+    assert BYTE_RATE_QUANTITY.axis(90e6, axis).max_value == pytest.approx(100e6)
 
 
 def test_idle_axis_is_stable() -> None:
-    axis = RATE.axis(0.0)
-    assert RATE.axis(0.0, axis) is axis
+    axis = BYTE_RATE_QUANTITY.axis(0.0)
+    assert BYTE_RATE_QUANTITY.axis(0.0, axis) is axis
 
 
 def test_missing_value_is_shown_as_dash() -> None:

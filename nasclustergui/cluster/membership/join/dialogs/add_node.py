@@ -18,15 +18,15 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, NodeRole, Profile
 from nasclustergui.core.profile_validation import profile_errors
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Field,
     Label,
-    box,
+    as_widget,
     button,
     col,
     combo,
@@ -51,17 +51,17 @@ class AddNodeDialog(InspectionDialog):
     add_requested = Signal(object)
 
     def __init__(
-        self, profile: Profile, inspect: CandidateInspector, jobs: Jobs, parent: QWidget | None = None
+        self, profile: Profile, inspect: CandidateInspector, jobs: JobRunner, parent: QWidget | None = None
     ) -> None:
         about = _("The machine is checked first. Nothing on it is changed until you confirm a plan.")
         super().__init__(
-            title=_("Add node"), about=about, size=QSize(1120, 700), jobs=jobs, profile=profile, parent=parent
+            title=_("Add node"), description=about, size=QSize(1120, 700), jobs=jobs, profile=profile, parent=parent
         )
         self._inspect = inspect
         self._checked_node: NodeProfile | None = None
         self._key_error: HostKeyUnknown | HostKeyChanged | None = None
         self.form = NodeForm(profile)
-        self.check_list = CheckList(cluster_store(profile))
+        self.check_list = CheckList(cluster_store_kind(profile))
         self._build()
         self.form.edited.connect(self._on_edited)
         self.runner.check_finished.connect(self._on_findings)
@@ -70,7 +70,7 @@ class AddNodeDialog(InspectionDialog):
         self.form.host.setFocus()
 
     def _build(self) -> None:
-        left = FormScrollArea(box(col(self.form, FLEXIBLE_SPACE, margins=(2, 2, 12, 2))))
+        left = FormScrollArea(as_widget(col(self.form, FLEXIBLE_SPACE, margins=(2, 2, 12, 2))))
         left.setFixedWidth(theme.px(500))
         body = row(
             left, stretched(self.check_list.wrap_in_panel(_("Preflight checks"))), gap=14, margins=(24, 16, 24, 16)
@@ -239,7 +239,7 @@ class NodeForm(QWidget):
         for name, field in self.fields.items():
             empty = name in ("name", "host") and not getattr(node, name)
             message = messages.get(name, "")
-            field.set_invalid(message if message and (mark_empty or not empty) else "")
+            field.set_error_text(message if message and (mark_empty or not empty) else "")
         if not node.host:
             return _("Enter the address of the machine.")
         if not node.name:
@@ -253,7 +253,7 @@ class NodeForm(QWidget):
         prefix = f"nodes[{len(profile.nodes)}]."
         for problem in profile_errors(Profile(profile.name, (*profile.nodes, node), ssh=profile.ssh)):
             field = problem.field.removeprefix(prefix)
-            message = problem.with_hint
+            message = problem.message_with_hint
             if field != problem.field:
                 messages.setdefault(field, message)
             elif field == "nodes":

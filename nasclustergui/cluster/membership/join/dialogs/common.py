@@ -25,14 +25,14 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.subsystems.etcd.registration import heartbeat_user
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.theme.states import STATES, DisplayState
+from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, DisplayState
 from nasclustergui.ui.widgets.list_fields import PathField
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
@@ -42,7 +42,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     clear_layout,
     col,
     row,
@@ -71,7 +71,7 @@ class InspectionRunner(QObject):
     failed = Signal(object)
     _findings_queued = Signal()  # the only signal that crosses threads
 
-    def __init__(self, jobs: Jobs, parent: QObject) -> None:
+    def __init__(self, jobs: JobRunner, parent: QObject) -> None:
         super().__init__(parent)
         self._jobs = jobs
         self._job: Job | None = None
@@ -85,7 +85,7 @@ class InspectionRunner(QObject):
     def start(self, inspect: InspectFunction, title: str) -> None:
         """Start an inspection, discarding one that is still running."""
         self.stop()
-        job = self._job = Job(title, quiet=True)
+        job = self._job = Job(title, unlisted=True)
 
         def on_findings(check: Any, findings: Any) -> None:
             self._findings.append((job, check, findings))
@@ -129,9 +129,9 @@ class InspectionDialog(DialogFrame):
     note_style = "body"
 
     def __init__(
-        self, title: str, about: str, size: QSize, jobs: Jobs, profile: Profile, parent: QWidget | None
+        self, title: str, description: str, size: QSize, jobs: JobRunner, profile: Profile, parent: QWidget | None
     ) -> None:
-        super().__init__(title, about, profile, size, parent=parent)
+        super().__init__(title, description, profile, size, parent=parent)
         self._jobs = jobs
         self.report: JoinReport | None = None
         self.runner = InspectionRunner(jobs, self)
@@ -142,7 +142,7 @@ class InspectionDialog(DialogFrame):
 
     def lay_out(self, body: QLayout, *buttons: QWidget) -> None:
         """Lay out the dialog with `buttons` in the footer. Call once."""
-        self.compose(body, row(self._icon, stretched(self._note), *buttons, margins=(24, 12, 24, 12)))
+        self.set_body_and_footer(body, row(self._icon, stretched(self._note), *buttons, margins=(24, 12, 24, 12)))
 
     def start_inspection(self, inspect: InspectFunction) -> None:
         self.report = None
@@ -154,7 +154,7 @@ class InspectionDialog(DialogFrame):
 
     def _show_status(self, state: str, text: str) -> None:
         """Show a message in the footer. `state` is a theme state, or "" for a neutral note."""
-        self._icon.set_icon(*STATES.get(state, ("info", "text_muted")))
+        self._icon.set_icon(*STATE_ICON_AND_COLOR.get(state, ("info", "text_muted")))
         self._note.set_text(text)
 
     def reject(self) -> None:
@@ -175,7 +175,7 @@ class InspectionDialog(DialogFrame):
 class JoinPlanningDialog(InspectionDialog):
     """An inspection dialog that produces a plan.
 
-    `prepare` tests the heartbeat's login and builds the plan in a worker thread. `plan_ready` carries the plan.
+    `plan_factory` tests the heartbeat's login and builds the plan in a worker thread. `plan_ready` carries the plan.
     """
 
     plan_ready = Signal(object)
@@ -183,12 +183,20 @@ class JoinPlanningDialog(InspectionDialog):
     _planning_title: str  # the title of the planning job
 
     def __init__(
-        self, title: str, about: str, prepare: PlanFunction, jobs: Jobs, profile: Profile, parent: QWidget | None
+        self,
+        title: str,
+        description: str,
+        plan_factory: PlanFunction,
+        jobs: JobRunner,
+        profile: Profile,
+        parent: QWidget | None,
     ) -> None:
-        super().__init__(title=title, about=about, size=self.SIZE, jobs=jobs, profile=profile, parent=parent)
-        self._prepare = prepare
-        self._preparing = False
-        self.store = cluster_store(profile) or StoreKind.ETCD
+        super().__init__(
+            title=title, description=description, size=self.SIZE, jobs=jobs, profile=profile, parent=parent
+        )
+        self._plan_factory = plan_factory
+        self._is_planning = False
+        self.store = cluster_store_kind(profile) or StoreKind.ETCD
         self.login_form = HeartbeatTokenForm() if self.store is StoreKind.CONSUL else HeartbeatLoginForm()
         self.login_form.edited.connect(self._refresh)
 
@@ -200,30 +208,30 @@ class JoinPlanningDialog(InspectionDialog):
         report = self.report
         if report is None or self.validation_error():
             return
-        login = self.login_form.login()
-        self._preparing = True
+        login = self.login_form.entered_login()
+        self._is_planning = True
         self._refresh()
-        job = Job(self._planning_title, quiet=True)
-        prepare = partial(self._prepare, report, login)
+        job = Job(self._planning_title, unlisted=True)
+        prepare = partial(self._plan_factory, report, login)
         self._jobs.submit(self, job, prepare, self._on_planned, self._on_planning_failed, self._refresh)
 
     def _on_planned(self, plan: Plan) -> None:
-        self._preparing = False
+        self._is_planning = False
         super().accept()
         self.plan_ready.emit(plan)
 
     def _on_planning_failed(self, error: Exception) -> None:
-        self._preparing = False
+        self._is_planning = False
         self._refresh()
         if isinstance(error, NasError) and getattr(error, "field", "") == "login":
-            self.login_form.show_error(error.with_hint)
+            self.login_form.show_error(error.message_with_hint)
         else:
             show_error(self, error)
 
 
 def check_status(findings: tuple[JoinFinding, ...]) -> tuple[str, str]:
     """Return the display state and the label for the badge of one check."""
-    if any(finding.blocks for finding in findings):
+    if any(finding.is_blocking for finding in findings):
         return DisplayState.CRITICAL, _("Blocking")
     worst = max((finding.severity for finding in findings if not finding.planned_fix), default=Severity.OK)
     if worst >= Severity.WARN:
@@ -239,11 +247,11 @@ class CheckRow(QWidget):
     def __init__(self, check: JoinCheck, store: StoreKind | None) -> None:
         super().__init__()
         self.findings: tuple[JoinFinding, ...] = ()
-        self.badge = Badge(DisplayState.UNKNOWN, _("Not checked"), tint=False)
+        self.badge = Badge(DisplayState.UNKNOWN, _("Not checked"), tinted_background=False)
         title = Label(check_title(check, store), "strong")
         title.setFixedWidth(max(theme.text_width(check_title(item, store), "strong") for item in JoinCheck) + 4)
         self._lines = col(gap=4)
-        line = row(title, stretched(box(col(self._lines, FLEXIBLE_SPACE, gap=0))), self.badge, gap=10)
+        line = row(title, stretched(as_widget(col(self._lines, FLEXIBLE_SPACE, gap=0))), self.badge, gap=10)
         for part in (title, self.badge):
             line.setAlignment(part, Qt.AlignmentFlag.AlignTop)
         self.setLayout(col(line, Separator(), margins=(0, 8, 0, 0)))
@@ -254,12 +262,14 @@ class CheckRow(QWidget):
         self.findings = ()
         clear_layout(self._lines)
         self.badge.set_state(
-            DisplayState.BUSY if busy else DisplayState.UNKNOWN, _("Checking") if busy else _("Not checked"), tint=False
+            DisplayState.BUSY if busy else DisplayState.UNKNOWN,
+            _("Checking") if busy else _("Not checked"),
+            tinted_background=False,
         )
 
     def show_findings(self, findings: tuple[JoinFinding, ...]) -> None:
         if not findings:
-            self.badge.set_state(DisplayState.UNKNOWN, _("Not checked"), tint=False)
+            self.badge.set_state(DisplayState.UNKNOWN, _("Not checked"), tinted_background=False)
             return
         if findings != self.findings:
             self.findings = findings
@@ -267,7 +277,7 @@ class CheckRow(QWidget):
             for finding in findings:
                 self._lines.addWidget(_finding_widget(finding))
         state, status_label = check_status(findings)
-        self.badge.set_state(state, status_label, tint=state not in ("ok", "unknown"))
+        self.badge.set_state(state, status_label, tinted_background=state not in ("ok", "unknown"))
         self.setAccessibleDescription(f"{status_label}. " + ". ".join(finding.text for finding in findings))
 
 
@@ -277,7 +287,7 @@ def _finding_widget(finding: JoinFinding) -> QWidget:
     hint = finding.planned_fix or finding.hint
     if hint:
         texts.append(Label(hint, "caption", "accent_text" if finding.planned_fix else "text_secondary", wrap=True))
-    return box(col(*texts, gap=1))
+    return as_widget(col(*texts, gap=1))
 
 
 class CheckList(QWidget):
@@ -297,7 +307,7 @@ class CheckList(QWidget):
         self.rows[check].show_findings(findings)
 
     def wrap_in_panel(self, title: str) -> Panel:
-        head = box(row(Label(title, "heading"), FLEXIBLE_SPACE, margins=(14, 10, 14, 8)))
+        head = as_widget(row(Label(title, "heading"), FLEXIBLE_SPACE, margins=(14, 10, 14, 8)))
         return Panel(col(head, Separator(), stretched(FormScrollArea(self)), gap=0, margins=(1, 1, 1, 6)))
 
     def finish(self, report: JoinReport | None = None) -> None:
@@ -318,7 +328,7 @@ def report_summary(report: JoinReport, in_profile: bool) -> tuple[str, str]:
     """Return a theme state and a one-line summary of the preflight checks."""
     if report.facts.machine is None:
         return DisplayState.CRITICAL, _("The machine could not be checked.")
-    if n := len(report.obstacles):
+    if n := len(report.blocking_findings):
         text = ngettext("{n} problem blocks the join.", "{n} problems block the join.", n).format(n=n)
         return DisplayState.CRITICAL, text if in_profile else text + " " + _(
             "You can add the machine to the profile now and join it later."
@@ -359,7 +369,7 @@ class HeartbeatLoginForm(QWidget):
             Field(_("Private key"), self.key),
         )
         first = side_by_side(self.user_field, self.password_field, gap=10)
-        self._files_on_node = box(side_by_side(*files, gap=10))
+        self._files_on_node = as_widget(side_by_side(*files, gap=10))
         self.issue_certificate_box = QCheckBox(
             _("Issue a client certificate with the CA key, which stays on this workstation")
         )
@@ -370,7 +380,7 @@ class HeartbeatLoginForm(QWidget):
         self.passphrase_edit = QLineEdit()
         self.passphrase_edit.setEchoMode(QLineEdit.EchoMode.Password)
         passphrase = Field(_("Passphrase"), self.passphrase_edit)
-        self._authority = box(side_by_side(self.ca_certificate, self.ca_key, passphrase, gap=10))
+        self._authority = as_widget(side_by_side(self.ca_certificate, self.ca_key, passphrase, gap=10))
         self._authority.hide()
         head = Label(_("etcd login for the heartbeat"), "heading")
         self.setLayout(
@@ -409,12 +419,12 @@ class HeartbeatLoginForm(QWidget):
     def show_facts(self, facts: JoinFacts) -> None:
         """Fill in the detected login, unless the user has edited the form."""
         self._node = facts.name
-        self._login_works = facts.login_error == ""
+        self._login_works = facts.heartbeat_login_error == ""
         lacks_certificate = facts.certificate_required and not facts.heartbeat_login.cert
-        needed = lacks_certificate or (facts.login_error is not None and not self._login_works)
+        needed = lacks_certificate or (facts.heartbeat_login_error is not None and not self._login_works)
         self.issue_certificate_box.setVisible(facts.certificate_required)
         self.dedicated_user_box.setVisible(
-            facts.etcd_users is not None and (needed or self.dedicated_user_box.isChecked())
+            facts.etcd_users_and_roles is not None and (needed or self.dedicated_user_box.isChecked())
         )
         if self._is_edited:
             return
@@ -425,10 +435,10 @@ class HeartbeatLoginForm(QWidget):
         self.password.setPlaceholderText(_("unchanged") if login.keep_password else "")
         if self._login_works:
             self.status_label.set_text(_("etcd accepts the existing credentials."))
-        elif lacks_certificate and facts.stored_authority:
+        elif lacks_certificate and facts.stored_ca:
             self.status_label.set_text(_("The stored CA issues the client certificate that etcd requires."))
-            self.ca_certificate.edit.setText(facts.stored_authority.certificate_path)
-            self.ca_key.edit.setText(facts.stored_authority.key)
+            self.ca_certificate.edit.setText(facts.stored_ca.certificate_path)
+            self.ca_key.edit.setText(facts.stored_ca.key_path)
             self.issue_certificate_box.setChecked(True)
         elif lacks_certificate:
             self.status_label.set_text(
@@ -436,12 +446,12 @@ class HeartbeatLoginForm(QWidget):
             )
         elif facts.needs_ca_certificate:
             self.status_label.set_text(_("etcd's CA certificate is copied from this workstation."))
-        elif facts.login_error is not None:
-            self.status_label.set_text(_("etcd reports: {message}").format(message=facts.login_error))
+        elif facts.heartbeat_login_error is not None:
+            self.status_label.set_text(_("etcd reports: {message}").format(message=facts.heartbeat_login_error))
         else:
             self.status_label.set_text("")
 
-    def login(self) -> HeartbeatLogin:
+    def entered_login(self) -> HeartbeatLogin:
         user = self.user.text().strip()
         password = self.password.text()
         if self.dedicated_user_box.isChecked():
@@ -460,14 +470,14 @@ class HeartbeatLoginForm(QWidget):
             return login
         authority = CertificateAuthority(
             certificate_path=self.ca_certificate.edit.text().strip(),
-            key=self.ca_key.edit.text().strip(),
+            key_path=self.ca_key.edit.text().strip(),
             passphrase=Secret(self.passphrase_edit.text()) if self.passphrase_edit.text() else None,
         )
         return with_issued_certificate(login, authority)
 
     def validation_error(self) -> str:
         """Return what is missing from the form, or ""."""
-        login = self.login()
+        login = self.entered_login()
         if not self.dedicated_user_box.isChecked() and login.user and not login.password and not login.keep_password:
             return _("Enter the password of the etcd user {user}.").format(user=login.user)
         if self.issue_certificate_box.isChecked() and not (self.ca_certificate.edit.text() and self.ca_key.edit.text()):
@@ -481,4 +491,4 @@ class HeartbeatLoginForm(QWidget):
         certificate = self.ca_certificate if self.issue_certificate_box.isChecked() else self.certificate_field
         field = self.user_field if self.user.text().strip() else certificate
         for item in (self.user_field, self.certificate_field, self.ca_certificate):
-            item.set_invalid(message if item is field else "")
+            item.set_error_text(message if item is field else "")

@@ -16,9 +16,9 @@ from nasclustergui.cluster.membership.join.dialogs.common import (
 )
 from nasclustergui.cluster.membership.join.model import JoinFacts, JoinReport
 from nasclustergui.cluster.membership.join.plans import (
-    heartbeat_obstacle,
-    missing_parts,
-    needs_login,
+    describe_missing_parts,
+    heartbeat_blocked_reason,
+    needs_heartbeat_login,
     plan_remove_heartbeat,
 )
 from nasclustergui.core.clock import wall_time
@@ -26,11 +26,11 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.core.units import DASH, duration, short_time
-from nasclustergui.machines.heartbeat.files import version
+from nasclustergui.core.units import DASH, format_duration, short_time
+from nasclustergui.machines.heartbeat.files import bundled_version
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import (
@@ -41,7 +41,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     OutputView,
     Panel,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -50,7 +50,7 @@ from nasclustergui.ui.widgets.parts import (
 
 
 class JoinDialog(JoinPlanningDialog):
-    """Shows the preflight checks of a join. `inspect` runs them; `prepare` tests the login and builds the plan.
+    """Shows the preflight checks of a join. `inspect` runs them; `plan_factory` tests the login and builds the plan.
 
     Both run in worker threads.
     """
@@ -61,14 +61,16 @@ class JoinDialog(JoinPlanningDialog):
         self,
         node: str,
         inspect: InspectFunction,
-        prepare: PlanFunction,
-        jobs: Jobs,
+        plan_factory: PlanFunction,
+        jobs: JobRunner,
         profile: Profile,
         parent: QWidget | None = None,
     ) -> None:
         title = _("Join {node} to the cluster").format(node=node)
         about = _("Only the missing steps are planned. Anything already in place is left unchanged.")
-        super().__init__(title=title, about=about, prepare=prepare, jobs=jobs, profile=profile, parent=parent)
+        super().__init__(
+            title=title, description=about, plan_factory=plan_factory, jobs=jobs, profile=profile, parent=parent
+        )
         self._inspect = inspect
         self._planning_title = _("Plan join")
         self.check_list = CheckList(self.store)
@@ -97,10 +99,10 @@ class JoinDialog(JoinPlanningDialog):
         self.report = report
         if report is not None:
             self.login_form.show_facts(report.facts)
-            self._login_box.setVisible(needs_login(report.facts))
-            missing_now = missing_parts(report.facts)
+            self._login_box.setVisible(needs_heartbeat_login(report.facts))
+            missing_now = describe_missing_parts(report.facts)
             self.banner.set_message(
-                DisplayState.INFO, _("Missing: {parts}").format(parts=", ".join(missing_now)), text=""
+                DisplayState.INFO, _("Join incomplete: {parts}").format(parts=", ".join(missing_now)), text=""
             )
             self.banner.setVisible(bool(missing_now))
         self.check_list.finish(report)
@@ -110,22 +112,26 @@ class JoinDialog(JoinPlanningDialog):
         report = self.report
         if self.runner.running:
             return _("Checking this node and all others")
-        if report is None or report.facts.machine is None or report.obstacles_with(self.login_form.login()):
+        if (
+            report is None
+            or report.facts.machine is None
+            or report.blocking_findings_with(self.login_form.entered_login())
+        ):
             return report_summary(report, in_profile=True)[1] if report else _("The node has not been checked.")
-        if self._preparing:
+        if self._is_planning:
             return _("Testing the etcd login") if self.store is StoreKind.ETCD else self._planning_title
-        return self.login_form.validation_error() if needs_login(report.facts) else ""
+        return self.login_form.validation_error() if needs_heartbeat_login(report.facts) else ""
 
     def _refresh(self) -> None:
         obstacle = self.validation_error()
         report = self.report
         running = self.runner.running
         state, text = report_summary(report, in_profile=True) if report is not None else ("", "")
-        if report is not None and report.obstacles and not obstacle:
+        if report is not None and report.blocking_findings and not obstacle:
             state = "ok"
             text = _("No blocking problems.")
         state = "warn" if obstacle and state == "ok" else state
-        self._show_status("busy" if running or self._preparing else state, obstacle or text)
+        self._show_status("busy" if running or self._is_planning else state, obstacle or text)
         self.stop_button.setVisible(running)
         self.recheck_button.setVisible(not running)
         self.review_button.set_enabled(not obstacle, obstacle)
@@ -143,7 +149,7 @@ def heartbeat_status(join_facts: JoinFacts) -> tuple[str, str]:
             else (DisplayState.INFO, _("Registered by another service"))
         )
     if heartbeat.running and join_facts.registration is not None:
-        removed_members = set(heartbeat.endpoints) - set(join_facts.endpoints)
+        removed_members = set(heartbeat.endpoints) - set(join_facts.etcd_endpoints)
         if heartbeat.store is StoreKind.ETCD and not heartbeat.is_outdated and removed_members:
             return DisplayState.WARNING, _("Running, but still lists a removed etcd member")
         return (
@@ -162,11 +168,11 @@ def _format_last_heartbeat(timestamp: str) -> str:
         at = datetime.fromisoformat(timestamp).timestamp()
     except ValueError:
         return timestamp
-    return _("{time}, {age} ago").format(time=short_time(at), age=duration(max(0, round(wall_time() - at))))
+    return _("{time}, {age} ago").format(time=short_time(at), age=format_duration(max(0, round(wall_time() - at))))
 
 
 class HeartbeatDialog(JoinPlanningDialog):
-    """Shows the state of a node's heartbeat. `inspect` reads it; `install` tests the login and builds the plan.
+    """Shows the state of a node's heartbeat. `inspect` reads it; `plan_factory` tests the login and builds the plan.
 
     Both run in worker threads.
     """
@@ -177,16 +183,16 @@ class HeartbeatDialog(JoinPlanningDialog):
         self,
         node: str,
         inspect: InspectFunction,
-        install: PlanFunction,
-        jobs: Jobs,
+        plan_factory: PlanFunction,
+        jobs: JobRunner,
         profile: Profile,
         parent: QWidget | None = None,
     ) -> None:
         about = _("Registers the node and keeps renewing the registration, so that a node failure is detected.")
         super().__init__(
             title=_("Heartbeat on {node}").format(node=node),
-            about=about,
-            prepare=install,
+            description=about,
+            plan_factory=plan_factory,
             jobs=jobs,
             profile=profile,
             parent=parent,
@@ -205,7 +211,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.install_button = button(_("Install…"), "primary", "heart-pulse", on_click=self.accept)
         buttons = (self.remove_button, self.refresh_button, self.close_button, self.install_button)
         self.lay_out(col(stretched(self.stack), margins=(24, 16, 24, 16)), *buttons)
-        self.stack.retry.connect(self.start)
+        self.stack.retry_requested.connect(self.start)
         self.start()
 
     def _content(self) -> QWidget:
@@ -213,7 +219,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         state = Panel(col(head, self.facts, margins=(14, 10, 14, 12)))
         log_area = col(Label(_("Service log"), "label", "text_muted"), stretched(self.log_view), gap=4)
         login = Panel(col(self.login_form, margins=(14, 10, 14, 12)))
-        return box(col(state, stretched(box(log_area)), login, gap=12))
+        return as_widget(col(state, stretched(as_widget(log_area)), login, gap=12))
 
     def start(self) -> None:
         self.stack.show_loading()
@@ -243,16 +249,16 @@ class HeartbeatDialog(JoinPlanningDialog):
         heartbeat = join_facts.heartbeat or HeartbeatStatus()
         self.badge.set_state(*heartbeat_status(join_facts))
         version_text = DASH if heartbeat.version is None else str(heartbeat.version)
-        if heartbeat.is_outdated and not heartbeat.is_newer:
+        if heartbeat.is_outdated and not heartbeat.is_newer_than_bundled:
             version_text = _("{installed} ({bundled} available)").format(
-                installed=version_text, bundled=version(heartbeat.store)
+                installed=version_text, bundled=bundled_version(heartbeat.store)
             )
-            if heartbeat.version == version(heartbeat.store):
+            if heartbeat.version == bundled_version(heartbeat.store):
                 version_text = _("{installed}, modified manually").format(installed=heartbeat.version)
         registration = join_facts.registration
         facts = (
             Fact(_("Version"), version_text),
-            Fact(_("Running since"), short_time(heartbeat.since if heartbeat.running else None)),
+            Fact(_("Running since"), short_time(heartbeat.started_at if heartbeat.running else None)),
             Fact(_("Last heartbeat"), _format_last_heartbeat(registration.last_heartbeat) if registration else DASH),
             Fact(
                 _("Registered as"),
@@ -269,15 +275,15 @@ class HeartbeatDialog(JoinPlanningDialog):
         report = self.report
         if self.runner.running or report is None or report.facts.machine is None:
             return _("Checking the node")
-        if self._preparing:
+        if self._is_planning:
             return _("Testing the etcd login") if self.store is StoreKind.ETCD else self._planning_title
-        return heartbeat_obstacle(report.facts) or self.login_form.validation_error()
+        return heartbeat_blocked_reason(report.facts) or self.login_form.validation_error()
 
     def _refresh(self) -> None:
         obstacle = self.validation_error()
         heartbeat = self.report.facts.heartbeat if self.report else None
         is_installed = heartbeat is not None and (heartbeat.version is not None or bool(heartbeat.settings))
-        busy = self.runner.running or self._preparing
+        busy = self.runner.running or self._is_planning
         self._show_status("busy" if busy else "", obstacle)
         self.install_button.set_text(_("Update…") if is_installed else _("Install…"))
         self.install_button.set_enabled(not obstacle, obstacle)

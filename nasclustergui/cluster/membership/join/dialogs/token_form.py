@@ -31,16 +31,16 @@ class HeartbeatTokenForm(QWidget):
             return
         self._is_required = must_supply_token(facts, consul)
         self.status_label.set_text(token_note(facts, consul) if consul.state.has_leader else "")
-        self.token_field.setVisible(consul.state.access.acls_enabled)
+        self.token_field.setVisible(consul.state.token_access.acls_enabled)
 
-    def login(self) -> HeartbeatLogin:
+    def entered_login(self) -> HeartbeatLogin:
         return HeartbeatLogin(token=Secret(self.token.text().strip()) or None)
 
     def validation_error(self) -> str:
-        return _("Enter a token for the node.") if self._is_required and not self.login().token else ""
+        return _("Enter a token for the node.") if self._is_required and not self.entered_login().token else ""
 
     def show_error(self, message: str) -> None:
-        self.token_field.set_invalid(message)
+        self.token_field.set_error_text(message)
 
     def _on_edited(self) -> None:
         self.show_error("")

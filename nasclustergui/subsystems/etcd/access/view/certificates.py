@@ -17,7 +17,7 @@ from nasclustergui.subsystems.etcd.certificates.model import CertificateInventor
 from nasclustergui.subsystems.etcd.certificates.read import read_inventory
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.ui.pages.section import build_table, tool_button
 
 REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
@@ -37,8 +37,8 @@ class CertificatesPane(TablePane):
         self.import_button = tool_button(_("Import CA…"), "shield", self.import_authority)
         self.recheck_button = tool_button(_("Check again"), "refresh-cw", self.check_again)
         self.buttons = [self.renew_button, self.administrator_button, self.import_button, self.recheck_button]
-        self.inventory_query = self.add_query(self._read_inventory, self._show)
-        reader.changed.connect(self._on_cluster_changed)
+        self.inventory_query = self.add_polled_query(self._read_inventory, self._show)
+        reader.invalidated.connect(self._on_cluster_changed)
         self._show()
 
     def on_shown(self) -> None:
@@ -57,7 +57,7 @@ class CertificatesPane(TablePane):
         """Open the renewal dialog with freshly read files, or ask for the CA if it is not stored."""
 
         def open_dialog(inventory: CertificateInventory) -> None:
-            if inventory.authority is None:
+            if inventory.ca_certificate is None:
                 self.import_authority()
             else:
                 self.open_plan_dialog(dialogs.RenewCertificatesDialog(inventory, self.reader.profile, self.window()))
@@ -70,7 +70,7 @@ class CertificatesPane(TablePane):
     def import_authority(self) -> None:
         self.open_plan_dialog(dialogs.ImportAuthorityDialog(self.reader.profile, self.window()))
 
-    def _read_inventory(self, store: Store, job: Job) -> CertificateInventory:
+    def _read_inventory(self, store: EtcdStore, job: Job) -> CertificateInventory:
         return read_inventory(store.nodes, self.reader.profile, job)
 
     def _on_cluster_changed(self) -> None:
@@ -90,7 +90,7 @@ class CertificatesPane(TablePane):
     def _show(self) -> None:
         inventory = self.inventory_query.value
         inventory_error = self.inventory_query.error
-        notes = [error.with_hint for error in (self._tls_error, inventory_error) if error is not None]
+        notes = [error.message_with_hint for error in (self._tls_error, inventory_error) if error is not None]
         shown = []
         if self.tls is not None:
             names = {node.host: node.name for node in self.reader.profile.nodes}
@@ -100,9 +100,9 @@ class CertificatesPane(TablePane):
         if inventory is not None:
             shown += rows.node_file_rows(inventory, stale=inventory_error is not None)
         self.show_rows(shown, join_sentences(*notes))
-        blocker = self.reader.profile.recording_notice
+        blocker = self.reader.profile.playback_mode_message
         self.import_button.set_enabled(not blocker, blocker)
-        if inventory is not None and inventory.authority is None:
+        if inventory is not None and inventory.ca_certificate is None:
             blocker = str(missing_authority_error())
         for control in (self.renew_button, self.administrator_button):
             control.set_enabled(not blocker, blocker)

@@ -39,7 +39,7 @@ def user_columns(access: AccessState) -> list[Column[EtcdUser]]:
     def name(user: EtcdUser) -> Cell:
         notes = [_("the application")] if user.name == access.profile_user else []
         notes += [_("logged in")] if user.name == access.admin_user else []
-        return Cell(user.name, CellKind.NAME, "crown" if ROOT in user.roles else "user", ", ".join(notes), strong=True)
+        return Cell(user.name, CellKind.NAME, "crown" if ROOT in user.roles else "user", ", ".join(notes), bold=True)
 
     return [
         Column(_("User"), name, width=260),
@@ -51,8 +51,8 @@ def user_columns(access: AccessState) -> list[Column[EtcdUser]]:
 def role_columns(access: AccessState) -> list[Column[RoleRow]]:
     def name(entry: RoleRow) -> Cell:
         if entry.permission is None:
-            return Cell(entry.role, CellKind.NAME, "shield", strong=True)
-        keys = model.range_text(entry.permission)
+            return Cell(entry.role, CellKind.NAME, "shield", bold=True)
+        keys = model.key_range_text(entry.permission)
         return Cell(keys[:1].upper() + keys[1:], CellKind.NAME, "key", tip=keys)
 
     def access_text(entry: RoleRow) -> str | Cell:
@@ -61,13 +61,14 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
         n = len(_permission_rows(access, entry))
         summary = ngettext("{n} permission", "{n} permissions", n).format(n=n) if n else _("nothing")
         return Cell(
-            _("do everything, including etcd administration") if entry.role == ROOT else summary, role="text_secondary"
+            _("do everything, including etcd administration") if entry.role == ROOT else summary,
+            color_role="text_secondary",
         )
 
     def users(entry: RoleRow) -> str | Cell | None:
         if entry.permission is not None:
             return Cell()
-        return ", ".join(access.users_of(entry.role)) or None
+        return ", ".join(access.users_with_role(entry.role)) or None
 
     return [
         Column(_("Role"), name, width=STRETCH),
@@ -79,7 +80,7 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
 def role_rows(access: AccessState, *, stale: bool = False) -> list[Row]:
     def key(entry: RoleRow) -> str:
         permission = entry.permission
-        return entry.role if permission is None else f"{entry.role}\0{permission.key!r}\0{permission.end!r}"
+        return entry.role if permission is None else f"{entry.role}\0{permission.key!r}\0{permission.range_end!r}"
 
     roles = [RoleRow(role.name) for role in access.roles]
     return build_rows(
@@ -153,7 +154,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
         ),
         Column(
             title=_("Issued for"),
-            value=lambda entry: entry.certificate and (", ".join(entry.certificate.names) or None),
+            value=lambda entry: entry.certificate and (", ".join(entry.certificate.alt_names) or None),
             kind=ColumnKind.TEXT,
             width=220,
             hide_below_width=1100,
@@ -164,10 +165,10 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
     ]
 
 
-def certificate_rows(tls: TlsState, names: Mapping[str, str], *, stale: bool = False) -> list[Row]:
-    """Return a row for each endpoint and each file of the profile. `names` maps hosts to node names."""
+def certificate_rows(tls: TlsState, node_names_by_host: Mapping[str, str], *, stale: bool = False) -> list[Row]:
+    """Return a row for each endpoint and each file of the profile. `node_names_by_host` maps hosts to node names."""
     now = wall_time()
-    shown = [_endpoint_row(entry, names, now) for entry in tls.endpoints] + [
+    shown = [_endpoint_row(entry, node_names_by_host, now) for entry in tls.endpoints] + [
         _file_row(entry, now) for entry in tls.files
     ]
     return build_rows(certificate_columns(now, stale=stale), shown, lambda entry: entry.key, stale)
@@ -185,7 +186,7 @@ def node_file_rows(inventory: CertificateInventory, *, stale: bool = False) -> l
             status = _validity_status(file.certificate, now)._replace(explanation=file.path)
         name_cell = Cell(file.node, CellKind.NAME, "file-text", file.use.label, tip=file.path)
         shown.append(CertificateRow(f"{file.node}:{file.path}", name_cell, status, file.certificate))
-    for node, error in inventory.errors.items():
+    for node, error in inventory.errors_by_node.items():
         name_cell = Cell(node, CellKind.NAME, "file-text")
         shown.append(
             CertificateRow(
@@ -197,7 +198,7 @@ def node_file_rows(inventory: CertificateInventory, *, stale: bool = False) -> l
 
 def _endpoint_row(endpoint: EndpointTls, names: Mapping[str, str], now: float) -> CertificateRow:
     node = names.get(parse_endpoint(endpoint.url).host, "")
-    name_cell = Cell(node or endpoint.url, CellKind.NAME, "server", endpoint.url if node else "", strong=True)
+    name_cell = Cell(node or endpoint.url, CellKind.NAME, "server", endpoint.url if node else "", bold=True)
     requirement_texts = {True: _("required"), False: _("not required"), None: None}
     requirement = requirement_texts[False if endpoint.encrypted is False else endpoint.requires_client_cert]
     return CertificateRow(
@@ -211,7 +212,7 @@ def _endpoint_row(endpoint: EndpointTls, names: Mapping[str, str], now: float) -
 
 def _file_row(file: ProfileCertificate, now: float) -> CertificateRow:
     title = _("The profile's CA file") if file.kind == "ca" else _("The profile's certificate")
-    status = CertificateStatus(DisplayState.CRITICAL, _("Not readable"), file.fault)
+    status = CertificateStatus(DisplayState.CRITICAL, _("Not readable"), file.read_error)
     if file.certificate is not None:
         status = _validity_status(file.certificate, now)
     name_cell = Cell(title, CellKind.NAME, "file-text", tip=file.path)
@@ -222,15 +223,15 @@ def _file_row(file: ProfileCertificate, now: float) -> CertificateRow:
 
 def endpoint_status(endpoint: EndpointTls, now: float) -> CertificateStatus:
     if endpoint.encrypted is None:
-        return CertificateStatus(DisplayState.CRITICAL, _("Not responding"), endpoint.fault)
+        return CertificateStatus(DisplayState.CRITICAL, _("Not responding"), endpoint.read_error)
     if not endpoint.encrypted:
         return CertificateStatus(
             DisplayState.WARNING,
             _("Not encrypted"),
             _("Anyone who can sniff the network can read passwords and configuration."),
         )
-    if endpoint.fault:
-        return CertificateStatus(DisplayState.CRITICAL, _("Not trusted"), endpoint.fault)
+    if endpoint.read_error:
+        return CertificateStatus(DisplayState.CRITICAL, _("Not trusted"), endpoint.read_error)
     if endpoint.certificate is not None and expiry_severity(endpoint.certificate, now):
         return _validity_status(endpoint.certificate, now)
     if endpoint.requires_client_cert is False:
@@ -239,22 +240,22 @@ def endpoint_status(endpoint: EndpointTls, now: float) -> CertificateStatus:
             _("Encrypted"),
             _("Clients need no certificate, so only user authentication protects etcd."),
         )
-    return CertificateStatus(DisplayState.OK, _("Encrypted"), "")
+    return CertificateStatus(DisplayState.OK, _("Encrypted"), explanation="")
 
 
 def _validity_status(certificate: Certificate, now: float) -> CertificateStatus:
     days = days_until_expiry(certificate, now)
     if days < 0:
         return CertificateStatus(
-            DisplayState.CRITICAL, _("Expired"), _("Clients that verify it can no longer connect.")
+            DisplayState.CRITICAL, _("Expired"), _("Clients that verify the certificate can no longer connect.")
         )
     if days <= EXPIRY_WARNING_DAYS:
         severity = expiry_severity(certificate, now)
         return CertificateStatus(
             severity or DisplayState.WARNING,
             _("Expires soon"),
-            _("Replace it before it expires, or clients can no longer connect."),
+            _("Replace the certificate before it expires, or clients can no longer connect."),
         )
     if certificate.not_before > now:
         return CertificateStatus(DisplayState.CRITICAL, _("Not valid yet"), _("One of the clocks is wrong."))
-    return CertificateStatus(DisplayState.OK, _("Valid"), "")
+    return CertificateStatus(DisplayState.OK, _("Valid"), explanation="")

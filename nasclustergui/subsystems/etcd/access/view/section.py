@@ -21,10 +21,10 @@ from nasclustergui.subsystems.etcd.access.view import rows
 from nasclustergui.subsystems.etcd.access.view.certificates import CertificatesPane
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
-from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
+from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -36,7 +36,7 @@ from nasclustergui.ui.widgets.parts import (
     Field,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -49,17 +49,17 @@ _VIEW_IDS = ("users", "roles", "certificates")
 
 
 class AccessSection(EtcdSection):
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.header = AccessHeader(self)
         self._make_views()
         self.stack = ContentStack(
-            box(col(self.header, Separator(), stretched(self._switcher), gap=0)), _("Reading etcd…")
+            as_widget(col(self.header, Separator(), stretched(self._switcher), gap=0)), _("Reading etcd…")
         )
         self.setLayout(col(self.stack, gap=0))
-        self.access_query = self.add_query(read_access, self._show, self.stack, REFRESH_INTERVAL_MS)
+        self.access_query = self.add_polled_query(read_access, self._show, self.stack, REFRESH_INTERVAL_MS)
         self.stack.show_loading(_("Waiting for etcd"))
 
     def _make_views(self) -> None:
@@ -77,11 +77,11 @@ class AccessSection(EtcdSection):
         )
         self.delete_button = tool_button(_("Delete…"), "trash-2", self.delete_user, "danger-quiet")
         self.user_buttons = (self.grant_button, self.revoke_button, self.password_button, self.delete_button)
-        tree = build_table(_("etcd users"), rows.user_columns(empty_state), flat=True, severity_first=False)
+        tree = build_table(_("etcd users"), rows.user_columns(empty_state), flat=True, sort_by_severity=False)
         self.users = TablePane(
             reader=self.reader,
             tree=tree,
-            empty=("users", no_data_text, ""),
+            empty_message=("users", no_data_text, ""),
             row_buttons=self.user_buttons,
         )
         self.add_role_button = tool_button(
@@ -89,12 +89,12 @@ class AccessSection(EtcdSection):
         )
         self.grant_permission_button = tool_button(_("Grant permission…"), "key", self.grant_permission)
         self.remove_button = tool_button(_("Revoke…"), "trash-2", self.remove_selected, "danger-quiet")
-        tree = build_table(_("etcd roles"), rows.role_columns(empty_state), severity_first=False)
+        tree = build_table(_("etcd roles"), rows.role_columns(empty_state), sort_by_severity=False)
         role_buttons = (self.grant_permission_button, self.remove_button)
         self.roles = TablePane(
             reader=self.reader,
             tree=tree,
-            empty=("shield", no_data_text, ""),
+            empty_message=("shield", no_data_text, ""),
             row_buttons=role_buttons,
         )
         self.certificates = CertificatesPane(self.reader)
@@ -103,9 +103,9 @@ class AccessSection(EtcdSection):
         self._switcher = ViewSwitcher(
             _("Access views"),
             [
-                View(_("Users"), self.users, [self.add_button, *self.user_buttons]),
-                View(_("Roles"), self.roles, [self.add_role_button, *role_buttons]),
-                View(_("Certificates"), self.certificates, self.certificates.buttons),
+                SwitchableView(_("Users"), self.users, [self.add_button, *self.user_buttons]),
+                SwitchableView(_("Roles"), self.roles, [self.add_role_button, *role_buttons]),
+                SwitchableView(_("Certificates"), self.certificates, self.certificates.buttons),
             ],
         )
         self.view_selector = self._switcher.selector
@@ -163,8 +163,8 @@ class AccessSection(EtcdSection):
             self.stack.show_content()
         self.header.show_access(access, self._refresh_error())
         if denied := denied_text(access):
-            self.users.set_empty_message("lock", _("The users are unavailable"), denied)
-            self.roles.set_empty_message("lock", _("The roles are unavailable"), denied)
+            self.users.set_empty_message("lock", _("The users cannot be listed"), denied)
+            self.roles.set_empty_message("lock", _("The roles cannot be listed"), denied)
         else:
             self.users.set_empty_message(
                 "users", _("etcd has no users"), _("None are needed while authentication is disabled.")
@@ -198,18 +198,18 @@ class AccessSection(EtcdSection):
 
     def log_in(self) -> None:
         def logged_in(user: str) -> None:
-            self.notice.emit(DisplayState.OK, _("Logged in to etcd as {user}").format(user=user))
-            self.reader.changed.emit()  # the permissions have changed for all sections
+            self.toast_requested.emit(DisplayState.OK, _("Logged in to etcd as {user}").format(user=user))
+            self.reader.invalidated.emit()  # the permissions have changed for all sections
 
         self.show_dialog(AdminLoginDialog(self.reader, self.window(), logged_in))
 
     def log_out(self) -> None:
         """End the admin login, so that the profile's user applies again."""
 
-        def work(store: Store, _job: Job) -> None:
+        def work(store: EtcdStore, _job: Job) -> None:
             store.admin_login.log_out()
 
-        self.reader.read(self, work, lambda _nothing: self.reader.changed.emit(), self.report_error)
+        self.reader.read(self, work, lambda _nothing: self.reader.invalidated.emit(), self.report_error)
 
     # ---- Actions
 
@@ -226,7 +226,9 @@ class AccessSection(EtcdSection):
             return
         endpoints = self.tls.endpoints if self.tls is not None else ()
         requires_client_cert = all(endpoint.requires_client_cert for endpoint in endpoints) if endpoints else None
-        self.propose(lambda: plan_disable_auth(access, self.reader.cluster, requires_client_cert=requires_client_cert))
+        self.propose(
+            lambda: plan_disable_auth(access, self.reader.cluster_name, requires_client_cert=requires_client_cert)
+        )
 
     def grant_permission(self) -> None:
         if (selected := self.roles.selected_item(rows.RoleRow)) is not None:
@@ -254,15 +256,17 @@ class AccessSection(EtcdSection):
         if access is not None:
             self.open_plan_dialog(dialog_type(access, self.reader.profile, self.window(), *args))
 
-    def _propose(self, make_plan: Callable[..., Plan], *args: object) -> None:
-        self.propose(lambda: make_plan(self.access, self.reader.cluster, *args) if self.access is not None else None)
+    def _propose(self, plan_factory: Callable[..., Plan], *args: object) -> None:
+        self.propose(
+            lambda: plan_factory(self.access, self.reader.cluster_name, *args) if self.access is not None else None
+        )
 
 
 class AdminLoginDialog(DialogFrame):
     """Asks for an admin login. Stays open until etcd accepts it."""
 
     def __init__(self, reader: EtcdReader, parent: QWidget, logged_in: Callable[[str], None]) -> None:
-        subtitle = _("Used to manage members, maintenance, users and roles, but not to access keys.")
+        subtitle = _("This login is used for members, maintenance, users and roles, but not to access keys.")
         super().__init__(_("Log in to etcd"), subtitle, reader.profile, QSize(560, 380), parent=parent)
         self._reader = reader
         self._busy = False
@@ -287,7 +291,7 @@ class AdminLoginDialog(DialogFrame):
             gap=8,
             margins=(24, 12, 24, 12),
         )
-        self.compose(body, footer)
+        self.set_body_and_footer(body, footer)
         for edit in (self.user, self.password):
             edit.textChanged.connect(self._refresh)
         self.password.setFocus()
@@ -307,7 +311,7 @@ class AdminLoginDialog(DialogFrame):
         self._busy = True
         self._refresh()
 
-        def work(store: Store, job: Job) -> None:
+        def work(store: EtcdStore, job: Job) -> None:
             store.log_in(user, password, job)
 
         self._reader.read(self, work, lambda _nothing: self._done(user), self._failed)
@@ -370,7 +374,7 @@ def login_text(access: AccessState) -> str:
     if not access.auth_enabled:
         return _("Not logged in: etcd requires no login.")
     profile_user = access.profile_user or _("nobody")
-    method = _("by certificate") if access.by_certificate else _("by password")
+    method = _("by certificate") if access.uses_certificate_login else _("by password")
     if access.admin_user:
         text = _(
             "Logged in as {admin} for administration, until you log out or close the cluster. "
@@ -387,4 +391,4 @@ def denied_text(access: AccessState) -> str:
         return _("{user} is not allowed to administer etcd: log in as root.").format(
             user=access.acting_user or _("This user")
         )
-    return error.with_hint
+    return error.message_with_hint

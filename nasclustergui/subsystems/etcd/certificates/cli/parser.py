@@ -12,7 +12,7 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
     parsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     group = CommandGroup(parsers, "nasclustergui.subsystems.etcd.certificates.cli", add_common_options)
     group.add_command("list", _("list the certificates of the nodes and this workstation"), "run:list_certificates")
-    renew = group.add_command("renew", _("renew the certificates, one node at a time"), "run:renew", change=True)
+    renew = group.add_command("renew", _("renew the certificates, one node at a time"), "run:renew", runs_plan=True)
     renew.add_argument(
         "nodes", nargs="*", metavar="NODE", help=_("only these nodes (default: all, and this workstation)")
     )
@@ -24,14 +24,14 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
         _("create a profile and a certificate for another administrator"),
         "run:add_administrator",
         {"name": _("the name in the certificate"), "folder": _("the folder to create")},
-        change=True,
+        runs_plan=True,
     )
     group.add_command(
         "import-ca",
         _("store an existing CA on this workstation, such as from a backup"),
         "run:import_authority",
         {"certificate": _("the certificate file"), "key": _("the private key of that certificate")},
-        change=True,
+        runs_plan=True,
     )
     _add_step_commands(group)
 
@@ -40,7 +40,7 @@ def _add_step_commands(group: CommandGroup) -> None:
     """Add the single steps of setup and renewal, which exported scripts call."""
 
     def add(name: str, text: str, **positionals: str) -> argparse.ArgumentParser:
-        return group.add_command(name, text, "run:run_step", positionals, change=True)
+        return group.add_command(name, text, "run:run_step", positionals, runs_plan=True)
 
     add("create-ca", _("setup step: create the CA unless it exists"))
     add("issue-workstation", _("setup step: issue this workstation's certificate"))

@@ -11,7 +11,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
-from nasclustergui.console.terminal import print_note
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
@@ -33,24 +33,24 @@ from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
 def list_certificates(session: Session, options: Namespace) -> Exit:
     """List the files. Fails if one is unknown, unreadable or about to expire."""
     inventory = _read_inventory(session)
-    folder = str(StoredAuthority.for_profile(session.profile).folder) if inventory.authority else None
+    folder = str(StoredAuthority.for_profile(session.profile).folder) if inventory.ca_certificate else None
     data = {
         "certificates": [_file_data(file) for file in inventory.files],
-        "errors": dict(inventory.errors),
+        "errors": dict(inventory.errors_by_node),
         "ca_folder": folder,
     }
     header = (_("Location"), _("Type"), _("Valid until"), _("Days left"), _("File"))
     print_result(options, data, [header, *map(_file_row, inventory.files)], _("No certificates were found."))
     if not options.json:
-        for error in inventory.errors.values():
-            print_note(error)
-        print_note(
+        for error in inventory.errors_by_node.values():
+            print_stderr(error)
+        print_stderr(
             _("The CA is stored in {folder}.").format(folder=folder) if folder else str(missing_authority_error())
         )
     all_valid = all(
         file.certificate and expiry_severity(file.certificate, wall_time()) != "critical" for file in inventory.files
     )
-    return Exit.OK if all_valid and not inventory.errors else Exit.FAILED
+    return Exit.OK if all_valid and not inventory.errors_by_node else Exit.FAILED
 
 
 def _file_data(file: CertificateFile) -> dict[str, Any]:
@@ -77,7 +77,7 @@ def renew(session: Session, options: Namespace) -> Exit:
     if options.yes and not options.json:  # Nobody has seen the plan, which may leave out some certificates.
         for consequence in plan.consequences:
             if consequence.severity >= Severity.WARN:
-                print_note(f"{consequence.title}. {consequence.text}")
+                print_stderr(f"{consequence.title}. {consequence.text}")
     return run_plan_command(session, plan, options)
 
 
@@ -100,7 +100,9 @@ def _read_inventory(session: Session) -> CertificateInventory:
 def run_step(session: Session, options: Namespace) -> Exit:
     profile = session.profile
     consequences = [steps.backup_reminder(profile)] if options.kind == "create-ca" else []
-    return run_plan_command(session, plans.plan_step(profile, _build_step(profile, options), consequences), options)
+    return run_plan_command(
+        session, plans.plan_single_step(profile, _build_step(profile, options), consequences), options
+    )
 
 
 def _build_step(profile: Profile, options: Namespace) -> Step:
@@ -108,7 +110,7 @@ def _build_step(profile: Profile, options: Namespace) -> Step:
         case "create-ca":
             return steps.create_authority()
         case "extend-ca":
-            return steps.extend_authority(profile)
+            return steps.extend_authority_validity(profile)
         case "issue-workstation":
             return steps.issue_workstation_certificate(profile)
         case "issue-node":
@@ -119,7 +121,7 @@ def _build_step(profile: Profile, options: Namespace) -> Step:
             files = HeartbeatLogin(*paths)
             return steps.issue_node_certificate(options.node, files, owner=options.owner, hosts=options.hosts)
         case "connect":
-            return steps.connect_profile(options.endpoints)
+            return steps.add_etcd_to_profile(options.endpoints)
         case _:
             plans.require_nodes(profile, [options.node] if options.node else [])
             return steps.renew_file(options.file, options.node)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.changes.feed import (
     ChangeKind,
@@ -31,16 +31,20 @@ def version_columns(current: KeyVersion | None) -> list[Column[KeyVersion]]:
     """Return the columns of the version table. `current` is the key's current version."""
 
     def revision(version: KeyVersion) -> Cell:
-        return Cell(str(version.revision), strong=version is current)
+        return Cell(str(version.revision), bold=version is current)
 
     def kind_cell(version: KeyVersion) -> Cell:
         return change_kind_cell(change_kind_of(version), _("now") if version is current else "")
 
     def value(version: KeyVersion) -> Cell:
-        return Cell(summarize_value(version.value, max_length=120), CellKind.MONO, role="text_secondary")
+        return Cell(summarize_value(version.value, max_length=120), CellKind.MONO, color_role="text_secondary")
 
     def length(version: KeyVersion) -> Cell:
-        return Cell(size(None if version.value is None else len(version.value)), CellKind.NUMBER, role="text_secondary")
+        return Cell(
+            format_size(None if version.value is None else len(version.value)),
+            CellKind.NUMBER,
+            color_role="text_secondary",
+        )
 
     kind_width = state_column_width([_("Created"), _("Changed"), _("Deleted")], _("now"))
     return [
@@ -60,7 +64,7 @@ def difference_columns() -> list[Column[KeyDifference]]:
     width = state_column_width(labels.values())
 
     def value(kv: KeyValue | None) -> Cell:
-        return Cell(summarize_value(kv.value if kv else None), CellKind.MONO, role="text_secondary")
+        return Cell(summarize_value(kv.value if kv else None), CellKind.MONO, color_role="text_secondary")
 
     return [
         Column(

@@ -8,12 +8,12 @@ from PySide6.QtWidgets import QLineEdit, QWidget
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.keyvalue.changes.view import widgets
 from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
 from nasclustergui.keyvalue.prefixes.model import KeyDifference
-from nasclustergui.remote.keyvalue.types import decoded, to_bytes
+from nasclustergui.remote.keyvalue.types import decode_escaping_invalid, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore, plan_restore_keys
 from nasclustergui.subsystems.etcd.changes.read import DEFAULT_VERSION_LIMIT, read_comparison, read_history
@@ -30,14 +30,14 @@ from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Label, Tre
 class KeyHistoryView(EtcdSection):
     """Lists a key's versions. One selected version is compared with its predecessor, two with each other."""
 
-    filter_hint = N_("Filter versions")
+    filter_placeholder = N_("Filter versions")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.key = b""
         self.history: KeyHistory | None = None
         self._version_limit = DEFAULT_VERSION_LIMIT
-        self._restore_at = 0  # once the history is read, propose restoring this revision
+        self._revision_to_restore = 0  # once the history is read, propose restoring this revision
         self.key_edit = input_field(_("Key"), 320, self._on_key)
         self.key_edit.setPlaceholderText("/cluster/config/smb/workgroup")
         self.status_label = ElidedLabel("", "caption", "text_secondary")
@@ -46,26 +46,26 @@ class KeyHistoryView(EtcdSection):
         )
         self.restore_button = tool_button(_("Restore this value…"), "undo-2", self.restore)
         columns = version_columns(None)
-        self.tree = build_table(_("Key versions"), columns, flat=True, severity_first=False, multi_select=True)
+        self.tree = build_table(_("Key versions"), columns, flat=True, sort_by_severity=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_selections: self._show_detail())
         self.diff = DiffView(with_title=True)
         show = tool_button(_("Show"), "history", self._on_key)
         leading = [self.key_edit, show, self.status_label, self.older_versions_button]
-        self.action_bar = ActionBar([self.restore_button], leading=leading)
+        self.action_bar = ActionBar([self.restore_button], left_widgets=leading)
         self.stack = ContentStack(
             build_splitter({self.tree: 3, self.diff: 4}, horizontal=True), _("Reading the history…")
         )
-        self.stack.retry.connect(self.read)
+        self.stack.retry_requested.connect(self.read)
         self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.key_edit)
         self._show()
 
-    def show_key(self, key: bytes, restore_at: int = 0) -> None:
-        """Read and show a key's history. With `restore_at`, then propose restoring that revision."""
+    def show_key(self, key: bytes, restore_revision: int = 0) -> None:
+        """Read and show a key's history. With `restore_revision`, then propose restoring that revision."""
         self.key = key
         self._version_limit = DEFAULT_VERSION_LIMIT
-        self._restore_at = restore_at
-        self.key_edit.setText(decoded(key))
+        self._revision_to_restore = restore_revision
+        self.key_edit.setText(decode_escaping_invalid(key))
         self.history = None
         self.read()
 
@@ -94,8 +94,8 @@ class KeyHistoryView(EtcdSection):
     def _on_history(self, history: KeyHistory) -> None:
         self.history = history
         self._show()
-        revision = self._restore_at
-        self._restore_at = 0
+        revision = self._revision_to_restore
+        self._revision_to_restore = 0
         if revision and (version := history.version_at(revision)) is not None:
             select_only(self.tree, str(version.revision))
             self.restore()
@@ -166,12 +166,12 @@ class KeyHistoryView(EtcdSection):
         selected = self._selected()
         history = self.history
         if len(selected) == 1 and history is not None:
-            self.propose(lambda: plan_restore(history, selected[0], self.reader.cluster))
+            self.propose(lambda: plan_restore(history, selected[0], self.reader.cluster_name))
 
 
 def select_only(tree: Tree, key: str) -> None:
     """Select only this row, regardless of modifier keys."""
-    index = tree.rows.find(key)
+    index = tree.tree_model.find(key)
     flags = QItemSelectionModel.SelectionFlag
     tree.selectionModel().setCurrentIndex(index, flags.ClearAndSelect | flags.Rows)
     tree.scrollTo(index)
@@ -180,11 +180,11 @@ def select_only(tree: Tree, key: str) -> None:
 def history_summary(history: KeyHistory) -> str:
     n = len(history.versions)
     generations = len({version.generation for version in history.versions})
-    parts = [ngettext("{n} version", "{n} versions", n).format(n=count(n))]
+    parts = [ngettext("{n} version", "{n} versions", n).format(n=format_count(n))]
     if not history.exists and history.versions:
         parts.append(_("currently deleted"))
     if generations > 1:
-        parts.append(_("created {n} times").format(n=count(generations)))
+        parts.append(_("created {n} times").format(n=format_count(generations)))
     if history.compact_revision:
         parts.append(_("compacted before revision {n}").format(n=history.compact_revision))
     elif history.has_older_versions:
@@ -200,7 +200,7 @@ MAX_LISTED = 5_000  # rows in the table; the count includes all differences
 class CompareView(EtcdSection):
     """Compares the keys under a prefix at two revisions."""
 
-    filter_hint = N_("Filter keys")
+    filter_placeholder = N_("Filter keys")
 
     history_requested = Signal(object)
 
@@ -217,7 +217,7 @@ class CompareView(EtcdSection):
         self.restore_button = tool_button(_("Restore selected keys…"), "undo-2", self.restore)
         self.history_button = tool_button(_("History…"), "history", self._on_history)
         columns = difference_columns()
-        self.tree = build_table(_("Differences"), columns, flat=True, severity_first=False, multi_select=True)
+        self.tree = build_table(_("Differences"), columns, flat=True, sort_by_severity=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_selections: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
         self.diff = DiffView(with_title=True)
@@ -225,10 +225,10 @@ class CompareView(EtcdSection):
         until = Label(_("to"), "body", "text_secondary")
         inputs = [self.prefix_edit, since, self.from_edit, until, self.to_edit, self.compare_button, self.status_label]
         row_buttons = [self.history_button, self.restore_button]
-        self.action_bar = ActionBar(row_buttons, leading=inputs)
-        self.tree.set_menu(lambda _row: self.row_menu(row_buttons))
+        self.action_bar = ActionBar(row_buttons, left_widgets=inputs)
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(row_buttons))
         self.stack = ContentStack(build_splitter({self.tree: 3, self.diff: 1}), _("Comparing…"))
-        self.stack.retry.connect(self.read)
+        self.stack.retry_requested.connect(self.read)
         self.setLayout(col(self.action_bar, stretched(self.stack), gap=0))
         self.setFocusProxy(self.from_edit)
         text = _("Enter the revision to compare with. You can find revisions on the Changes and History tabs.")
@@ -243,7 +243,7 @@ class CompareView(EtcdSection):
 
     def compare(self, prefix: bytes, first: int, last: int = 0) -> None:
         """Compare the prefix at two revisions. If `first` is 0, let the user enter it."""
-        self.prefix_edit.setText(decoded(prefix))
+        self.prefix_edit.setText(decode_escaping_invalid(prefix))
         self.from_edit.setText(str(first) if first else "")
         self.to_edit.setText(str(last) if last else "")
         if first:
@@ -281,8 +281,8 @@ class CompareView(EtcdSection):
         listed = comparison.differences[:MAX_LISTED]
         self.tree.update_rows(build_rows(difference_columns(), listed, lambda difference: difference.name))
         self.stack.show_content()
-        if not self.tree.selected_rows() and self.tree.rows.shown_count():
-            select_only(self.tree, self.tree.rows.key(self.tree.rows.index(0, 0)))
+        if not self.tree.selected_rows() and self.tree.tree_model.visible_row_count():
+            select_only(self.tree, self.tree.tree_model.key(self.tree.tree_model.index(0, 0)))
         self._show_detail()
 
     def _on_failed(self, error: NasError) -> None:
@@ -303,7 +303,9 @@ class CompareView(EtcdSection):
         self.restore_button.set_enabled(not blocker, blocker)
         self.history_button.set_enabled(len(selected) == 1, _("Select one key."))
         if len(selected) != 1 or comparison is None:
-            text = ngettext("{n} key selected", "{n} keys selected", len(selected)).format(n=count(len(selected)))
+            text = ngettext("{n} key selected", "{n} keys selected", len(selected)).format(
+                n=format_count(len(selected))
+            )
             self.diff.title.set_text(text if selected else "")
             self.diff.clear()
             return
@@ -326,14 +328,14 @@ class CompareView(EtcdSection):
     def restore(self) -> None:
         """Propose restoring the selected keys."""
         if (comparison := self.comparison) is not None:
-            self.propose(lambda: plan_restore_keys(comparison, self._selected(), self.reader.cluster))
+            self.propose(lambda: plan_restore_keys(comparison, self._selected(), self.reader.cluster_name))
 
 
 def comparison_summary(comparison: PrefixComparison) -> str:
     n = len(comparison.differences)
     same = comparison.unchanged_count
-    text = ngettext("{n} key differs", "{n} keys differ", n).format(n=count(n))
-    parts = [text, ngettext("{n} is unchanged", "{n} are unchanged", same).format(n=count(same))]
+    text = ngettext("{n} key differs", "{n} keys differ", n).format(n=format_count(n))
+    parts = [text, ngettext("{n} is unchanged", "{n} are unchanged", same).format(n=format_count(same))]
     if n > MAX_LISTED:
-        parts.append(_("the first {n} are listed").format(n=count(MAX_LISTED)))
+        parts.append(_("the first {n} are listed").format(n=format_count(MAX_LISTED)))
     return " · ".join(parts)

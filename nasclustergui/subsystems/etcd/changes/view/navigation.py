@@ -43,7 +43,7 @@ class ChangeViews(QObject):
         self.live.restore_requested.connect(self.show_history)
         self.live.compare_requested.connect(self.show_comparison)
         self.compare.history_requested.connect(self.show_history)
-        reader.changed.connect(self._on_changed)
+        reader.invalidated.connect(self._on_changed)
 
     def select(self, key: str) -> None:
         """Handle "history:KEY", "watch:PREFIX", "compare:PREFIX", "export:PREFIX", "import:PREFIX" or
@@ -61,10 +61,10 @@ class ChangeViews(QObject):
             self._show_tab("prefixes")
             self.prefixes.start_action(subject, verb)
 
-    def show_history(self, key: bytes, restore_at: int = 0) -> None:
-        """Show a key's history. With `restore_at`, propose restoring that revision."""
+    def show_history(self, key: bytes, restore_revision: int = 0) -> None:
+        """Show a key's history. With `restore_revision`, propose restoring that revision."""
         self._show_tab("history")
-        self.history.show_key(key, restore_at)
+        self.history.show_key(key, restore_revision)
 
     def show_comparison(self, prefix: bytes, revision: int) -> None:
         """Compare a prefix at a revision with its current state. If the revision is 0, the user enters it."""

@@ -11,27 +11,27 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
-from nasclustergui.keyvalue.cluster_lock.view import ClusterLockStatus
+from nasclustergui.keyvalue.cluster_lock.view import ClusterLockPanel
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.subsystems.etcd.coordination import plans
 from nasclustergui.subsystems.etcd.coordination.dialogs import AcquireLockDialog, CampaignDialog, GrantLeaseDialog
-from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLease, HeldLeaseKind
 from nasclustergui.subsystems.etcd.coordination.model import CoordinationState, HeartbeatTracker
 from nasclustergui.subsystems.etcd.coordination.read import read_coordination
 from nasclustergui.subsystems.etcd.coordination.view import rows
 from nasclustergui.subsystems.etcd.model import partial_leases_text
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
-from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
+from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     ContentStack,
     Label,
     Separator,
-    box,
+    as_widget,
     col,
     row,
     stretched,
@@ -42,24 +42,24 @@ _VIEW_IDS = ("locks", "leases", "heartbeats", "services")
 
 
 class CoordinationSection(EtcdSection):
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.coordination: CoordinationState | None = None
-        self.holdings: tuple[Holding, ...] = ()
+        self.held_leases: tuple[HeldLease, ...] = ()
         self._tracker = HeartbeatTracker()
         self._notified_leases: set[int] = set()
-        self.lock_status = ClusterLockStatus(lambda: self.command.emit("operation.break"))
+        self.lock_status = ClusterLockPanel(lambda: self.command_requested.emit("operation.break"))
         self._make_views()
         self._holdings_label = Label("", "caption", "text_secondary", wrap=True)
         self._holdings_label.hide()
         holdings_row = row(stretched(self._holdings_label), margins=(16, 4, 16, 0))
-        self.stack = ContentStack(box(col(stretched(self._switcher), holdings_row, gap=0)), _("Reading etcd…"))
+        self.stack = ContentStack(as_widget(col(stretched(self._switcher), holdings_row, gap=0)), _("Reading etcd…"))
         self.setLayout(col(self.lock_status, Separator(), stretched(self.stack), gap=0))
-        self.reading = self.add_query(read_with_holdings, self._show, self.stack, REFRESH_INTERVAL_MS)
-        reader.lock_changed.connect(lambda: self.lock_status.set_view(reader.lock_status))
-        self.lock_status.set_view(reader.lock_status)
+        self.reading = self.add_polled_query(read_with_holdings, self._show, self.stack, REFRESH_INTERVAL_MS)
+        reader.lock_changed.connect(lambda: self.lock_status.show_status(reader.lock_status))
+        self.lock_status.show_status(reader.lock_status)
         self.stack.show_loading(_("Waiting for etcd"))
 
     def _make_views(self) -> None:
@@ -74,33 +74,33 @@ class CoordinationSection(EtcdSection):
         self.queues = TablePane(
             reader=self.reader,
             tree=rows.queue_tree(),
-            empty=empty,
+            empty_message=empty,
             row_buttons=[self.release_button],
         )
         empty = ("hourglass", _("No leases"), _("A lease expires unless it is renewed, which deletes its keys."))
-        tree = build_table(_("Leases"), rows.lease_columns(), severity_first=False)
+        tree = build_table(_("Leases"), rows.lease_columns(), sort_by_severity=False)
         self.leases = TablePane(
             reader=self.reader,
             tree=tree,
-            empty=empty,
+            empty_message=empty,
             row_buttons=[self.keep_button, self.revoke_button],
         )
         text = _("Heartbeats let etcd detect that a node has failed.")
         tree = build_table(_("Heartbeats"), rows.heartbeat_columns(), flat=True)
         self.heartbeats = TablePane(self.reader, tree, ("heart-pulse", _("No nodes are registered"), text))
         text = _("Services register as keys under /cluster/services/NAME/.")
-        tree = build_table(_("Services"), rows.service_columns(), flat=True, severity_first=False)
+        tree = build_table(_("Services"), rows.service_columns(), flat=True, sort_by_severity=False)
         self.services = TablePane(self.reader, tree, ("boxes", _("No services are registered"), text))
         self._views = (self.queues, self.leases, self.heartbeats, self.services)
         self._switcher = ViewSwitcher(
             _("Coordination views"),
             [
-                View(
+                SwitchableView(
                     _("Locks and elections"), self.queues, [self.acquire_button, self.elect_button, self.release_button]
                 ),
-                View(_("Leases"), self.leases, [self.grant_button, self.keep_button, self.revoke_button]),
-                View(_("Heartbeats"), self.heartbeats),
-                View(_("Services"), self.services),
+                SwitchableView(_("Leases"), self.leases, [self.grant_button, self.keep_button, self.revoke_button]),
+                SwitchableView(_("Heartbeats"), self.heartbeats),
+                SwitchableView(_("Services"), self.services),
             ],
         )
         self.view_selector = self._switcher.selector
@@ -131,34 +131,34 @@ class CoordinationSection(EtcdSection):
     def _show(self) -> None:
         if self.reading.value is None:
             return
-        coordination, holdings = self.reading.value
+        coordination, held_leases = self.reading.value
         self.coordination = coordination
-        self.holdings = holdings
+        self.held_leases = held_leases
         if self.reading.error is not None:
             self._show_heartbeats(coordination, stale=True)
             return
         self._tracker.update(coordination.heartbeats, monotonic_time(), wall_time())
         self.stack.show_content()
-        self.queues.show_rows(rows.queue_rows(coordination, holdings), _error_text(coordination.leases_error))
-        notes = [partial_leases_text()] if coordination.is_partial else []
+        self.queues.show_rows(rows.queue_rows(coordination, held_leases), _error_text(coordination.leases_error))
+        notes = [partial_leases_text()] if coordination.only_readable_leases else []
         if unlisted := coordination.omitted_lease_count:
             text = ngettext("{n} more lease is not shown.", "{n} more leases are not shown.", unlisted)
             notes.append(text.format(n=unlisted))
         self.leases.show_rows(
-            rows.lease_rows(coordination, holdings), _error_text(coordination.leases_error) or " ".join(notes)
+            rows.lease_rows(coordination, held_leases), _error_text(coordination.leases_error) or " ".join(notes)
         )
         self._show_heartbeats(coordination)
         services = build_rows(rows.service_columns(), coordination.services, lambda service: f"service:{service.name}")
         self.services.show_rows(services, _error_text(coordination.services_error))
-        lost = rows.lost_holdings(coordination, holdings)
-        text = rows.holdings_text([holding for holding in holdings if holding not in lost])
+        lost = rows.lost_leases(coordination, held_leases)
+        text = rows.held_leases_text([held_lease for held_lease in held_leases if held_lease not in lost])
         self._holdings_label.set_text(text)
         self._holdings_label.setVisible(bool(text))
-        for holding in lost:
-            if holding.lease not in self._notified_leases:  # notify once for each lost holding
-                self._notified_leases.add(holding.lease)
-                self.notice.emit(
-                    DisplayState.CRITICAL, _("This window no longer holds {name}.").format(name=holding.name)
+        for held_lease in lost:
+            if held_lease.lease not in self._notified_leases:  # notify once for each lost lease
+                self._notified_leases.add(held_lease.lease)
+                self.toast_requested.emit(
+                    DisplayState.CRITICAL, _("This window no longer holds {name}.").format(name=held_lease.name)
                 )
 
     def _show_heartbeats(self, coordination: CoordinationState, *, stale: bool = False) -> None:
@@ -177,12 +177,12 @@ class CoordinationSection(EtcdSection):
         lease = self.leases.selected_item(LeaseInfo)
         self.release_button.set_enabled(entry is not None, _("Select a lock or an election."))
         if entry is not None and entry.queue.is_election:
-            self.release_button.set_text(_("Resign…") if entry.held_here else _("Force resignation…"))
+            self.release_button.set_text(_("Resign…") if entry.held_by_this_app else _("Force resignation…"))
         elif entry is not None:
-            self.release_button.set_text(_("Release…") if entry.held_here else _("Force release…"))
+            self.release_button.set_text(_("Release…") if entry.held_by_this_app else _("Force release…"))
         blocker = "" if lease is not None else _("Select a lease.")
         self.revoke_button.set_enabled(not blocker, blocker)
-        if lease is not None and any(holding.lease == lease.id for holding in self.holdings):
+        if lease is not None and any(held_lease.lease == lease.id for held_lease in self.held_leases):
             blocker = _("This window already keeps it alive.")
         self.keep_button.set_enabled(not blocker, blocker)
 
@@ -192,23 +192,32 @@ class CoordinationSection(EtcdSection):
     def _release(self) -> None:
         """Propose releasing the selected entry, by force if it belongs to another client."""
         if (entry := self.queues.selected_item(rows.QueueEntry)) is not None:
-            queue, contender, ours = entry
-            self.propose(lambda: plans.plan_release(self.reader.cluster, queue, contender, ours=ours))
+            queue, contender, held_by_this_app = entry
+            self.propose(
+                lambda: plans.plan_release(
+                    self.reader.cluster_name, queue, contender, held_by_this_app=held_by_this_app
+                )
+            )
 
     def _keep_alive(self) -> None:
         if (lease := self.leases.selected_item(LeaseInfo)) is not None:
-            self.propose(lambda: plans.plan_keep_alive(self.reader.cluster, lease))
+            self.propose(lambda: plans.plan_keep_alive(self.reader.cluster_name, lease))
 
     def _revoke(self) -> None:
         if (lease := self.leases.selected_item(LeaseInfo)) is not None:
-            ours = any(holding.lease == lease.id and holding.kind is not HoldingKind.LEASE for holding in self.holdings)
-            self.propose(lambda: plans.plan_revoke_lease(self.reader.cluster, lease, ours=ours))
+            held_by_this_app = any(
+                held_lease.lease == lease.id and held_lease.kind is not HeldLeaseKind.LEASE
+                for held_lease in self.held_leases
+            )
+            self.propose(
+                lambda: plans.plan_revoke_lease(self.reader.cluster_name, lease, held_by_this_app=held_by_this_app)
+            )
 
 
-def read_with_holdings(store: Store, job: Job) -> tuple[CoordinationState, tuple[Holding, ...]]:
+def read_with_holdings(store: EtcdStore, job: Job) -> tuple[CoordinationState, tuple[HeldLease, ...]]:
     """Read the coordination data, and the leases, locks and candidacies that this window holds."""
-    return read_coordination(store, job), store.holdings.all()
+    return read_coordination(store, job), store.held_leases.all()
 
 
 def _error_text(error: NasError | None) -> str:
-    return error.with_hint if error is not None else ""
+    return error.message_with_hint if error is not None else ""

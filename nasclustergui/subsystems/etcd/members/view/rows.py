@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, NBSP, count, size
+from nasclustergui.core.units import DASH, NBSP, format_count, format_size
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
 from nasclustergui.subsystems.etcd.members.plans import is_worth_defragmenting, reclaimable_bytes
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_login_hint, root_only_info_text
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
@@ -32,7 +32,7 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
 
     def name(member: Member) -> Cell:
         member_name = member.name if member.name != member.label else ""
-        return Cell(member.label, CellKind.NAME, "crown" if member.leader else "server", member_name, strong=True)
+        return Cell(member.label, CellKind.NAME, "crown" if member.is_leader else "server", member_name, bold=True)
 
     def status_cell(member: Member) -> tuple[str, str]:
         status = member_status(member, state)
@@ -43,8 +43,8 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
         return 100 * free / member.db_size if free is not None and member.db_size and member.healthy else None
 
     def latency(member: Member) -> str | None:
-        known = member.healthy and member.seconds is not None
-        return f"{count(max(1.0, (member.seconds or 0) * 1000))}{NBSP}ms" if known else None
+        known = member.healthy and member.response_seconds is not None
+        return f"{format_count(max(1.0, (member.response_seconds or 0) * 1000))}{NBSP}ms" if known else None
 
     return [
         Column(_("Member"), name, width=180),
@@ -60,7 +60,7 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
             sort_by=reclaimable_bytes,
         ),
         Column(_("Lag"), lambda member: raft_lag(member, state.leader), ColumnKind.COUNT, width=72),
-        Column(_("Latency"), latency, ColumnKind.NUMBER, width=88, sort_by=lambda member: member.seconds),
+        Column(_("Latency"), latency, ColumnKind.NUMBER, width=88, sort_by=lambda member: member.response_seconds),
         Column(_("Details"), lambda member: member_status(member, state).explanation, width=STRETCH),
     ]
 
@@ -91,40 +91,48 @@ def member_status(member: Member, state: EtcdState) -> MemberDisplayStatus:
         )
     if not state.has_leader:
         return MemberDisplayStatus(
-            DisplayState.CRITICAL, _("No leader"), _("It is running, but cannot accept writes without quorum.")
+            DisplayState.CRITICAL, _("No leader"), _("The member is running, but cannot accept writes without quorum.")
         )
-    if member.hidden:
-        return MemberDisplayStatus(DisplayState.OK, _("Online"), _("Only root may see its status."))
+    if member.status_requires_root:
+        return MemberDisplayStatus(
+            DisplayState.OK, _("Online"), _("Only etcd's root user may see the member's status.")
+        )
     lag = raft_lag(member, state.leader)
-    if member.learner:
-        text = _("It is catching up with the leader and does not vote yet.")
+    if member.is_learner:
+        text = _("The learner is catching up with the leader and does not vote yet.")
         if lag is not None and lag <= MAX_NORMAL_LAG:
-            text = _("It has caught up and can be promoted.")
+            text = _("The learner has caught up and can be promoted.")
         return MemberDisplayStatus(DisplayState.BUSY, _("Learner"), text)
     if lag is not None and lag > MAX_NORMAL_LAG:
         return MemberDisplayStatus(
-            DisplayState.WARNING, _("Lagging"), _("{n} log entries behind the leader.").format(n=count(lag))
+            DisplayState.WARNING, _("Lagging"), _("{n} log entries behind the leader.").format(n=format_count(lag))
         )
-    if member.seconds is not None and member.seconds > SLOW_RESPONSE_SECONDS:
+    if member.response_seconds is not None and member.response_seconds > SLOW_RESPONSE_SECONDS:
         return MemberDisplayStatus(
-            DisplayState.WARNING, _("Slow"), _("It responds slowly. Check its disk and network load.")
+            DisplayState.WARNING, _("Slow"), _("The member responds slowly. Check its disk and network load.")
         )
-    text = _("Defragmenting would free {size}.").format(size=size(reclaimable_bytes(member)))
+    text = _("Defragmenting would free {size}.").format(size=format_size(reclaimable_bytes(member)))
     return MemberDisplayStatus(
-        DisplayState.OK, _("Leader") if member.leader else _("Follower"), text if is_worth_defragmenting(member) else ""
+        DisplayState.OK,
+        _("Leader") if member.is_leader else _("Follower"),
+        text if is_worth_defragmenting(member) else "",
     )
 
 
 def card_facts(member: Member, state: EtcdState) -> tuple[tuple[str, str], ...]:
-    revision = count(member.revision)
+    revision = format_count(member.revision)
     raft = DASH
     database = DASH
     if lag := raft_lag(member, state.leader):
-        revision += f" ({ngettext('{n} behind', '{n} behind', lag).format(n=count(lag))})"
+        revision += f" ({ngettext('{n} behind', '{n} behind', lag).format(n=format_count(lag))})"
     if member.raft_term is not None:
-        raft = _("term {term}, index {index}").format(term=count(member.raft_term), index=count(member.raft_index))
+        raft = _("term {term}, index {index}").format(
+            term=format_count(member.raft_term), index=format_count(member.raft_index)
+        )
     if member.db_size is not None and member.healthy:
-        database = _("{size}, {used} in use").format(size=size(member.db_size), used=size(member.db_in_use))
+        database = _("{size}, {used} in use").format(
+            size=format_size(member.db_size), used=format_size(member.db_size_in_use)
+        )
     return (
         (_("ID"), f"{member.id:x}"),
         (_("Client URLs"), ", ".join(member.client_urls) or DASH),
@@ -165,12 +173,12 @@ def problem_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner |
         )
         return ProblemBanner(DisplayState.CRITICAL, _("The etcd database is full"), text, offer_free_space=True)
     quorum = state.quorum
-    offline = [m.label for m in state.members if not m.healthy and not m.learner]
+    offline = [m.label for m in state.members if not m.healthy and not m.is_learner]
     if offline and quorum.spare_voters < 1:
         text = _("Start {members}, or recover it if its data is lost.").format(members=", ".join(offline))
         return ProblemBanner(DisplayState.WARNING, _("One more failure would block all writes to etcd"), text)
-    hidden = hidden_info_text(state)
-    return ProblemBanner(DisplayState.INFO, hidden, login_hint(), offer_login=True) if hidden else None
+    hidden = root_only_info_text(state)
+    return ProblemBanner(DisplayState.INFO, hidden, root_login_hint(), offer_login=True) if hidden else None
 
 
 def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner:
@@ -180,13 +188,13 @@ def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanne
         "etcd has no leader: {online} of {voters} voting members are online, {majority} are required",
         quorum.online_voters,
     ).format(online=quorum.online_voters, voters=quorum.voters, majority=quorum.majority)
-    offline = ", ".join(m.label for m in state.members if not m.healthy and not m.learner)
+    offline = ", ".join(m.label for m in state.members if not m.healthy and not m.is_learner)
     if quorum.has_quorum:
         text = _("Enough members are running, but they cannot reach each other. Check port 2380 between them.")
         return ProblemBanner(DisplayState.CRITICAL, title, text)
-    text = _("etcd rejects writes; files remain accessible. Start {members}.").format(members=offline)
+    text = _("etcd rejects writes; files on the volumes remain accessible. Start {members}.").format(members=offline)
     if survivor is not None:
-        text += " " + _("Only if they are permanently lost, force a new cluster from {member}.").format(
+        text += " " + _("Force a new cluster from {member} only if the offline members are permanently lost.").format(
             member=survivor.label
         )
     return ProblemBanner(DisplayState.CRITICAL, title, text)

@@ -24,8 +24,8 @@ from nasclustergui.subsystems.etcd.members.view.rows import (
     problem_banner,
 )
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, unknown_leader_reason
-from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection, EtcdView
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader, EtcdSection
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
@@ -37,7 +37,7 @@ from nasclustergui.ui.widgets.parts import (
     Button,
     ContentStack,
     Label,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -61,7 +61,7 @@ class MemberAction(Enum):
 class MembersSection(EtcdSection):
     """The Members tab. `banner` shows a cluster-wide problem, if there is one."""
 
-    filter_hint = N_("Filter members")
+    filter_placeholder = N_("Filter members")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
@@ -76,15 +76,15 @@ class MembersSection(EtcdSection):
             [self.add_button, self.snapshot_button, self.card.make_leader_button],
             menu=lambda: [self.card.applicable_buttons, self.buttons],
         )
-        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
-        content = box(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
+        content = as_widget(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
         self.stack = ContentStack(content, _("Reading etcd…"))
         self.setLayout(col(self.stack, gap=0))
-        self.stack.retry.connect(lambda: self.command.emit("etcd.read"))
-        self.tree.row_changed.connect(lambda _key: self._show_card())
+        self.stack.retry_requested.connect(lambda: self.command_requested.emit("etcd.read"))
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self.run_member_action(MemberAction.REMOVE))
-        self.tree.set_menu(lambda _row: self.row_menu(self.card.applicable_buttons))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(self.card.applicable_buttons))
         self.card.action_requested.connect(self.run_member_action)
         self.setFocusProxy(self.tree)
         self.stack.show_loading(_("Waiting for etcd"))
@@ -100,20 +100,20 @@ class MembersSection(EtcdSection):
         self.nospace_button = tool_button(
             _("Free up space…"),
             icon="",
-            callback=lambda: self._propose_recovery(recovery.prepare_free_space, _REVISIONS_TO_KEEP),
+            callback=lambda: self._propose_recovery(recovery.read_and_plan_free_space, _REVISIONS_TO_KEEP),
             kind="primary",
         )
         self.disarm_button = tool_button(
-            _("Disarm only…"), icon="", callback=lambda: self.propose_from_state(plans.plan_disarm)
+            _("Disarm only…"), icon="", callback=lambda: self.propose_from_state(plans.plan_disarm_alarms)
         )
         self.login_button = tool_button(
-            _("Log in…"), icon="", callback=lambda: self.command.emit("config.access:sign-in")
+            _("Log in…"), icon="", callback=lambda: self.command_requested.emit("config.access:sign-in")
         )
 
     # ---- Called by the page
 
-    def set_view(self, view: EtcdView) -> None:
-        super().set_view(view)
+    def set_poll_result(self, view: EtcdPollResult) -> None:
+        super().set_poll_result(view)
         state = view.state
         error = view.error
         if state is not None:
@@ -125,8 +125,8 @@ class MembersSection(EtcdSection):
         self.tree.update_rows(member_rows(state, stale=error is not None))
         if self._pending_selection:
             self.select(self._pending_selection)
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._show(state)
 
     def select(self, key: str) -> None:
@@ -134,7 +134,7 @@ class MembersSection(EtcdSection):
 
         The request is deferred until the members have been read.
         """
-        state = self.view.state
+        state = self.poll_result.state
         self._pending_selection = "" if state else key
         action_buttons = {
             "action:compact": self.compact_button,
@@ -160,7 +160,7 @@ class MembersSection(EtcdSection):
         for widget in self.buttons:
             reason = blocker or ("" if widget is self.snapshot_button else unknown_leader_reason(state))
             widget.set_enabled(not reason, reason)
-        problem = problem_banner(state, recovery.most_recent_member(state))
+        problem = problem_banner(state, recovery.most_up_to_date_member(state))
         for part in (self.banner, self._banner_row):
             part.setVisible(problem is not None)
         if problem is not None:
@@ -172,11 +172,15 @@ class MembersSection(EtcdSection):
         self._show_card()
 
     def _refresh_error(self) -> str:
-        return _("etcd could not be refreshed: {error}").format(error=self.view.error) if self.view.error else ""
+        return (
+            _("etcd could not be refreshed: {error}").format(error=self.poll_result.error)
+            if self.poll_result.error
+            else ""
+        )
 
     def _show_card(self) -> None:
         member = self.selected_member()
-        state = self.view.state
+        state = self.poll_result.state
         self.card.setVisible(member is not None)
         if member is not None and state is not None:
             self.card.show_member(member, state, self._refresh_error())
@@ -185,7 +189,7 @@ class MembersSection(EtcdSection):
 
     def selected_member(self) -> Member | None:
         key = self.tree.current_key()
-        state = self.view.state
+        state = self.poll_result.state
         return (
             next((member for member in state.members if f"{member.id:x}" == key), None) if state is not None else None
         )
@@ -193,8 +197,8 @@ class MembersSection(EtcdSection):
     # ---- Actions
 
     def _open_dialog(self, dialog_type: Callable[..., PlanProducingDialog]) -> None:
-        if self.view.state is not None:
-            self.open_plan_dialog(dialog_type(self.view.state, self.reader.profile, self.window()))
+        if self.poll_result.state is not None:
+            self.open_plan_dialog(dialog_type(self.poll_result.state, self.reader.profile, self.window()))
 
     def run_member_action(self, action: MemberAction) -> None:
         if (member := self.selected_member()) is None:
@@ -209,17 +213,17 @@ class MembersSection(EtcdSection):
             case MemberAction.DEFRAGMENT:
                 self.propose_from_state(plans.plan_defragment, (member,))
             case MemberAction.RECOVER:
-                self._propose_recovery(recovery.prepare_recover_member, f"{member.id:x}")
+                self._propose_recovery(recovery.read_and_plan_recover_member, f"{member.id:x}")
             case MemberAction.FORCE_NEW_CLUSTER:
-                self._propose_recovery(recovery.prepare_force_new_cluster, member.label)
+                self._propose_recovery(recovery.read_and_plan_force_new_cluster, member.label)
 
     def _propose_recovery(self, prepare: Callable[..., Plan], argument: str | int) -> None:
         """Propose a recovery plan, which first reads the nodes' settings in the background."""
 
-        def work(store: Store, job: Job) -> Plan:
-            return prepare(store, self.reader.cluster, argument, job)
+        def work(store: EtcdStore, job: Job) -> Plan:
+            return prepare(store, self.reader.cluster_name, argument, job)
 
-        self.notice.emit(DisplayState.BUSY, _("Reading the etcd settings from the nodes…"))
+        self.toast_requested.emit(DisplayState.BUSY, _("Reading the etcd settings from the nodes…"))
         self.reader.read(self, work, self.plan_proposed.emit, self.report_error)
 
 
@@ -271,17 +275,20 @@ class MemberCard(DetailsPane):
             alarm.kind == "NOSPACE" and alarm.member == member.label for alarm in state.alarms
         )
         applicable = {
-            self.make_leader_button: member.healthy and not member.leader and not member.learner and not is_leaderless,
-            self.promote_button: member.learner and bool(member.name),
+            self.make_leader_button: member.healthy
+            and not member.is_leader
+            and not member.is_learner
+            and not is_leaderless,
+            self.promote_button: member.is_learner and bool(member.name),
             self.defragment_button: member.healthy and not is_leaderless,
             self.recover_button: bool(member.node) and is_critical and not is_leaderless and not is_out_of_space,
-            self.force_button: is_leaderless and member.healthy and not member.learner,
+            self.force_button: is_leaderless and member.healthy and not member.is_learner,
             self.remove_button: not is_leaderless,
         }
         self.set_applicable(tuple(widget for widget, applies in applicable.items() if applies))
         reasons = {
             self.make_leader_button: why_not_make_leader(state, member),
-            self.promote_button: _refusal_reason(assess_promote(state.members, member)) if member.learner else "",
+            self.promote_button: _refusal_reason(assess_promote(state.members, member)) if member.is_learner else "",
             self.remove_button: _refusal_reason(assess_remove(state.members, member)),
         }
         for widget in self.applicable_buttons:
@@ -290,4 +297,4 @@ class MemberCard(DetailsPane):
 
 
 def _refusal_reason(assessment: QuorumAssessment) -> str:
-    return assessment.reason if assessment.refused else ""
+    return assessment.reason if assessment.is_refused else ""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, NodeScrubStatus, ScrubStatus
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
@@ -20,18 +20,18 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
             ColumnKind.NAME,
             width=STRETCH,
             icon="server",
-            strong=lambda _node: True,
+            bold=lambda _node: True,
         ),
         Column(_("Status"), node_badge, ColumnKind.STATE, width=150),
         Column(
             _("Scrubbed"),
-            lambda node: node.scrubbed if node.last_run_at is not None else None,
+            lambda node: node.scrubbed_count if node.last_run_at is not None else None,
             ColumnKind.COUNT,
             width=96,
         ),
         Column(
             title=_("Skipped"),
-            value=lambda node: node.skipped if node.last_run_at is not None else None,
+            value=lambda node: node.skipped_count if node.last_run_at is not None else None,
             kind=ColumnKind.COUNT,
             width=96,
             hide_below_width=760,
@@ -39,7 +39,7 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
         Column(_("Last run ended"), lambda node: node.last_run_at, ColumnKind.TIME, width=150),
         Column(
             title=_("Duration"),
-            value=lambda node: round(node.seconds) if node.last_run_at is not None else None,
+            value=lambda node: round(node.last_run_seconds) if node.last_run_at is not None else None,
             kind=ColumnKind.DURATION,
             width=110,
             hide_below_width=900,
@@ -50,13 +50,14 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
 def bitrot_rows(scrub: ScrubStatus, stale: bool = False) -> list[Row]:
     node_rows = build_rows(bitrot_columns(), scrub.nodes, lambda node: f"n/{node.node}", stale)
     return [
-        row._replace(children=tuple(map(_file_row, n.corrupted))) for row, n in zip(node_rows, scrub.nodes, strict=True)
+        row._replace(children=tuple(map(_file_row, n.corrupted_files)))
+        for row, n in zip(node_rows, scrub.nodes, strict=True)
     ]
 
 
 def node_badge(node: NodeScrubStatus) -> StatusBadge:
     """Return the status badge for a node's last scrub result."""
-    if n := max(node.errors, len(node.corrupted)):
+    if n := max(node.error_count, len(node.corrupted_files)):
         return _corrupted_badge(n)
     return (
         StatusBadge("ok", _("None found"))
@@ -68,7 +69,7 @@ def node_badge(node: NodeScrubStatus) -> StatusBadge:
 def scrub_badge(scrub: ScrubStatus | None) -> StatusBadge:
     if scrub is None:
         return StatusBadge("stopped", _("Disabled"))
-    if n := max(sum(node.errors for node in scrub.nodes), len(scrub.corrupted)):
+    if n := max(sum(node.error_count for node in scrub.nodes), len(scrub.corrupted_files)):
         return _corrupted_badge(n)
     if scrub.running:
         return StatusBadge("busy", _("Scrubbing"))
@@ -76,7 +77,7 @@ def scrub_badge(scrub: ScrubStatus | None) -> StatusBadge:
 
 
 def _corrupted_badge(n: int) -> StatusBadge:
-    return StatusBadge("critical", ngettext("{n} corrupted", "{n} corrupted", n).format(n=count(n)))
+    return StatusBadge("critical", ngettext("{n} corrupted", "{n} corrupted", n).format(n=format_count(n)))
 
 
 def _file_row(file: CorruptedFile) -> Row:

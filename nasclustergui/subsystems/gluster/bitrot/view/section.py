@@ -12,9 +12,14 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.bitrot import plans
 from nasclustergui.subsystems.gluster.bitrot.dialogs import BitrotSettingsDialog, frequency_labels, throttle_labels
-from nasclustergui.subsystems.gluster.bitrot.heal import heal_blocker, integrity_text, plan_heal_corrupted, read_copies
+from nasclustergui.subsystems.gluster.bitrot.heal import (
+    heal_blocking_reason,
+    integrity_text,
+    plan_heal_corrupted,
+    read_copies,
+)
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, FileCopy, ScrubStatus
-from nasclustergui.subsystems.gluster.bitrot.read import current_settings, is_enabled, read_scrub
+from nasclustergui.subsystems.gluster.bitrot.read import current_settings, is_enabled, read_scrub_status
 from nasclustergui.subsystems.gluster.bitrot.view.rows import bitrot_columns, bitrot_rows, scrub_badge
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
@@ -26,7 +31,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
-from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, box, col, stretched
+from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, as_widget, col, stretched
 
 CopiesByFile = Mapping[str, Sequence[FileCopy]]
 
@@ -34,7 +39,7 @@ CopiesByFile = Mapping[str, Sequence[FileCopy]]
 class BitrotSection(StorageSection):
     """Shows the scrub status and a card with all copies of the selected file, or a button to enable detection."""
 
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -56,22 +61,24 @@ class BitrotSection(StorageSection):
         check = CardAction("check-copies", _("Check copies again"), "refresh-cw", "quiet")
         self.details_pane = self.card = SelectionCard((check, heal), self)
         self.action_bar: ActionBar = ActionBar(
-            [self.read_button(), self.action_buttons["ondemand"], self.action_buttons["settings"]],
+            [self.create_refresh_button(), self.action_buttons["ondemand"], self.action_buttons["settings"]],
             menu=lambda: [self.card.relevant_buttons(), self.action_buttons.values()],
-            leading=[self._badge],
+            left_widgets=[self._badge],
         )
-        self.stack = ContentStack(box(col(self.action_bar, stretched(self.tree), gap=0)), _("Querying the scrubbers…"))
+        self.stack = ContentStack(
+            as_widget(col(self.action_bar, stretched(self.tree), gap=0)), _("Querying the scrubbers…")
+        )
         self.setLayout(col(self.stack, gap=0))
-        self.tree.row_changed.connect(lambda _key: self._show_card())
-        self.tree.set_menu(
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
+        self.tree.set_context_menu_factory(
             lambda entry: self.row_menu(self.card.relevant_buttons() if isinstance(entry.data, CorruptedFile) else ())
         )
         self.card.action_requested.connect(self.act)
         # Not refreshed automatically: reading the status holds the volume lock, which makes other clients' commands
         # fail.
-        self.reading = self.add_query(self._read_status, self._show, self.stack)
-        context.changed.connect(self.copies.clear)
-        context.changed.connect(self._copy_errors.clear)
+        self.reading = self.add_polled_query(self._read_status, self._show, self.stack)
+        context.invalidated.connect(self.copies.clear)
+        context.invalidated.connect(self._copy_errors.clear)
         self.setFocusProxy(self.tree)
 
     def _button(self, action: str, text: str, icon: str, kind: str = "normal") -> Button:
@@ -79,10 +86,10 @@ class BitrotSection(StorageSection):
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Show a new state, and reload the scrub status if detection was enabled or disabled."""
         before = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         current = self.volume
         if before is None or current is None or is_enabled(before) != is_enabled(current):
             self.reading.refresh()
@@ -95,8 +102,10 @@ class BitrotSection(StorageSection):
         if volume is None or volume.status is not VolumeStatus.STARTED:
             return None
         before = self.reading.value
-        known_paths = {file.key: file.path for file in before.corrupted if file.path} if before is not None else {}
-        return read_scrub(pool, volume, job, known_paths)
+        known_paths = (
+            {file.key: file.path for file in before.corrupted_files if file.path} if before is not None else {}
+        )
+        return read_scrub_status(pool, volume, job, known_paths)
 
     def _check_copies(self, file: CorruptedFile) -> None:
         """Verify all copies of a file on their nodes. The duration depends on the file size."""
@@ -124,9 +133,13 @@ class BitrotSection(StorageSection):
 
     # ---- Display
 
-    def unreadable(self) -> str:
+    def read_only_reason(self) -> str:
         """Return why no changes are possible now, or ""."""
-        return super().unreadable() if self.reading.error is None else _("The scrub status is currently unavailable.")
+        return (
+            super().read_only_reason()
+            if self.reading.error is None
+            else _("The scrub status is currently unavailable.")
+        )
 
     def _show(self) -> None:
         volume = self.volume
@@ -143,7 +156,7 @@ class BitrotSection(StorageSection):
                 "signatures."
             )
             self.stack.show_empty("shield-check", _("Bitrot detection"), text, [self.enable_button])
-            blocker = self.unreadable() or ("" if started else _("The volume is stopped."))
+            blocker = self.read_only_reason() or ("" if started else _("The volume is stopped."))
             self.enable_button.set_enabled(not blocker, blocker)
         elif not started:
             text = _("Bitrot detection is enabled, but the scrubbers only run while the volume is started.")
@@ -158,25 +171,25 @@ class BitrotSection(StorageSection):
     def _show_rows(self) -> None:
         scrub = self.reading.value
         volume = self.volume
-        blocker = self.unreadable()
+        blocker = self.read_only_reason()
         if scrub is None or volume is None:
             return
         self.tree.update_rows(bitrot_rows(scrub, self.reading.error is not None))
         badge = scrub_badge(scrub)
         self._badge.set_state(badge.state, badge.label, badge.state not in ("ok", "stopped"))
-        as_of = _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.at))
+        as_of = _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.read_at))
         self.action_bar.set_status(" · ".join((as_of, *self._summary_parts(scrub, volume))))
         reasons = {
             "ondemand": _("A scrub is already running.") if scrub.running else "",
             "pause": _("Scrubbing is already paused.") if scrub.paused else "",
             "resume": "" if scrub.paused else _("Scrubbing is not paused."),
-            "heal-all": "" if scrub.corrupted else _("No files are corrupted."),
+            "heal-all": "" if scrub.corrupted_files else _("No files are corrupted."),
         }
         for action, action_button in self.action_buttons.items():
             reason = blocker or reasons.get(action, "")
             action_button.set_enabled(not reason, reason)
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            first = next(iter(scrub.corrupted), None)
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            first = next(iter(scrub.corrupted_files), None)
             self.tree.select_key(f"f/{first.gfid}/{first.brick}" if first else f"n/{scrub.nodes[0].node}")
         self._show_card()
 
@@ -208,16 +221,16 @@ class BitrotSection(StorageSection):
             disabled_reasons = {"check-copies": "", "heal": _("The copies have not been checked yet.")}
         else:
             text = "\n".join(f"{copy.brick}: {integrity_text(copy)}{_copy_detail(copy)}" for copy in copies)
-            blocker = heal_blocker(volume, file.brick, copies)
+            blocker = heal_blocking_reason(volume, file.brick, copies)
             disabled_reasons = {"check-copies": "", "heal": blocker}
             text += f"\n{blocker}" if blocker else ""
         facts = _("on {brick}, GFID {gfid}").format(brick=file.brick, gfid=file.gfid)
         self.card.show_item(
             file.display_name,
             badge=StatusBadge("critical", _("Corrupted")),
-            facts=facts,
+            summary=facts,
             note=text,
-            actions=disabled_reasons,
+            disabled_reason_by_action=disabled_reasons,
         )
 
     # ---- Actions
@@ -239,7 +252,7 @@ class BitrotSection(StorageSection):
         elif action == "heal" and file is not None:
             self.propose_with_state(plan_heal_corrupted, volume, [file], self.copies)
         elif action == "heal-all" and scrub is not None:
-            self._heal_all(volume, scrub.corrupted)
+            self._heal_all(volume, scrub.corrupted_files)
         elif action in ("enable", "disable"):
             self.propose_with_state(plans.plan_enable if action == "enable" else plans.plan_disable, volume)
         else:
@@ -253,18 +266,24 @@ class BitrotSection(StorageSection):
             self.copies.update(copies)
             self.propose_with_state(plan_heal_corrupted, volume, files, copies)
 
-        self.notice.emit(DisplayState.BUSY, _("Reading all copies and checking them against their signatures."))
+        self.toast_requested.emit(
+            DisplayState.BUSY, _("Reading all copies and checking them against their signatures.")
+        )
         self.reader.read(self, work, done, partial(show_error, self.window()))
 
     def _open_settings(self, volume: Volume) -> None:
         current = current_settings(volume)
 
         def plan(wanted: dict[str, str]) -> Plan:
-            return plans.plan_settings(self.volume or volume, wanted, current, self.state, self.reader.cluster)
+            return plans.plan_settings(self.volume or volume, wanted, current, self.state, self.reader.cluster_name)
 
         self.open_plan_dialog(
             BitrotSettingsDialog(
-                volume=volume.name, present=current, plan=plan, profile=self.reader.profile, parent=self.window()
+                volume=volume.name,
+                current_settings=current,
+                plan_factory=plan,
+                profile=self.reader.profile,
+                parent=self.window(),
             )
         )
 

@@ -8,9 +8,9 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec, replication_text
 from nasclustergui.subsystems.gluster.dialogs.assessment import needs_force
-from nasclustergui.subsystems.gluster.dialogs.base import PlanBuilder
+from nasclustergui.subsystems.gluster.dialogs.base import PlanFactory
 from nasclustergui.subsystems.gluster.dialogs.brick_layout import BrickLayoutDialog, BrickLocations
-from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, ReplicaDraft, SetShape
+from nasclustergui.subsystems.gluster.dialogs.draft import BrickSetShape, LayoutDraft, ReplicaDraft
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.layout import LayoutItem
@@ -30,12 +30,12 @@ class _AddBricksBase(BrickLayoutDialog):
 
     def _build_layout(self, heading: str, *form: LayoutItem) -> None:
         body = row(self._disk_card(), stretched(self._sets_column(heading)), gap=16)
-        self.compose(
+        self.set_body_and_footer(
             col(row(*form, FLEXIBLE_SPACE), stretched(body), gap=12, margins=(24, 14, 24, 14)),
             self.create_footer(self.discard_button),
         )
         self.refresh()
-        self.disks.setFocus()
+        self.disk_tree.setFocus()
 
     def refresh(self) -> None:
         set_invalid(self.field, bool(self.path_error()))
@@ -60,11 +60,13 @@ class _AddBricksBase(BrickLayoutDialog):
 class AddBricksDialog(_AddBricksBase):
     """Adds whole sets to a volume. The `rebalance_box` check box starts a rebalance afterwards."""
 
-    def __init__(self, volume: Volume, plan: PlanBuilder, profile: Profile | None, parent: QWidget) -> None:
+    def __init__(self, volume: Volume, plan_factory: PlanFactory, profile: Profile | None, parent: QWidget) -> None:
         subtitle = _("Add whole sets of the same type. Existing files stay in place until a rebalance")
-        draft = LayoutDraft(SetShape(volume.type, volume.set_size, volume.redundancy), len(volume.sets) + 1)
+        draft = LayoutDraft(BrickSetShape(volume.type, volume.set_size, volume.redundancy), len(volume.brick_sets) + 1)
         title = _("Add bricks to volume {name}").format(name=volume.name)
-        super().__init__(title=title, description=subtitle, draft=draft, plan=plan, profile=profile, parent=parent)
+        super().__init__(
+            title=title, description=subtitle, draft=draft, plan_factory=plan_factory, profile=profile, parent=parent
+        )
         self.volume = volume
         started = volume.status is VolumeStatus.STARTED
         self.rebalance_box = QCheckBox(_("Rebalance afterwards to spread files across the new bricks"))
@@ -90,17 +92,19 @@ def replica_choices(volume: Volume) -> list[tuple[str, ReplicaSpec]]:
 class IncreaseReplicasDialog(_AddBricksBase):
     draft: ReplicaDraft
 
-    def __init__(self, volume: Volume, plan: PlanBuilder, profile: Profile | None, parent: QWidget) -> None:
+    def __init__(self, volume: Volume, plan_factory: PlanFactory, profile: Profile | None, parent: QWidget) -> None:
         subtitle = _("All files are copied to the new bricks, which add redundancy once that is done")
         options = replica_choices(volume)
         _label, recommended = options[0]
         draft = ReplicaDraft(volume, recommended)
         title = _("Increase the replica count of volume {name}").format(name=volume.name)
-        super().__init__(title=title, description=subtitle, draft=draft, plan=plan, profile=profile, parent=parent)
+        super().__init__(
+            title=title, description=subtitle, draft=draft, plan_factory=plan_factory, profile=profile, parent=parent
+        )
         self.volume = volume
         self.layout_box = combo(options)
         self.layout_box.currentIndexChanged.connect(self._on_layout_changed)
-        kind_field = Field(_("Instead of {kind}").format(kind=replication_text(volume)), self.layout_box)
+        kind_field = Field(_("New layout (now: {kind})").format(kind=replication_text(volume)), self.layout_box)
         field = self._directory_field(volume.name)
         self._build_layout(
             _("Volume sets"), kind_field, 16, field, 16, col(FLEXIBLE_SPACE, self.set_aside_box, fixed_space(6))

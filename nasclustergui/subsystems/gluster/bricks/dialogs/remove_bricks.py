@@ -13,16 +13,16 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import DASH, count, percent, size, size_parts
-from nasclustergui.subsystems.gluster.bricks.removal import check_space, validated_set_indices, without_sets
+from nasclustergui.core.units import DASH, format_count, format_percent, format_size, format_size_pair
+from nasclustergui.subsystems.gluster.bricks.removal import assess_space, validated_set_indices, without_sets
 from nasclustergui.subsystems.gluster.bricks.replica_count import (
-    reduce_blocker,
     replication_text,
     suggest_bricks_to_remove,
+    why_not_reduce_replicas,
     with_reduced_replicas,
 )
 from nasclustergui.subsystems.gluster.dialogs.assessment import LayoutNote
-from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, PlanBuilder
+from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, PlanFactory
 from nasclustergui.subsystems.gluster.dialogs.layout_summary import NoteList, SummaryTile
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.safety import Availability, worst_availability
@@ -33,7 +33,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -55,7 +55,7 @@ class SetRow(Panel):
 
     def __init__(self, volume: Volume, set_index: int, per_brick: bool) -> None:
         """Create the row, with one check box per brick if `per_brick` is set and otherwise one for the set."""
-        brick_set = volume.sets[set_index]
+        brick_set = volume.brick_sets[set_index]
         title = _("Set {n}").format(n=set_index + 1)
         self._space = Label("", "caption", "text_secondary")
         self._badge = Badge(DisplayState.OK, label="")
@@ -71,7 +71,7 @@ class SetRow(Panel):
             brick_labels = ElidedLabel(", ".join(map(_brick_label, brick_set)), "caption", "text_secondary")
             if volume.set_size == 1:
                 set_check = _create_check_box(_brick_label(brick_set[0]), brick_set[0].name)
-                brick_labels = ElidedLabel(brick_set[0].path, "mono", "text_muted", middle=True)
+                brick_labels = ElidedLabel(brick_set[0].path, "mono", "text_muted", elide_middle=True)
             self.check_boxes = {names: set_check}
             body = col(
                 row(set_check, self._badge, stretched(brick_labels, factor=100), FLEXIBLE_SPACE, self._space, gap=8),
@@ -92,7 +92,7 @@ class SetRow(Panel):
 
     def show_volume(self, volume: Volume, set_index: int) -> None:
         """Show the set's current usage and status."""
-        brick_set = volume.sets[set_index]
+        brick_set = volume.brick_sets[set_index]
         known = [
             (brick.used, brick.size)
             for brick in brick_set
@@ -102,7 +102,9 @@ class SetRow(Panel):
         if known:  # the usage of the fullest brick and the size of the smallest, scaled to the whole set
             most_used = max(used for used, _size in known)
             smallest = min(brick_size for _used, brick_size in known)
-            part, total = size_parts(volume.data_brick_count * most_used, volume.data_brick_count * smallest)
+            part, total = format_size_pair(
+                volume.data_bricks_per_set * most_used, volume.data_bricks_per_set * smallest
+            )
             text = _("{used} of {total} used").format(used=part, total=total)
         self._space.set_text(text)
         state, status_text = _brick_set_badge(volume, brick_set)
@@ -128,10 +130,10 @@ class SetSelector(QScrollArea):
         shape = (per_brick, tuple(brick.name for brick in volume.bricks))
         if shape != self._rows_key:
             self._rows_key = shape
-            self.rows = [SetRow(volume, n, per_brick) for n in range(len(volume.sets))]
+            self.rows = [SetRow(volume, n, per_brick) for n in range(len(volume.brick_sets))]
             for set_row in self.rows:
                 set_row.toggled.connect(self.changed)
-            self.setWidget(box(col(*self.rows, FLEXIBLE_SPACE, gap=6)))
+            self.setWidget(as_widget(col(*self.rows, FLEXIBLE_SPACE, gap=6)))
             self.viewport().setAutoFillBackground(False)
         for set_index, set_row in enumerate(self.rows):
             set_row.show_volume(volume, set_index)
@@ -170,7 +172,9 @@ def _brick_set_badge(volume: Volume, brick_set: tuple[Brick, ...]) -> tuple[str,
         return DisplayState.UNKNOWN, _("Unknown")
     waiting = max((brick.heal_pending or 0 for brick in brick_set), default=0)
     if waiting:
-        return DisplayState.BUSY, ngettext("{n} pending heal", "{n} pending heal", waiting).format(n=count(waiting))
+        return DisplayState.BUSY, ngettext("{n} pending heal", "{n} pending heal", waiting).format(
+            n=format_count(waiting)
+        )
     return "ok", ""
 
 
@@ -180,24 +184,24 @@ class RemovalSpec:
 
     Attributes:
         bricks: The names of the bricks.
-        replicas: Whether replicas are removed from every set, rather than whole sets.
+        reduces_replica_count: Whether replicas are removed from every set, rather than whole sets.
         force: Remove sets without migrating their files, or replicas even if they hold the only good copy.
     """
 
     volume: Volume
     bricks: tuple[str, ...]
-    replicas: bool = False
+    reduces_replica_count: bool = False
     force: bool = False
 
 
 class RemoveBricksDialog(FooterPlanDialog):
-    """Selects bricks to remove. `plan` builds the plan and may raise NasError.
+    """Selects bricks to remove. `plan_factory` builds the plan and may raise NasError.
 
     Attributes:
         refusal: Why the selection can't be removed; "" if it can.
     """
 
-    def __init__(self, volume: Volume, plan: PlanBuilder, profile: Profile | None, parent: QWidget) -> None:
+    def __init__(self, volume: Volume, plan_factory: PlanFactory, profile: Profile | None, parent: QWidget) -> None:
         subtitle = _("Select the bricks to remove. You will see the exact commands before anything runs")
         super().__init__(
             title=_("Remove bricks from {name}").format(name=volume.name),
@@ -207,16 +211,16 @@ class RemoveBricksDialog(FooterPlanDialog):
             parent=parent,
         )
         self.volume = volume
-        self._plan_builder = plan
+        self._plan_builder = plan_factory
         self._current_plan: Plan | None = None
         self._comparing = False
         self.refusal = ""
         self.sets_radio = QRadioButton(_("Whole sets: less capacity. Their files are first migrated to the other sets"))
         self.replicas_radio = QRadioButton(
-            _("Replicas: less redundancy, same capacity. Bricks leave every set; nothing is migrated")
+            _("Replicas: less redundancy, same capacity. Bricks are removed from every set; nothing is migrated")
         )
-        has_one_set = len(volume.sets) < 2
-        replica_blocker = reduce_blocker(volume)
+        has_one_set = len(volume.brick_sets) < 2
+        replica_blocker = why_not_reduce_replicas(volume)
         single_set_reason = _("The volume has only one set, so its files cannot be migrated.") if has_one_set else ""
         for radio, reason in ((self.sets_radio, single_set_reason), (self.replicas_radio, replica_blocker)):
             radio.setEnabled(not reason)
@@ -234,7 +238,7 @@ class RemoveBricksDialog(FooterPlanDialog):
         tiles = row(stretched(self.usable_tile), stretched(self.migration_tile), stretched(self.tolerance_tile), gap=10)
         radios = col(self.sets_radio, self.replicas_radio, gap=6)
         parts = (radios, heading, stretched(self.set_selector), tiles, self.notes, self._refusal_label, self.force_box)
-        self.compose(col(*parts, gap=12, margins=(24, 14, 24, 14)), self.create_footer())
+        self.set_body_and_footer(col(*parts, gap=12, margins=(24, 14, 24, 14)), self.create_footer())
         self.set_selector.changed.connect(self._on_selection_changed)
         self.suggest_button.clicked.connect(
             lambda: self.set_selector.select_bricks(suggest_bricks_to_remove(self.volume))
@@ -252,7 +256,7 @@ class RemoveBricksDialog(FooterPlanDialog):
         self.suggest_button.setVisible(self.replicas_radio.isChecked())
         self.refresh()
 
-    def set_comparing(self, comparing: bool) -> None:
+    def set_checking_pending_heals(self, comparing: bool) -> None:
         """Set whether pending heals are being compared. No replica can be removed until that is finished."""
         self._comparing = comparing
         self.refresh()
@@ -306,7 +310,7 @@ class RemoveBricksDialog(FooterPlanDialog):
     def _try_plan(self, spec: RemovalSpec) -> tuple[Plan | None, str]:
         if not spec.bricks:
             return None, _("Nothing is selected")
-        if spec.replicas and self._comparing:
+        if spec.reduces_replica_count and self._comparing:
             return None, _("Comparing the pending heals on all bricks…")
         try:
             return self._plan_builder(spec), ""
@@ -328,69 +332,73 @@ class RemoveBricksDialog(FooterPlanDialog):
         after = self._volume_after()
         if after is None:
             for tile in (self.usable_tile, self.migration_tile, self.tolerance_tile):
-                tile.set_content(DASH, unit="", foot="")
+                tile.set_content(DASH, unit="", footer="")
             return
         self._show_usable(after)
         self._show_migration()
-        availability = worst_availability(after, losses=1)
+        availability = worst_availability(after, failed_node_count=1)
         if availability is Availability.FULL:
-            self.tolerance_tile.set_content(_("Yes"), unit="", foot=_("reads and writes continue"), state="ok")
+            self.tolerance_tile.set_content(_("Yes"), unit="", footer=_("reads and writes continue"), state="ok")
         else:
             lost = (
                 _("access depends on one node")
                 if availability is Availability.NONE
                 else _("some files become inaccessible")
             )
-            self.tolerance_tile.set_content(_("No"), unit="", foot=lost, state="warn")
+            self.tolerance_tile.set_content(_("No"), unit="", footer=lost, state="warn")
 
     def _volume_after(self) -> Volume | None:
         """Return the volume as it would be after the removal, or None if the selection is invalid."""
         spec = self.spec()
         try:
-            if spec.replicas:
+            if spec.reduces_replica_count:
                 return with_reduced_replicas(self.volume, spec.bricks)
             return without_sets(self.volume, validated_set_indices(self.volume, spec.bricks))
         except NasError:
             return None
 
     def _show_usable(self, after: Volume) -> None:
-        before = self.volume.usable
-        usable = after.usable
-        free = self.volume.available
+        before = self.volume.usable_bytes
+        usable = after.usable_bytes
+        free = self.volume.available_bytes
         if usable is None:
-            self.usable_tile.set_content(DASH, unit="", foot=_("sizes unknown"))
+            self.usable_tile.set_content(DASH, unit="", footer=_("sizes unknown"))
             return
-        unit = _("instead of {size}").format(size=size(before)) if before is not None and before != usable else ""
+        unit = (
+            _("instead of {size}").format(size=format_size(before)) if before is not None and before != usable else ""
+        )
         foot = ""
         state = ""
         if before is not None and free is not None and usable:
             used_fraction = (before - free) / usable
-            foot = _("{percent} used").format(percent=percent(100 * used_fraction))
+            foot = _("{percent} used").format(percent=format_percent(100 * used_fraction))
             if used_fraction > 1:
                 state = DisplayState.CRITICAL
             elif used_fraction > 0.9:
                 state = DisplayState.WARNING
             else:
                 state = DisplayState.OK
-        self.usable_tile.set_content(size(usable), unit, foot, state)
+        self.usable_tile.set_content(format_size(usable), unit, foot, state)
 
     def _show_migration(self) -> None:
         spec = self.spec()
-        if spec.replicas or spec.force:
+        if spec.reduces_replica_count or spec.force:
             text = _("the files are not migrated")
-            if spec.replicas:
+            if spec.reduces_replica_count:
                 text = _("every file keeps {kind}").format(
                     kind=replication_text(with_reduced_replicas(self.volume, spec.bricks))
                 )
-            self.migration_tile.set_content(_("Nothing"), unit="", foot=text, state="" if spec.replicas else "critical")
+            self.migration_tile.set_content(
+                _("Nothing"), unit="", footer=text, state="" if spec.reduces_replica_count else "critical"
+            )
             return
-        space = check_space(self.volume, validated_set_indices(self.volume, spec.bricks))
-        if space.needed is None or space.free is None:
-            self.migration_tile.set_content(DASH, unit="", foot=_("sizes unknown"))
+        space = assess_space(self.volume, validated_set_indices(self.volume, spec.bricks))
+        if space.needed_bytes is None or space.free_bytes is None:
+            self.migration_tile.set_content(DASH, unit="", footer=_("sizes unknown"))
             return
-        foot = _("the other sets can take {size}").format(size=size(space.free))
+        foot = _("the other sets can take {size}").format(size=format_size(space.free_bytes))
         self.migration_tile.set_content(
-            size(space.needed), unit="", foot=foot, state="ok" if space.fits else "critical"
+            format_size(space.needed_bytes), unit="", footer=foot, state="ok" if space.fits else "critical"
         )
 
     def make_plan(self) -> Plan:

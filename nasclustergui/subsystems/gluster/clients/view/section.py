@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from PySide6.QtWidgets import QCheckBox
 
-from nasclustergui.core.clock import collect_response_times, response_time, wall_time
+from nasclustergui.core.clock import collect_response_timestamps, oldest_response_timestamp, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
@@ -19,13 +19,13 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, as_widget, col, row, stretched
 
 MAX_AGE_SECONDS = 20.0  # seconds after which opening the section reads the clients again, which takes the volume lock
 
 
 class ClientsSection(StorageSection):
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -37,21 +37,21 @@ class ClientsSection(StorageSection):
         self.daemons_box = QCheckBox(_("Show GlusterFS daemons"))
         self.daemons_box.toggled.connect(lambda _on: self._show())
         self.refresh_button = tool_button(_("Refresh"), "refresh-cw", self.read, "quiet")
-        self.action_bar: ActionBar = ActionBar([self.refresh_button], leading=[self.daemons_box])
+        self.action_bar: ActionBar = ActionBar([self.refresh_button], left_widgets=[self.daemons_box])
         self.banner = Banner(DisplayState.WARNING, title="")
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
-        self.stack.retry.connect(self.read)
-        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
+        self.stack.retry_requested.connect(self.read)
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
         self.setLayout(col(self.action_bar, self._banner_row, stretched(self.stack), gap=0))
         self.setFocusProxy(self.tree)
-        context.changed.connect(self._on_changed)
+        context.invalidated.connect(self._on_changed)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Show a new state. Clients are only read again if the volume or its status changed."""
         before = self.volume
         current = view.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if current is not None and (before is None or (before.uuid, before.status) != (current.uuid, current.status)):
             self.listing = None
             self._on_changed()
@@ -75,8 +75,8 @@ class ClientsSection(StorageSection):
         self.stack.show_loading()
 
         def read_with_time(pool: Pool, job: Job) -> tuple[ClientList, float]:
-            with collect_response_times():
-                return read_clients(pool, volume, job), response_time()
+            with collect_response_timestamps():
+                return read_clients(pool, volume, job), oldest_response_timestamp()
 
         self.reader.read(self, read_with_time, self._on_result, self._on_failed)
 

@@ -31,11 +31,11 @@ class DiskSlot(QWidget):
 
     Signals:
         changed: The disk was replaced or removed.
-        refused: A disk can't be used; carries the reason.
+        disk_rejected: A disk can't be used; carries the reason.
     """
 
     changed = Signal()
-    refused = Signal(str)
+    disk_rejected = Signal(str)
 
     def __init__(self) -> None:
         super().__init__()
@@ -58,9 +58,9 @@ class DiskSlot(QWidget):
         self.update()
 
     def set_disk(self, disk: Disk) -> bool:
-        """Select the disk. If it can't hold a brick, emit `refused` and return False."""
+        """Select the disk. If it can't hold a brick, emit `disk_rejected` and return False."""
         if disk.unusable_reason:
-            self.refused.emit(
+            self.disk_rejected.emit(
                 _("{node} {disk}: {reason}").format(node=disk.node, disk=disk.label, reason=disk.unusable_reason)
             )
             return False
@@ -138,8 +138,8 @@ class DiskSlot(QWidget):
             )
             draw_drop_target(painter, rect, "critical" if dragged.unusable_reason else "info", text)
         elif self.disk is not None:
-            slot_paint.draw_disk(painter, rect, self.disk, arbiter=False, hover_remove=None)
+            slot_paint.draw_disk(painter, rect, self.disk, arbiter=False, hovered_remove_rect=None)
         else:
-            slot_paint.draw_empty(painter, rect, _("Drop a disk here"), _("or select one below and press Enter"))
+            slot_paint.draw_empty_slot(painter, rect, _("Drop a disk here"), _("or select one below and press Enter"))
         if self.hasFocus():
             slot_paint.draw_focus_frame(painter, rect.adjusted(3, 3, -3, -3))

@@ -13,7 +13,7 @@ from PySide6.QtWidgets import QGridLayout, QWidget
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count, percent, size
+from nasclustergui.core.units import DASH, format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster.dialogs.assessment import LayoutNote
 from nasclustergui.subsystems.gluster.disk_replacement.meter import healed_fraction
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
 )
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
-from nasclustergui.subsystems.gluster.disk_replacement.text import disk_label
+from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import required_bytes
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.ui.theme import manager as theme
@@ -35,7 +35,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Meter,
     OutputView,
-    box,
+    as_widget,
     col,
     row,
     state_icon,
@@ -75,8 +75,8 @@ def _diagnose_stage_text(findings: VolumeDiagnosis | None, diagnosis: BrickDiagn
 def _destination_text(remedy: BrickRemedy) -> str:
     return {
         BrickRemedy.RESTART: _("The old disk, with its existing data."),
-        BrickRemedy.SAME_PATH: _("The same path, on the new disk."),
-        BrickRemedy.ELSEWHERE: _("Another disk."),
+        BrickRemedy.RESET_BRICK: _("The same path, on the new disk."),
+        BrickRemedy.REPLACE_BRICK: _("Another disk."),
         BrickRemedy.HEAL_AND_VERIFY: _("The new brick is in place."),
         BrickRemedy.NOTHING: "",
     }[remedy]
@@ -92,14 +92,16 @@ def _replace_stage_text(remedy: BrickRemedy) -> str:
 
 def _heal_stage(volume: Volume, diagnosis: BrickDiagnosis) -> tuple[str, float | None]:
     """Return a description of the pending heals, and the fraction of its set's files that the brick holds."""
-    known = [brick.heal_pending for brick in volume.set_of(diagnosis.brick) if brick.heal_pending is not None]
-    fraction = healed_fraction(volume, diagnosis.brick, volume.heal_peak)
+    known = [brick.heal_pending for brick in volume.brick_set_of(diagnosis.brick) if brick.heal_pending is not None]
+    fraction = healed_fraction(volume, diagnosis.brick, volume.peak_heal_backlog)
     if not known:
         return _("The number of pending heals is unknown."), fraction
     n = max(known)
-    text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", n).format(n=count(n))
+    text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", n).format(n=format_count(n))
     if fraction is not None:
-        text = _("{text} The disk holds {share} of its set's files.").format(text=text, share=percent(100 * fraction))
+        text = _("{text} The disk holds {share} of its set's files.").format(
+            text=text, share=format_percent(100 * fraction)
+        )
     return text, fraction
 
 
@@ -164,7 +166,7 @@ class ReplacementStages(QWidget):
                 icon_name, colour, status = upcoming
             icon.set_icon(icon_name, colour)
             head.set_text(f"{stage + 1}  {title}")
-            head.set_role("text_muted" if stage > reached else "text")
+            head.set_color_role("text_muted" if stage > reached else "text")
             line.set_text(text if stage <= reached or stage == Stage.VERIFY else "")
             line.setVisible(bool(line.text()))
             meter.setVisible(stage == Stage.HEAL and fraction is not None)
@@ -197,15 +199,15 @@ def destination_warnings(
     notes: list[LayoutNote] = []
     risky = False
     if disk is not None:
-        others = [member for member in volume.set_of(diagnosis.brick) if member is not brick]
+        others = [member for member in volume.brick_set_of(diagnosis.brick) if member is not brick]
         risky = disk.node in {brick.node_or_host for brick in others}
         notes += _sharing_notes(diagnosis.set_number, disk, others, disks, same_node=risky)
     need = required_bytes(volume, brick)
     if need is not None and storage is not None and storage.free is not None and storage.free < need:
         risky = True
         text = _("The disk has {free} free, but {required} may be needed")
-        notes.append(LayoutNote("warn", text.format(free=size(storage.free), required=size(need))))
-    needs_rename = storage is not None and storage.occupied
+        notes.append(LayoutNote("warn", text.format(free=format_size(storage.free), required=format_size(need))))
+    needs_rename = storage is not None and storage.has_old_content
     if storage is not None and needs_rename:
         notes.append(LayoutNote("warn", _("{path} is not empty").format(path=storage.path)))
     return DestinationWarnings(tuple(notes), risky, needs_rename)
@@ -224,9 +226,9 @@ def _sharing_notes(
         yield LayoutNote("info", text.format(node=disk.node, others=", ".join(same_rack), rack=disk.rack))
     if disk.warning:
         yield LayoutNote("warn", _("{disk}: {warning}").format(disk=disk.label, warning=disk.warning))
-    if disk.used_by:
+    if disk.used_by_volumes:
         text = _("Space and throughput are shared with {volumes}")
-        yield LayoutNote("info", text.format(volumes=", ".join(disk.used_by)))
+        yield LayoutNote("info", text.format(volumes=", ".join(disk.used_by_volumes)))
 
 
 def disk_badge(diagnosis: BrickDiagnosis) -> tuple[str, str]:
@@ -235,7 +237,7 @@ def disk_badge(diagnosis: BrickDiagnosis) -> tuple[str, str]:
         BrickFault.NONE: DisplayState.OK,
         BrickFault.PROCESS_DOWN: DisplayState.OK,
         BrickFault.FULL: DisplayState.WARNING,
-        BrickFault.PREPARED: DisplayState.INFO,
+        BrickFault.EMPTY_DIRECTORY: DisplayState.INFO,
         BrickFault.DIRECTORY_MISSING: DisplayState.WARNING,
         BrickFault.FOREIGN_CONTENT: DisplayState.WARNING,
         BrickFault.READ_ONLY: DisplayState.CRITICAL,
@@ -244,22 +246,22 @@ def disk_badge(diagnosis: BrickDiagnosis) -> tuple[str, str]:
         BrickFault.NODE_OFFLINE: DisplayState.UNKNOWN,
         BrickFault.UNKNOWN: DisplayState.UNKNOWN,
     }
-    return states[diagnosis.fault], disk_label(diagnosis.fault)
+    return states[diagnosis.fault], disk_status_label(diagnosis.fault)
 
 
 def _directory_text(storage: BrickStorage, volume_id: str) -> str:
-    if storage.directory is not DirectoryState.PRESENT:
+    if storage.directory_state is not DirectoryState.PRESENT:
         return {
             DirectoryState.ABSENT: _("missing"),
             DirectoryState.FILE: _("exists, but is not a directory"),
             DirectoryState.UNREADABLE: _("unreadable: {error}").format(error=storage.error),
-        }.get(storage.directory, _("unknown"))
+        }.get(storage.directory_state, _("unknown"))
     if storage.volume_id:
         own = storage.volume_id == volume_id
         return (
             _("exists, marked as a brick of this volume") if own else _("exists, marked as a brick of another volume")
         )
-    return _("exists, contains other files") if storage.entries else _("exists, empty")
+    return _("exists, contains other files") if storage.entry_count else _("exists, empty")
 
 
 class BrickDiagnosisPanel(QWidget):
@@ -282,7 +284,7 @@ class BrickDiagnosisPanel(QWidget):
         title = _("Kernel messages about the disk")
         self.kernel_log = OutputView(title, wrap=True)
         self.kernel_log.setFixedHeight(theme.px(92))
-        self._kernel_box = box(col(Label(title, "label", "text_secondary"), self.kernel_log, gap=4))
+        self._kernel_box = as_widget(col(Label(title, "label", "text_secondary"), self.kernel_log, gap=4))
         head = row(col(self._icon, FLEXIBLE_SPACE, gap=0), stretched(col(*self.message_labels, gap=6)))
         self.setLayout(col(head, grid, self._kernel_box, FLEXIBLE_SPACE, gap=14))
 
@@ -295,9 +297,9 @@ class BrickDiagnosisPanel(QWidget):
         for line, text in zip(self.message_labels, texts, strict=True):
             line.set_text(text)
             line.setVisible(bool(text))
-        free = _("{free} of {size} free").format(free=size(storage.free), size=size(storage.size))
+        free = _("{free} of {size} free").format(free=format_size(storage.free), size=format_size(storage.size))
         known = storage.size is not None and not storage.error and diagnosis.fault is not BrickFault.NOT_MOUNTED
-        kept = storage.occupied and diagnosis.fault is not BrickFault.NONE
+        kept = storage.has_old_content and diagnosis.fault is not BrickFault.NONE
         values = (
             f"{storage.path}: {_directory_text(storage, volume_id)}",
             _mount_text(storage),
@@ -316,5 +318,5 @@ def _mount_text(storage: BrickStorage) -> str:
     if mount is None:
         return DASH
     text = _("{device} at {mount_point}, {filesystem}")
-    text = text.format(device=mount.device, mount_point=mount.point, filesystem=mount.filesystem)
+    text = text.format(device=mount.device, mount_point=mount.mount_point, filesystem=mount.filesystem)
     return _("{text}, read-only").format(text=text) if storage.read_only else text

@@ -20,9 +20,9 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import Des
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy, remedy_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 from nasclustergui.subsystems.gluster.names import check_brick_path
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, box, col, row, set_invalid, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, row, set_invalid, stretched
 
-REMEDIES = (BrickRemedy.RESTART, BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE, BrickRemedy.HEAL_AND_VERIFY)
+REMEDIES = (BrickRemedy.RESTART, BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK, BrickRemedy.HEAL_AND_VERIFY)
 
 
 class RemedyChoice(QWidget):
@@ -30,11 +30,11 @@ class RemedyChoice(QWidget):
 
     Signals:
         changed: The remedy, disk, directory or an accepted risk has changed.
-        refused: A disk can't be used; carries the reason.
+        disk_rejected: A disk can't be used; carries the reason.
     """
 
     changed = Signal()
-    refused = Signal(str)
+    disk_rejected = Signal(str)
 
     def __init__(self) -> None:
         super().__init__()
@@ -52,7 +52,7 @@ class RemedyChoice(QWidget):
         self.directory_edit.setAccessibleName(_("Directory on the disk"))
         self.notes = NoteList()
         self.rename_checkbox = QCheckBox(_("Rename the old directory"))
-        self.accept_risk_checkbox = QCheckBox(_("Use it anyway"))
+        self.accept_risk_checkbox = QCheckBox(_("Use this location anyway"))
         self.accept_data_loss_checkbox = QCheckBox(_("Accept losing the data that only this brick holds"))
         self.thin_box = thin_lvm_checkbox()
         self._same_path_disks: Sequence[BlankDisk] = ()
@@ -61,17 +61,17 @@ class RemedyChoice(QWidget):
         self._blank_disk_field = Field(_("Blank disk to format"), self.blank_disk_box)
         self._lines = {}
         for remedy, radio in self.radios.items():
-            options = [self._blank_disk_field] if remedy is BrickRemedy.SAME_PATH else []
+            options = [self._blank_disk_field] if remedy is BrickRemedy.RESET_BRICK else []
             details = col(self.reason_labels[remedy], *options, margins=(24, 0, 0, 0))
-            self._lines[remedy] = box(col(radio, details, gap=2))
+            self._lines[remedy] = as_widget(col(radio, details, gap=2))
         caption = Label(_("Directory on the disk"), "label", "text_secondary")
         caption.setBuddy(self.directory_edit)
         place = row(caption, stretched(self.directory_edit), gap=8)
-        self._elsewhere = box(col(self.disk_slot, place, stretched(self.disks), gap=8, margins=(24, 4, 0, 0)))
+        self._elsewhere = as_widget(col(self.disk_slot, place, stretched(self.disks), gap=8, margins=(24, 4, 0, 0)))
         checks = col(
             self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox, gap=4
         )
-        self._spacer = box(col(FLEXIBLE_SPACE))
+        self._spacer = as_widget(col(FLEXIBLE_SPACE))
         self.setLayout(
             col(
                 *self._lines.values(),
@@ -91,8 +91,8 @@ class RemedyChoice(QWidget):
             check.toggled.connect(lambda _on: self.changed.emit())
         self.blank_disk_box.currentIndexChanged.connect(lambda _index: self.changed.emit())
         self.disk_slot.changed.connect(self._on_disk_changed)
-        self.disk_slot.refused.connect(self.refused)
-        self.disks.chosen.connect(self.disk_slot.set_disk)
+        self.disk_slot.disk_rejected.connect(self.disk_rejected)
+        self.disks.disk_activated.connect(self.disk_slot.set_disk)
         self.disks.unassign_requested.connect(lambda _disk: self.disk_slot.clear())
         self.directory_edit.textChanged.connect(lambda _text: self.changed.emit())
 
@@ -109,7 +109,7 @@ class RemedyChoice(QWidget):
         selected = self.blank_disk_box.currentText()
         with QSignalBlocker(self.blank_disk_box):
             self.blank_disk_box.clear()
-            self.blank_disk_box.addItems([describe_device(disk.survey.find(disk.device)) for disk in disks])
+            self.blank_disk_box.addItems([describe_device(disk.survey.require_device(disk.device)) for disk in disks])
             self.blank_disk_box.setCurrentText(selected)
 
     def set_remedies(self, blockers: dict[BrickRemedy, str], selected: BrickRemedy) -> None:
@@ -152,9 +152,9 @@ class RemedyChoice(QWidget):
 
     def blank_disk(self) -> BlankDisk | None:
         """Return the disk that must be prepared for the selected remedy, if any."""
-        if self.remedy() is BrickRemedy.SAME_PATH and self._same_path_disks:
+        if self.remedy() is BrickRemedy.RESET_BRICK and self._same_path_disks:
             return self._same_path_disks[self.blank_disk_box.currentIndex()]
-        if self.remedy() is BrickRemedy.ELSEWHERE and isinstance(self.disk_slot.disk, BlankDisk):
+        if self.remedy() is BrickRemedy.REPLACE_BRICK and isinstance(self.disk_slot.disk, BlankDisk):
             return self.disk_slot.disk
         return None
 
@@ -198,9 +198,9 @@ class RemedyChoice(QWidget):
         self.changed.emit()
 
     def _update_visibility(self) -> None:
-        elsewhere = self.remedy() is BrickRemedy.ELSEWHERE
+        elsewhere = self.remedy() is BrickRemedy.REPLACE_BRICK
         self._elsewhere.setVisible(elsewhere)
-        self._blank_disk_field.setVisible(self.remedy() is BrickRemedy.SAME_PATH and bool(self._same_path_disks))
+        self._blank_disk_field.setVisible(self.remedy() is BrickRemedy.RESET_BRICK and bool(self._same_path_disks))
         self._spacer.setVisible(not elsewhere)
 
     def _show_disks(self) -> None:

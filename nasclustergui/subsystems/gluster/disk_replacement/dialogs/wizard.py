@@ -14,10 +14,10 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.machines.block_devices.candidates import BlankDisk
 from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog
-from nasclustergui.subsystems.gluster.dialogs.blank_disks import prepare_blank_disks_first
+from nasclustergui.subsystems.gluster.dialogs.blank_disks import with_disk_preparation_steps
 from nasclustergui.subsystems.gluster.disk_replacement.blank_disk import blank_disks_for_same_path, expected_storage
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     BrickDiagnosisPanel,
@@ -49,7 +49,7 @@ from nasclustergui.ui.widgets.parts import (
     Row,
     Separator,
     Tree,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -63,7 +63,7 @@ MAX_VISIBLE_ROWS = 4
 
 
 class DiskWizardMode(StrEnum):
-    FAILED = "failed"
+    FAILED_DISK = "failed"
     REPLACE = "replace"
     RESET = "reset"
 
@@ -71,7 +71,7 @@ class DiskWizardMode(StrEnum):
 class DiskWizard(FooterPlanDialog):
     """Leads from the diagnosis to a plan.
 
-    It does no I/O itself: it calls `diagnose(brick)` and `inspect(brick)`, and receives the results through its
+    It does no I/O itself: it calls `request_diagnosis` and `inspect_destination`, and receives the results through its
     `show_…` methods.
     """
 
@@ -80,13 +80,13 @@ class DiskWizard(FooterPlanDialog):
         volume: Volume,
         mode: DiskWizardMode,
         cluster: str,
-        diagnose: Callable[[str], object],
-        inspect: Callable[[str], object],
+        request_diagnosis: Callable[[str], object],
+        inspect_destination: Callable[[str], object],
         profile: Profile | None = None,
         parent: QWidget | None = None,
     ) -> None:
         titles = {
-            DiskWizardMode.FAILED: _("Replace failed disk"),
+            DiskWizardMode.FAILED_DISK: _("Replace failed disk"),
             DiskWizardMode.REPLACE: _("Replace brick"),
             DiskWizardMode.RESET: _("Reset brick"),
         }
@@ -101,8 +101,8 @@ class DiskWizard(FooterPlanDialog):
         self.volume = volume
         self.mode = mode
         self._cluster = cluster
-        self._diagnose = diagnose
-        self._inspect = inspect
+        self._diagnose = request_diagnosis
+        self._inspect = inspect_destination
         self.findings: VolumeDiagnosis | None = None
         self.brick = ""
         self._destination: BrickDestination | None = None
@@ -112,16 +112,18 @@ class DiskWizard(FooterPlanDialog):
         self._disks: tuple[Disk, ...] = ()
         self._host_of: Callable[[str], str] = lambda node: node
         headers = [(_("Brick"), STRETCH), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
-        self.tree = Tree(headers, right_aligned=(3,), name=_("Bricks of the volume"), flat=True, severity_first=False)
+        self.tree = Tree(
+            headers, right_aligned=(3,), accessible_name=_("Bricks of the volume"), flat=True, sort_by_severity=False
+        )
         self._fit_tree(MAX_VISIBLE_ROWS)
         self.diagnosis_panel = BrickDiagnosisPanel()
         self.remedy_choice = RemedyChoice()
         self.stages = ReplacementStages()
         self.refresh_button = button(_("Check again"), icon="refresh-cw", small=True, on_click=self.refresh_diagnosis)
-        self.compose(self._body(), self.create_footer())
-        self.tree.row_changed.connect(self._on_brick_selected)
+        self.set_body_and_footer(self._body(), self.create_footer())
+        self.tree.current_row_changed.connect(self._on_brick_selected)
         self.remedy_choice.changed.connect(self._on_remedy_changed)
-        self.remedy_choice.refused.connect(self.show_error)
+        self.remedy_choice.disk_rejected.connect(self.show_error)
         self.update_footer()
 
     def _fit_tree(self, rows: int) -> None:
@@ -129,12 +131,15 @@ class DiskWizard(FooterPlanDialog):
         self.tree.setFixedHeight(theme.size("row") * (min(rows, MAX_VISIBLE_ROWS) + 1) + theme.px(8))
 
     def _body(self) -> QLayout:
-        left = Panel(col(stretched(box(col(self.stages, margins=(14, 14, 14, 14)))), gap=0))
+        left = Panel(col(stretched(as_widget(col(self.stages, margins=(14, 14, 14, 14)))), gap=0))
         left.setFixedWidth(theme.px(STAGES_WIDTH))
         head = row(stretched(Label(_("Bricks"), "heading")), self.refresh_button, margins=(14, 8, 10, 6))
         bricks = Panel(col(head, Separator(), self.tree, gap=0, margins=(1, 1, 1, 6)))
         facts = Panel(
-            col(stretched(FormScrollArea(box(col(self.diagnosis_panel, margins=(14, 4, 14, 4))))), margins=(1, 8, 1, 8))
+            col(
+                stretched(FormScrollArea(as_widget(col(self.diagnosis_panel, margins=(14, 4, 14, 4))))),
+                margins=(1, 8, 1, 8),
+            )
         )
         choice_layout = col(
             Label(_("What to do"), "heading"),
@@ -143,14 +148,14 @@ class DiskWizard(FooterPlanDialog):
             margins=(14, 10, 14, 12),
         )
         choice = Panel(choice_layout, fill="surface")
-        content = box(col(bricks, stretched(row(stretched(facts), stretched(choice), gap=14)), gap=14))
+        content = as_widget(col(bricks, stretched(row(stretched(facts), stretched(choice), gap=14)), gap=14))
         self.stack = ContentStack(content, _("Checking the disks…"))
-        self.stack.retry.connect(self.refresh_diagnosis)
+        self.stack.retry_requested.connect(self.refresh_diagnosis)
         return row(left, stretched(self.stack), gap=14, margins=(24, 16, 24, 16))
 
     # ---- Called by the page
 
-    def begin(self, brick: str = "") -> None:
+    def start_diagnosis(self, brick: str = "") -> None:
         """Start the diagnosis. `brick` preselects a brick; by default, a failed one is selected."""
         self.brick = brick or self.brick
         self.refresh_diagnosis()
@@ -170,7 +175,7 @@ class DiskWizard(FooterPlanDialog):
         self.findings = findings
         self.volume = findings.volume
         self._diagnosis_error = ""
-        self.refresh_button.set_enabled(True, why_not="")
+        self.refresh_button.set_enabled(True, disabled_reason="")
         self.stack.show_content()
         if findings.for_brick(self.brick) is None:
             self.brick = next((diagnosis.brick for diagnosis in (*findings.failed_bricks, *findings.bricks)), "")
@@ -180,8 +185,8 @@ class DiskWizard(FooterPlanDialog):
         self.tree.select_key(self.brick)
         self._show_brick(keep=self.remedy_choice.remedy())
 
-    def show_failed(self, error: NasError) -> None:
-        self.refresh_button.set_enabled(True, why_not="")
+    def show_diagnosis_error(self, error: NasError) -> None:
+        self.refresh_button.set_enabled(True, disabled_reason="")
         self._diagnosis_error = _("The diagnosis failed. Nothing was changed; try again")
         self.stack.show_failed(error, read_at=None)
         self.update_footer()
@@ -190,7 +195,7 @@ class DiskWizard(FooterPlanDialog):
         if brick != self._inspected_brick:
             return
         self._destination = None if isinstance(destination, NasError) else destination
-        self._destination_error = destination.with_hint if isinstance(destination, NasError) else ""
+        self._destination_error = destination.message_with_hint if isinstance(destination, NasError) else ""
         self._refresh()
 
     def set_disks(self, disks: tuple[Disk, ...], host_of: Callable[[str], str]) -> None:
@@ -208,7 +213,7 @@ class DiskWizard(FooterPlanDialog):
         if volume is None or self.findings is None:
             return
         before = {brick.name: brick.online for brick in self.findings.volume.bricks}
-        fresh = not state.status_error and state.status_at > self.findings.state.status_at
+        fresh = not state.status_error and state.status_read_at > self.findings.pool_state.status_read_at
         self.volume = volume
         if (
             fresh
@@ -234,7 +239,7 @@ class DiskWizard(FooterPlanDialog):
             diagnosis is not None
             and not diagnosis.failed
             and diagnosis.online
-            and key not in self.findings.checked_for_only_copy
+            and key not in self.findings.bricks_checked_for_only_copy
         ):
             self.refresh_diagnosis()  # so far, only failed bricks were checked for holding the only good copy
         self._show_brick()
@@ -244,7 +249,7 @@ class DiskWizard(FooterPlanDialog):
         findings = self.findings
         if diagnosis is None or findings is None:
             return
-        only_copy = findings.only_copies.get(diagnosis.brick)
+        only_copy = findings.only_good_copy_by_brick.get(diagnosis.brick)
         self.diagnosis_panel.show_brick(
             diagnosis, findings.volume.uuid, only_copy.reason if only_copy is not None else ""
         )
@@ -264,21 +269,22 @@ class DiskWizard(FooterPlanDialog):
             remedies[BrickRemedy.RESTART] = ""
         if diagnosis.online and diagnosis.fault is BrickFault.NONE and not no_redundancy:
             remedies[BrickRemedy.HEAL_AND_VERIFY] = ""
-        if diagnosis.failed or self.mode is not DiskWizardMode.FAILED or diagnosis.online is False:
+        if diagnosis.failed or self.mode is not DiskWizardMode.FAILED_DISK or diagnosis.online is False:
             has_blank_disk = bool(blank_disks_for_same_path(diagnosis, self._disks))
-            remedies[BrickRemedy.SAME_PATH] = "" if has_blank_disk else diagnosis.same_path_blocker
+            remedies[BrickRemedy.RESET_BRICK] = "" if has_blank_disk else diagnosis.reset_blocking_reason
             text = _(
                 "GlusterFS cannot replace a brick in a volume without redundancy: add a brick, then remove this one"
             )
-            remedies[BrickRemedy.ELSEWHERE] = text if no_redundancy else ""
+            remedies[BrickRemedy.REPLACE_BRICK] = text if no_redundancy else ""
         return remedies
 
     def _preferred_remedy(
         self, findings: VolumeDiagnosis, diagnosis: BrickDiagnosis, blockers: dict[BrickRemedy, str]
     ) -> BrickRemedy:
-        requested = {DiskWizardMode.REPLACE: BrickRemedy.ELSEWHERE, DiskWizardMode.RESET: BrickRemedy.SAME_PATH}.get(
-            self.mode, BrickRemedy.NOTHING
-        )
+        requested = {
+            DiskWizardMode.REPLACE: BrickRemedy.REPLACE_BRICK,
+            DiskWizardMode.RESET: BrickRemedy.RESET_BRICK,
+        }.get(self.mode, BrickRemedy.NOTHING)
         return next(
             (remedy for remedy in (requested, recommend_remedy(findings, diagnosis)) if blockers.get(remedy) == ""),
             BrickRemedy.NOTHING,
@@ -286,7 +292,9 @@ class DiskWizard(FooterPlanDialog):
 
     def _on_remedy_changed(self) -> None:
         self._error_text = ""
-        destination = self.remedy_choice.destination() if self.remedy_choice.remedy() is BrickRemedy.ELSEWHERE else None
+        destination = (
+            self.remedy_choice.destination() if self.remedy_choice.remedy() is BrickRemedy.REPLACE_BRICK else None
+        )
         if (blank_disk := self.remedy_choice.blank_disk()) and (diagnosis := self.diagnosis()):
             self._expect_destination(blank_disk, destination[1] if destination else diagnosis.storage.path)
         elif destination is not None:
@@ -307,10 +315,10 @@ class DiskWizard(FooterPlanDialog):
         try:
             storage = expected_storage(disk, path, thin=self.remedy_choice.thin_box.isChecked())
         except NasError as error:
-            self._destination_error = error.with_hint
+            self._destination_error = error.message_with_hint
             return
         host = self._host_of(disk.node)
-        brick = BrickSpec(host, path, disk.node, mount=disk.planned_mount, size=storage.size, free=storage.free)
+        brick = BrickSpec(host, path, disk.node, mount_point=disk.planned_mount, size=storage.size, free=storage.free)
         self._destination = (brick, storage)
 
     def _destination_storage(self) -> BrickStorage | None:
@@ -321,7 +329,7 @@ class DiskWizard(FooterPlanDialog):
 
     def _after_preparation(self, diagnosis: BrickDiagnosis) -> BrickDiagnosis:
         """Return the diagnosis as it will be once the blank disk, if any, is mounted at the brick's path."""
-        is_same_path = self.remedy_choice.remedy() is BrickRemedy.SAME_PATH
+        is_same_path = self.remedy_choice.remedy() is BrickRemedy.RESET_BRICK
         if is_same_path and self.remedy_choice.blank_disk() and (storage := self._destination_storage()):
             return replace(diagnosis, fault=BrickFault.DIRECTORY_MISSING, storage=storage)
         return diagnosis
@@ -336,9 +344,9 @@ class DiskWizard(FooterPlanDialog):
         warnings = DestinationWarnings()
         loses_data = False
         if diagnosis is not None and findings is not None:
-            if remedy is BrickRemedy.SAME_PATH:
+            if remedy is BrickRemedy.RESET_BRICK:
                 warnings = destination_warnings(findings.volume, diagnosis, self._after_preparation(diagnosis).storage)
-            elif remedy is BrickRemedy.ELSEWHERE and disk is not None:
+            elif remedy is BrickRemedy.REPLACE_BRICK and disk is not None:
                 warnings = destination_warnings(
                     findings.volume,
                     diagnosis,
@@ -346,11 +354,14 @@ class DiskWizard(FooterPlanDialog):
                     disk=disk,
                     disks=self._disks,
                 )
-            loses_data = remedy in (BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE) and self.brick in findings.only_copies
+            loses_data = (
+                remedy in (BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK)
+                and self.brick in findings.only_good_copy_by_brick
+            )
         self.remedy_choice.show_warnings(warnings, loses_data)
         self.update_footer()
 
-    def missing_input(self) -> str:
+    def missing_input_text(self) -> str:
         diagnosis = self.diagnosis()
         findings = self.findings
         remedy = self.remedy_choice.remedy()
@@ -358,7 +369,7 @@ class DiskWizard(FooterPlanDialog):
             return self._diagnosis_error or _("Checking the disks")
         if remedy is BrickRemedy.NOTHING:
             return diagnosis.advice or _("This brick needs no action")
-        if remedy is BrickRemedy.ELSEWHERE:
+        if remedy is BrickRemedy.REPLACE_BRICK:
             problem = self.remedy_choice.destination_problem() or self._destination_error
             if problem or self._destination is None:
                 return problem or _("Checking the new location")
@@ -389,10 +400,10 @@ class DiskWizard(FooterPlanDialog):
     def _show_stages(self) -> None:
         remedy = self.remedy_choice.remedy()
         diagnosis = self.diagnosis()
-        missing = "" if remedy in (BrickRemedy.NOTHING, BrickRemedy.HEAL_AND_VERIFY) else self.missing_input()
+        missing = "" if remedy in (BrickRemedy.NOTHING, BrickRemedy.HEAL_AND_VERIFY) else self.missing_input_text()
         if remedy is BrickRemedy.NOTHING and diagnosis is not None and diagnosis.failed:
             missing = diagnosis.advice
-            remedy = BrickRemedy.SAME_PATH
+            remedy = BrickRemedy.RESET_BRICK
         self.stages.show_stages(
             self.findings, diagnosis, remedy, missing, volume=self.volume, diagnosis_error=self._diagnosis_error
         )
@@ -409,10 +420,10 @@ class DiskWizard(FooterPlanDialog):
             self.remedy_choice.remedy(),
             self._cluster,
             destination=self._destination,
-            accepted=accepted,
+            accepted_risks=accepted,
         )
         if blank_disk := self.remedy_choice.blank_disk():
-            return prepare_blank_disks_first(plan, [blank_disk], thin=self.remedy_choice.thin_box.isChecked())
+            return with_disk_preparation_steps(plan, [blank_disk], thin=self.remedy_choice.thin_box.isChecked())
         return plan
 
 
@@ -425,9 +436,9 @@ def _brick_row(diagnosis: BrickDiagnosis) -> Row:
     }[diagnosis.online]
     disk_state, disk_label = disk_badge(diagnosis)
     cells = (
-        Cell(host, CellKind.NAME, "hard-drive", secondary_text="/" + path, strong=diagnosis.failed),
+        Cell(host, CellKind.NAME, "hard-drive", secondary_text="/" + path, bold=diagnosis.failed),
         Cell(process_label, CellKind.STATE, state=process_state),
         Cell(disk_label, CellKind.STATE, state=disk_state),
-        Cell(count(diagnosis.pending_entries), CellKind.NUMBER) if diagnosis.pending_entries else Cell(""),
+        Cell(format_count(diagnosis.pending_heal_count), CellKind.NUMBER) if diagnosis.pending_heal_count else Cell(""),
     )
     return Row(diagnosis.brick, cells, data=diagnosis)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, GeoWorker, WorkerStatus
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH
@@ -25,7 +25,7 @@ def geo_tree() -> Tree:
         ],
         right_aligned=(4, 5),
         hide_below_width={2: 900, 4: 760},
-        name=_("Geo-replication sessions and their workers"),
+        accessible_name=_("Geo-replication sessions and their workers"),
     )
 
 
@@ -85,12 +85,17 @@ def crawl_text(worker: GeoWorker) -> str:
 
 def pending_operations(workers: Sequence[GeoWorker]) -> int | None:
     """Return the number of pending operations, or None if no worker reported any counts."""
-    counts = [n for worker in workers for n in (worker.entry, worker.data, worker.meta) if n is not None]
+    counts = [
+        n
+        for worker in workers
+        for n in (worker.pending_entry_ops, worker.pending_data_ops, worker.pending_meta_ops)
+        if n is not None
+    ]
     return sum(counts) if counts else None
 
 
 def _session_row(session: GeoSession, stale: bool) -> Row:
-    name = Cell(str(session.target), CellKind.NAME, "send", strong=True)
+    name = Cell(str(session.target), CellKind.NAME, "send", bold=True)
     cells = _cells(
         name, badge=session_badge(session), crawl="", synced=session.last_synced, workers=session.workers, stale=stale
     )
@@ -104,7 +109,7 @@ def _session_row(session: GeoSession, stale: bool) -> Row:
             name, badge=worker_badge(worker), crawl=crawl, synced=worker.last_synced, workers=[worker], stale=stale
         )
         children.append(Row(f"w/{key}/{brick}", worker_cells, data=session))
-    return Row(f"s/{key}", cells, tuple(children), data=session, open=True)
+    return Row(f"s/{key}", cells, tuple(children), data=session, initially_expanded=True)
 
 
 def _cells(
@@ -116,6 +121,6 @@ def _cells(
         Cell(badge.label, CellKind.STATE, secondary_text=badge.detail, state=badge.state, stale=stale),
         Cell(crawl, stale=stale),
         Cell(synced or DASH, stale=stale),
-        Cell(count(pending_operations(workers)), CellKind.NUMBER, stale=stale),
-        Cell(count(sum(failures) if failures else None), CellKind.NUMBER, stale=stale),
+        Cell(format_count(pending_operations(workers)), CellKind.NUMBER, stale=stale),
+        Cell(format_count(sum(failures) if failures else None), CellKind.NUMBER, stale=stale),
     )

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.geo_replication.model import (
     WorkerStatus,
 )
 from nasclustergui.subsystems.gluster.geo_replication.read import (
-    NotInstalled,
+    GsyncdNotInstalled,
     read_config,
     read_prerequisites,
     read_sessions,
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSe
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, stretched
+from nasclustergui.ui.widgets.parts import ContentStack, as_widget, button, col, stretched
 
 PLANNERS = {
     "start": plans.plan_start,
@@ -46,7 +46,7 @@ PLANNERS = {
 class GeoReplicationSection(StorageSection):
     """Shows the sessions and a card for the selected one, or an introduction if there are none."""
 
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -66,33 +66,33 @@ class GeoReplicationSection(StorageSection):
             self,
         )
         self.action_bar: ActionBar = ActionBar(
-            [self.read_button(), self.new_button, self.card.buttons["settings"]],
+            [self.create_refresh_button(), self.new_button, self.card.buttons["settings"]],
             menu=lambda: [[self.new_button], self.card.relevant_buttons()],
         )
         self.content_stack = ContentStack(
-            box(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading sessions…")
+            as_widget(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading sessions…")
         )
         self.setLayout(col(self.content_stack, gap=0))
-        self.tree.row_changed.connect(lambda _key: self._show_card())
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self.act("delete"))
-        self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(self.card.relevant_buttons()))
         self.card.action_requested.connect(self.act)
         # Not refreshed automatically: reading the status holds the volume lock for seconds, which makes other commands
         # fail.
-        self.reading = self.add_query(self._read_sessions, self._show, self.content_stack)
+        self.reading = self.add_polled_query(self._read_sessions, self._show, self.content_stack)
         self.setFocusProxy(self.tree)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         before = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if before is None or (view.volume is not None and before.status is not view.volume.status):
             self.reading.refresh()
         self._show()
 
-    def _read_sessions(self, pool: Pool, job: Job) -> tuple[GeoSession, ...] | NotInstalled:
+    def _read_sessions(self, pool: Pool, job: Job) -> tuple[GeoSession, ...] | GsyncdNotInstalled:
         try:
             return read_sessions(pool, self.volume.name, job) if self.volume is not None else ()
-        except NotInstalled as error:  # shown as an empty state, not as an error
+        except GsyncdNotInstalled as error:  # shown as an empty state, not as an error
             return error
 
     # ---- Display
@@ -101,10 +101,10 @@ class GeoReplicationSection(StorageSection):
     def sessions(self) -> tuple[GeoSession, ...]:
         return self.reading.value if isinstance(self.reading.value, tuple) else ()
 
-    def unreadable(self) -> str:
+    def read_only_reason(self) -> str:
         """Return why no changes are possible now, or ""."""
         return (
-            super().unreadable()
+            super().read_only_reason()
             if self.reading.error is None
             else _("The geo-replication status is currently unavailable.")
         )
@@ -119,13 +119,13 @@ class GeoReplicationSection(StorageSection):
             self.card.clear()
         if is_stale or volume is None or result is None:
             return
-        blocker = self.unreadable()
+        blocker = self.read_only_reason()
         if self.sessions:
             self.content_stack.show_content()
             self.action_bar.set_status(
-                _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.at))
+                _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.read_at))
             )
-        elif isinstance(result, NotInstalled):
+        elif isinstance(result, GsyncdNotInstalled):
             blocker = blocker or str(result)
             self.content_stack.show_empty(
                 "send", _("Geo-replication is not installed"), result.hint, [self.empty_state_button]
@@ -142,8 +142,8 @@ class GeoReplicationSection(StorageSection):
 
     def _show_rows(self, is_stale: bool) -> None:
         self.tree.update_rows(geo_rows(self.sessions, is_stale))
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._show_card()
 
     def selected_session(self) -> GeoSession | None:
@@ -165,16 +165,16 @@ class GeoReplicationSection(StorageSection):
             actions = ["pause", "stop"]
         else:
             actions = ["start"]
-        disabled_reasons = dict.fromkeys((*actions, "settings", "delete"), self.unreadable())
+        disabled_reasons = dict.fromkeys((*actions, "settings", "delete"), self.read_only_reason())
         facts = [_("user {user}").format(user=session.target.user)]
         if session.last_synced:
             facts.append(_("last synced {time} (node time)").format(time=session.last_synced))
         self.card.show_item(
             name=str(session.target),
             badge=session_badge(session),
-            facts=" · ".join(facts),
+            summary=" · ".join(facts),
             note=_session_note(session),
-            actions=disabled_reasons,
+            disabled_reason_by_action=disabled_reasons,
         )
 
     # ---- Actions
@@ -206,24 +206,32 @@ class GeoReplicationSection(StorageSection):
 
         def plan(target: SecondaryVolume, ready: Sequence[GeoPrerequisites], start: bool) -> Plan:
             latest = self.volume or volume
-            return plans.plan_create(latest, target, ready, self.sessions, self.state, self.reader.cluster, start)
+            return plans.plan_create(latest, target, ready, self.sessions, self.state, self.reader.cluster_name, start)
 
         dialog = NewSessionDialog(
-            volume=volume.name, check_nodes=check_nodes, plan=plan, profile=self.reader.profile, parent=self.window()
+            volume=volume.name,
+            check_nodes=check_nodes,
+            plan_factory=plan,
+            profile=self.reader.profile,
+            parent=self.window(),
         )
         self.open_plan_dialog(dialog)
 
     def _open_settings(self, session: GeoSession) -> None:
         def opened(config: Mapping[str, str]) -> None:
             def plan(option: str, value: str, current: str) -> Plan:
-                return plans.plan_config(session, option, value, current, self.state, self.reader.cluster)
+                return plans.plan_config(session, option, value, current, self.state, self.reader.cluster_name)
 
             title = _("Settings for the session from {volume} to {target}").format(
                 volume=session.volume, target=session.target
             )
             self.open_plan_dialog(
                 SessionSettingDialog(
-                    title=title, current_settings=config, plan=plan, profile=self.reader.profile, parent=self.window()
+                    title=title,
+                    current_settings=config,
+                    plan_factory=plan,
+                    profile=self.reader.profile,
+                    parent=self.window(),
                 )
             )
 

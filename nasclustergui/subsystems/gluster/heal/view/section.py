@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal
 from nasclustergui.subsystems.gluster.heal.findings import HealAction
-from nasclustergui.subsystems.gluster.heal.model import HealProbe, can_heal
+from nasclustergui.subsystems.gluster.heal.model import HealProbe, has_redundancy
 from nasclustergui.subsystems.gluster.heal.plans import plan_enable_self_heal
 from nasclustergui.subsystems.gluster.heal.read import read_probe
 from nasclustergui.subsystems.gluster.heal.view.summary import BacklogChart, HealSummaryBar
@@ -47,17 +47,17 @@ class HealSection(TaskSection):
             _("Full heal…"), "search", lambda: self.propose_with_state(full, self.volume)
         )
         self.bricks = build_table(
-            _("Bricks of the volume and their pending heals"), brick_columns(), severity_first=False
+            _("Bricks of the volume and their pending heals"), brick_columns(), sort_by_severity=False
         )
         self.entries = entries_view(context)
         self.crawls = crawls_view(context)
         self.findings_view.action_requested.connect(self.run_action)
         self.entries.loaded.connect(lambda _listed: self.update_display())
-        self.bricks.row_changed.connect(self._on_brick)
+        self.bricks.current_row_changed.connect(self._on_brick)
         nothing = _("A distributed volume has no redundancy: the files on a lost brick cannot be healed.")
         self.not_applicable_placeholder = EmptyPlaceholder("heart-pulse", _("Nothing to heal"), nothing)
         details = {_("Bricks"): self.bricks, _("Pending entries"): self.entries, _("Recent crawls"): self.crawls}
-        self.compose(
+        self.build_layout(
             self.summary,
             self.findings_view,
             self.chart,
@@ -66,15 +66,15 @@ class HealSection(TaskSection):
             self.index_heal_button,
             self.full_heal_button,
         )
-        self.reading = self.add_query(self._read_probe, self._on_probe, interval_ms=PROBE_MS)
+        self.reading = self.add_polled_query(self._read_probe, self._on_probe, interval_ms=PROBE_MS)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         if view.volume is not None:
             self.entries.set_volume(view.volume)
             self.crawls.set_volume(view.volume)
             # GlusterFS reports no crawls for dispersed volumes
             self.crawls.load_button.setVisible(view.volume.type is not VolumeType.DISPERSE)
-        super().set_view(view)
+        super().set_section_data(view)
 
     def run_action(self, action: HealAction) -> None:
         volume = self.volume
@@ -85,21 +85,21 @@ class HealSection(TaskSection):
                 self.propose_with_state(partial(plans.plan_start, force=True), volume)
             case HealAction.HEAL:
                 self.propose_with_state(plans.plan_heal, volume)
-            case HealAction.ENABLE:
+            case HealAction.ENABLE_SELF_HEAL:
                 self.propose_with_state(plan_enable_self_heal, volume)
-            case HealAction.LIST:
+            case HealAction.LIST_ENTRIES:
                 self.view_selector.setCurrentIndex(ENTRIES_VIEW)
-                self.entries.start()
+                self.entries.start_loading()
             case _:
-                target = "split-brain" if action is HealAction.SPLIT_BRAIN else VolumeAction.FAILED_DISK
-                self.command.emit(f"gluster.{target}:{volume.name}")
+                target = "split-brain" if action is HealAction.SPLIT_BRAIN else VolumeAction.REPLACE_FAILED_DISK
+                self.command_requested.emit(f"gluster.{target}:{volume.name}")
 
     # ---- Probing the nodes
 
     def _read_probe(self, pool: Pool, job: Job) -> HealProbe | None:
         """Probe the bricks' nodes. Runs in a worker thread."""
         volume = self.volume
-        if volume is None or not can_heal(volume) or volume.status is not VolumeStatus.STARTED:
+        if volume is None or not has_redundancy(volume) or volume.status is not VolumeStatus.STARTED:
             return None
         return read_probe(pool, volume, job)
 
@@ -111,8 +111,8 @@ class HealSection(TaskSection):
 
     # ---- Display
 
-    def applies(self, volume: Volume) -> bool:
-        return can_heal(volume)
+    def applies_to(self, volume: Volume) -> bool:
+        return has_redundancy(volume)
 
     def show_volume(self, view: SectionData, volume: Volume) -> None:
         history = self.reader.heal_history.for_volume(volume)
@@ -124,30 +124,30 @@ class HealSection(TaskSection):
             volume, view.state, history, probe=self._probe, previous_probe=self._previous_probe, entries=listed, now=now
         )
         # `view.unreadable` is why the pool cannot be read now, or "".
-        blockers = disabled_reasons(volume, view.state, view.unreadable)
+        blockers = disabled_reasons(volume, view.state, view.read_only_reason)
         reasons_by_action = {
             # this also starts daemons, so it stays available when all bricks are online
-            HealAction.START_BRICKS: view.unreadable,
+            HealAction.START_BRICKS: view.read_only_reason,
             HealAction.HEAL: blockers[VolumeAction.HEAL],
-            HealAction.ENABLE: view.unreadable,
-            HealAction.FAILED_DISK: blockers[VolumeAction.FAILED_DISK],
+            HealAction.ENABLE_SELF_HEAL: view.read_only_reason,
+            HealAction.FAILED_DISK: blockers[VolumeAction.REPLACE_FAILED_DISK],
         }
         self.findings_view.set_findings(findings, reasons_by_action)
         self.index_heal_button.set_enabled(not blockers[VolumeAction.HEAL], blockers[VolumeAction.HEAL])
         self.full_heal_button.set_enabled(not blockers[VolumeAction.HEAL_FULL], blockers[VolumeAction.HEAL_FULL])
-        self.summary.show_volume(volume, history, view.stale)
-        self.bricks.update_rows(brick_rows(volume, view.stale, self._probe))
+        self.summary.show_volume(volume, history, view.stale_label)
+        self.bricks.update_rows(brick_rows(volume, view.stale_label, self._probe))
         self.chart.show_set(volume, self._charted_set(volume), history)
 
     def _charted_set(self, volume: Volume) -> int:
         """Return the set of the selected brick, or else the set with the largest backlog."""
-        if 0 < self._selected_set <= len(volume.sets):
+        if 0 < self._selected_set <= len(volume.brick_sets):
             return self._selected_set
-        backlogs = [max((brick.heal_pending or 0 for brick in brick_set), default=0) for brick_set in volume.sets]
+        backlogs = [max((brick.heal_pending or 0 for brick in brick_set), default=0) for brick_set in volume.brick_sets]
         return backlogs.index(max(backlogs)) + 1
 
     def _on_brick(self, key: str) -> None:
-        sets = self.volume.sets if self.volume is not None else ()
+        sets = self.volume.brick_sets if self.volume is not None else ()
         matching = [
             n for n, brick_set in enumerate(sets, 1) if key in {f"set/{n}", *(brick.name for brick in brick_set)}
         ]
@@ -160,8 +160,8 @@ def _action_labels() -> Mapping[HealAction, tuple[str, str, str]]:
     return {
         HealAction.START_BRICKS: (_("Start offline bricks…"), "rotate-cw", "normal"),
         HealAction.HEAL: (_("Index heal…"), "heart-pulse", "normal"),
-        HealAction.ENABLE: (_("Enable self-heal…"), "power", "normal"),
+        HealAction.ENABLE_SELF_HEAL: (_("Enable self-heal…"), "power", "normal"),
         HealAction.SPLIT_BRAIN: (_("Resolve split-brain"), "split", "normal"),
-        HealAction.LIST: (_("List pending entries"), "list-checks", "normal"),
-        HealAction.FAILED_DISK: (*action_labels()[VolumeAction.FAILED_DISK], "normal"),
+        HealAction.LIST_ENTRIES: (_("List pending entries"), "list-checks", "normal"),
+        HealAction.FAILED_DISK: (*action_labels()[VolumeAction.REPLACE_FAILED_DISK], "normal"),
     }

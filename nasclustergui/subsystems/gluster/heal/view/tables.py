@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QMenu
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import count, duration, short_time
+from nasclustergui.core.units import format_count, format_duration, short_time
 from nasclustergui.subsystems.gluster.heal.model import (
     BrickRole,
     CrawlStatistics,
@@ -31,7 +31,7 @@ from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, 
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.labels import brick_badge, brick_set_type_label
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
-from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
+from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
@@ -61,7 +61,7 @@ def role_labels() -> Mapping[HealRole, tuple[str, str, str]]:
         HealRole.IN_SYNC: (DisplayState.OK, _("Its set has no pending heals.")),
         HealRole.SOURCE: (DisplayState.OK, source),
         HealRole.BEHIND: (DisplayState.WARNING, _("Other bricks of its set list entries that it is missing.")),
-        HealRole.BOTH: (DisplayState.WARNING, both),
+        HealRole.SOURCE_AND_BEHIND: (DisplayState.WARNING, both),
         HealRole.UNKNOWN: (DisplayState.UNKNOWN, _("No brick of its set reported its pending heals.")),
     }
     return {role: (state, role_label(role), explanation) for role, (state, explanation) in styles.items()}
@@ -70,12 +70,12 @@ def role_labels() -> Mapping[HealRole, tuple[str, str, str]]:
 def brick_columns() -> tuple[Column[BrickHealRow], ...]:
     labels = role_labels()
     unknown = _("Unknown: the brick reported nothing.")
-    not_checked = _("Only checked when the backlog stops shrinking.")
+    not_checked = _("The split-brain check only runs when the heal backlog stops shrinking.")
 
     def role(line: BrickHealRow) -> tuple[str, str, str]:
-        behind = line.role.role in (HealRole.BEHIND, HealRole.BOTH) and line.role.missing_entries
+        behind = line.role.role in (HealRole.BEHIND, HealRole.SOURCE_AND_BEHIND) and line.role.missing_entries
         state, label, _explanation = labels[line.role.role]
-        detail = _("about {n} missing").format(n=count(line.role.missing_entries)) if behind else ""
+        detail = _("about {n} missing").format(n=format_count(line.role.missing_entries)) if behind else ""
         return state, label, detail
 
     def role_tooltip(line: BrickHealRow) -> str:
@@ -86,7 +86,7 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
         return unknown if line.brick.heal_pending is None else ""
 
     def split_brain_tooltip(line: BrickHealRow) -> str:
-        return not_checked if line.brick.split_brain is None else ""
+        return not_checked if line.brick.split_brain_count is None else ""
 
     return (
         Column(
@@ -101,7 +101,7 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
         Column(_("Entries"), lambda line: line.brick.heal_pending, ColumnKind.COUNT, width=84, tip=pending_tooltip),
         Column(
             title=_("In split-brain"),
-            value=lambda line: line.brick.split_brain,
+            value=lambda line: line.brick.split_brain_count,
             kind=ColumnKind.COUNT,
             width=104,
             hide_below_width=1000,
@@ -112,9 +112,9 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
     )
 
 
-def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]:
-    """Return a row per brick, grouped by set if there are several. `stale` is the "Last seen …" note for old values."""
-    brick_facts, nodes = (probe.bricks, probe.nodes) if probe else ({}, {})
+def brick_rows(volume: Volume, stale_label: str, probe: HealProbe | None) -> list[Row]:
+    """Return a row per brick, grouped by set if there are several. `stale_label` marks outdated values."""
+    brick_facts, nodes = (probe.facts_by_brick, probe.daemon_facts_by_node) if probe else ({}, {})
     lost = {name for name, facts in brick_facts.items() if facts.has_heal_index is False}
     # its count predates the loss of the index
     bricks = (replace(brick, heal_pending=None) if brick.name in lost else brick for brick in volume.bricks)
@@ -127,26 +127,26 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
         free = brick.free if facts is None or facts.free is None else facts.free
         daemon = daemon_badge(volume, brick, nodes.get(brick.node))
         items.append(BrickHealRow(role=role, brick=brick, state=brick_badge(brick, started), daemon=daemon, free=free))
-    table_rows = build_rows(brick_columns(), items, lambda line: line.brick.name, bool(stale))
-    if len(volume.sets) < 2:
+    table_rows = build_rows(brick_columns(), items, lambda line: line.brick.name, bool(stale_label))
+    if len(volume.brick_sets) < 2:
         return table_rows
     grouped = []
-    for number, brick_set in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.brick_sets, 1):
         title = _("Set {number}").format(number=number)
         cells = (
-            Cell(title, CellKind.NAME, icon="layers", secondary_text=brick_set_type_label(volume), strong=True),
+            Cell(title, CellKind.NAME, icon="layers", secondary_text=brick_set_type_label(volume), bold=True),
             *[Cell()] * 6,
         )
         set_rows = table_rows[: len(brick_set)]
         table_rows = table_rows[len(brick_set) :]
-        grouped.append(Row(f"set/{number}", cells, tuple(set_rows), open=True))
+        grouped.append(Row(f"set/{number}", cells, tuple(set_rows), initially_expanded=True))
     return grouped
 
 
 def daemon_badge(volume: Volume, brick: Brick, facts: HealDaemonFacts | None) -> StatusBadge:
     if volume.status is not VolumeStatus.STARTED:
         return StatusBadge("stopped", _("Stopped"))
-    if is_daemon_disabled(volume):
+    if is_heal_daemon_disabled(volume):
         return StatusBadge("stopped", _("Disabled"))
     if facts is not None and facts.suspended:
         return StatusBadge("warn", _("Suspended"))
@@ -191,7 +191,9 @@ def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:
         Column(_("Type"), lambda entry: None if entry.kind is EntryKind.UNKNOWN else entry_kind_label(entry.kind)),
         Column(_("Status"), status, ColumnKind.STATE, width=116, tip=status_tooltip),
         Column(_("Listed by"), lambda entry: ", ".join(names.get(name, name) for name in entry.bricks), width=230),
-        Column(title=_("Set"), value=lambda entry: entry.number, kind=ColumnKind.COUNT, width=52, hide_below_width=900),
+        Column(
+            title=_("Set"), value=lambda entry: entry.set_number, kind=ColumnKind.COUNT, width=52, hide_below_width=900
+        ),
         Column(_("Size"), lambda entry: entry.size, ColumnKind.SIZE, hide_below_width=820),
     )
 
@@ -201,7 +203,7 @@ def entry_rows(listed: HealEntryList, volume: Volume) -> list[Row]:
     short = {brick.name: brick.node_or_host for brick in volume.bricks}
     nodes = list(short.values())
     names = {name: node if nodes.count(node) == 1 else name for name, node in short.items()}
-    return build_rows(entry_columns(names), listed.entries, lambda entry: f"{entry.number}:{printable(entry.name)}")
+    return build_rows(entry_columns(names), listed.entries, lambda entry: f"{entry.set_number}:{printable(entry.name)}")
 
 
 def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
@@ -209,7 +211,7 @@ def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
     kinds = {"INDEX": _("Index heal"), "FULL": _("Full heal")}
 
     def marked(n: int, role: str) -> Cell | int:
-        return Cell(count(n), CellKind.NUMBER, role=role) if n else n
+        return Cell(format_count(n), CellKind.NUMBER, color_role=role) if n else n
 
     return (
         Column(_("Brick"), lambda crawl: crawl.brick, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
@@ -253,27 +255,27 @@ def entries_view(context: StorageContext) -> OnDemandList[HealEntryList]:
     listing = ListSpec(
         name=_("Files and directories pending heal"),
         columns=entry_columns({}),
-        rows=entry_rows,
+        build_rows=entry_rows,
         load_button=("list-checks", _("List pending entries")),
         refresh_text=_("Refresh list"),
         read=read_entries,
         loading_text=_("GlusterFS is examining each entry…"),
-        slow_text=slow_note,
-        summary=_entries_summary,
-        empty_message=_empty_entries_text,
+        slow_loading_text=slow_note,
+        format_summary=_entries_summary,
+        format_empty_message=_empty_entries_text,
     )
     view = OnDemandList(context, listing, multi_select=True)
 
     def menu(row: Row) -> QMenu:
         context_menu = QMenu(view.tree)
         copy = QGuiApplication.clipboard().setText
-        context_menu.addAction(theme.icon("copy"), _("Copy rows"), lambda: copy(view.tree.copy_text()))
+        context_menu.addAction(theme.icon("copy"), _("Copy rows"), lambda: copy(view.tree.selection_as_text()))
         if isinstance(row.data, HealEntry) and row.data.gfid:
             gfid = row.data.gfid
             context_menu.addAction(theme.icon("copy"), _("Copy GFID"), lambda: copy(gfid))
         return context_menu
 
-    view.tree.set_menu(menu)
+    view.tree.set_context_menu_factory(menu)
     return view
 
 
@@ -287,10 +289,10 @@ def _empty_entries_text(listed: HealEntryList | None, volume: Volume | None) -> 
     if pending == 0:
         title = _("No pending heals")
     elif pending is None:
-        title = _("Not listed yet")
+        title = _("List not loaded yet")
     else:
-        title = ngettext("{n} pending entry, not listed yet", "{n} pending entries, not listed yet", pending)
-    return title.format(n=count(pending)), _(
+        title = ngettext("{n} pending entry, list not loaded yet", "{n} pending entries, list not loaded yet", pending)
+    return title.format(n=format_count(pending)), _(
         "GlusterFS examines every entry on every brick. A thousand entries take a few seconds, or a minute "
         "or more during a heal."
     )
@@ -301,9 +303,11 @@ def _entries_summary(listed: HealEntryList, _volume: Volume) -> str:
     n = len(listed.entries)
     split = sum(entry.state is EntryState.SPLIT_BRAIN for entry in listed.entries)
     parts = (
-        ngettext("{n} entry", "{n} entries", n).format(n=count(n)),
-        _("{n} in split-brain").format(n=count(split)) if split else "",
-        _("listed at {time} in {seconds}").format(time=short_time(listed.read_at), seconds=duration(listed.seconds)),
+        ngettext("{n} entry", "{n} entries", n).format(n=format_count(n)),
+        _("{n} in split-brain").format(n=format_count(split)) if split else "",
+        _("listed at {time} in {seconds}").format(
+            time=short_time(listed.read_at), seconds=format_duration(listed.read_duration_seconds)
+        ),
         _unreported_bricks_text(listed),
     )
     return " · ".join(filter(None, parts))
@@ -311,7 +315,7 @@ def _entries_summary(listed: HealEntryList, _volume: Volume) -> str:
 
 def _unreported_bricks_text(listed: HealEntryList) -> str:
     """Name the bricks that reported nothing, with the reason if there is one."""
-    unreported = [name for name, n in listed.counts.items() if n is None]
+    unreported = [name for name, n in listed.counts_by_brick.items() if n is None]
     if not unreported:
         return ""
     reason = listed.brick_errors.get(unreported[0], "")
@@ -326,15 +330,15 @@ def crawls_view(context: StorageContext) -> OnDemandList[Crawls]:
     listing = ListSpec(
         name=_("Recent crawls of the self-heal daemons"),
         columns=crawl_columns(),
-        rows=crawl_rows,
+        build_rows=crawl_rows,
         load_button=("history", _("Show recent crawls")),
         refresh_text=_("Refresh"),
         read=read_crawl_statistics,
         loading_text=_("Querying the self-heal daemons…"),
-        summary=summary,
-        empty_message=_empty_crawls_text,
+        format_summary=summary,
+        format_empty_message=_empty_crawls_text,
     )
-    return OnDemandList(context, listing, severity_first=False)
+    return OnDemandList(context, listing, sort_by_severity=False)
 
 
 def _empty_crawls_text(crawls: Crawls | None, volume: Volume | None) -> tuple[str, str]:

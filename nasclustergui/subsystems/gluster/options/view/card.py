@@ -9,7 +9,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.model import DEDICATED_COMMANDS, MAX_OP_VERSION, OP_VERSION, VolumeOption
+from nasclustergui.subsystems.gluster.options.model import (
+    DEDICATED_COMMANDS,
+    MAX_OP_VERSION_OPTION,
+    OP_VERSION_OPTION,
+    VolumeOption,
+)
 from nasclustergui.subsystems.gluster.options.plans import reason_not_resettable
 from nasclustergui.subsystems.gluster.options.risks import OptionChange, option_warnings
 from nasclustergui.subsystems.gluster.options.value_types import infer_value_type, input_hint, value_warning
@@ -20,7 +25,7 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     Panel,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -53,8 +58,8 @@ class OptionCard(Panel):
         self.editable = False
         self._volume: Volume | None = None
         self._state = GlusterState()
-        self._name = Label("", "strong", select=True)
-        self._help = Label("", "body", "text_secondary", wrap=True, select=True)
+        self._name = Label("", "strong", selectable=True)
+        self._help = Label("", "body", "text_secondary", wrap=True, selectable=True)
         self._summary = Label("", "caption", "text_muted", wrap=True)
         self._locked_label = Label("", "body", "text_secondary", wrap=True)
         self.editor = QComboBox()
@@ -75,7 +80,7 @@ class OptionCard(Panel):
         warning.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
         buttons = row(self.change_button, self.stage_button, self.reset_button, FLEXIBLE_SPACE, gap=4)
         texts = (self._name, self._help, self._summary, self._locked_label)
-        inner = box(col(*texts, self.field, self._hint, warning, buttons, FLEXIBLE_SPACE, gap=8))
+        inner = as_widget(col(*texts, self.field, self._hint, warning, buttons, FLEXIBLE_SPACE, gap=8))
         super().__init__(col(FormScrollArea(inner), margins=(14, 12, 8, 12)))
         line = self.editor.lineEdit()
         assert line is not None
@@ -117,7 +122,7 @@ class OptionCard(Panel):
         """Ask for the plan that sets the entered value, together with any staged changes."""
         if self.option is None or not self.editable:
             return
-        if self.option.name == OP_VERSION:
+        if self.option.name == OP_VERSION_OPTION:
             self.op_version_requested.emit(self.text())
         else:
             self.stage()
@@ -138,7 +143,7 @@ class OptionCard(Panel):
         self.editable = option is not None and not reason
         for part in (self.field, self.change_button):
             part.setVisible(self.editable)
-        raising = option is not None and option.name == OP_VERSION
+        raising = option is not None and option.name == OP_VERSION_OPTION
         self.change_button.set_text(_("Raise…") if raising else _("Change…"))
         for part in (self.stage_button, self.reset_button):
             part.setVisible(self.editable and not raising)
@@ -177,7 +182,7 @@ class OptionCard(Panel):
             icon, role = SEVERITY_ICONS.get(severity, ("info", "text_secondary"))
             self._icon.set_icon(icon, role)
             self._warning_label.set_text(text)
-        same = self.text() == option.value and (option.is_set or option.name == OP_VERSION)
+        same = self.text() == option.value and (option.is_set or option.name == OP_VERSION_OPTION)
         for action_button in (self.change_button, self.stage_button):
             action_button.set_enabled(bool(self.text()) and not same, _("The option already has this value."))
 
@@ -211,7 +216,7 @@ def _locked_reason(option: VolumeOption | None) -> str:
     """Return why the option cannot be changed here, or "" if it can."""
     if option is None:
         return ""
-    if option.name == MAX_OP_VERSION:
+    if option.name == MAX_OP_VERSION_OPTION:
         return _("The highest op-version that all nodes support. It is determined by the installed packages.")
     command = DEDICATED_COMMANDS.get(option.name)
     return (

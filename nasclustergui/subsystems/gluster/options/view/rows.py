@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.gluster.options.model import VolumeOption
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChange, StagedChanges
 from nasclustergui.subsystems.gluster.parallel import group_by_key
@@ -18,14 +18,16 @@ GROUP_KEY_PREFIX = "group:"  # prefix of the row keys of groups
 
 def option_tree() -> Tree:
     columns = [(_("Option"), STRETCH), (_("Value"), 170), (_("Default"), 110), ("", 88)]
-    tree = Tree(columns, hide_below_width={2: 620, 3: 500}, name=_("Options"), severity_first=False)
-    tree.columns.stretch_share = 0.5  # option names often differ only at the end
-    tree.columns.protects_secondary_text = True
+    tree = Tree(columns, hide_below_width={2: 620, 3: 500}, accessible_name=_("Options"), sort_by_severity=False)
+    tree.columns.stretch_width_fraction = 0.5  # option names often differ only at the end
+    tree.columns.reserve_secondary_text_width = True
     return tree
 
 
 def change_tree() -> Tree:
-    return Tree([(_("Option"), STRETCH), (_("Change"), 168)], flat=True, name=_("Changes"), severity_first=False)
+    return Tree(
+        [(_("Option"), STRETCH), (_("Change"), 168)], flat=True, accessible_name=_("Changes"), sort_by_severity=False
+    )
 
 
 def group_descriptions() -> Mapping[str, str]:
@@ -62,17 +64,19 @@ def group_descriptions() -> Mapping[str, str]:
 def option_rows(
     options: Iterable[VolumeOption],
     edits: StagedChanges,
-    text: str = "",
-    only_set: bool = False,
+    filter_text: str = "",
+    only_explicitly_set: bool = False,
     expanded: bool = False,
 ) -> list[Row]:
     """Return groups with the options that match the filter. With `expanded`, groups start out expanded."""
-    visible = (option for option in options if not only_set or option.is_set or edits.get(option.name))
+    visible = (option for option in options if not only_explicitly_set or option.is_set or edits.get(option.name))
     groups = group_by_key(
-        (option.group, option) for option in sorted(visible, key=lambda option: option.name) if option.matches(text)
+        (option.group, option)
+        for option in sorted(visible, key=lambda option: option.name)
+        if option.matches(filter_text)
     )
     descriptions = group_descriptions()
-    expanded = expanded or bool(text.strip()) or only_set
+    expanded = expanded or bool(filter_text.strip()) or only_explicitly_set
     return [
         _group_row(name, description=descriptions.get(name, ""), members=groups[name], edits=edits, expanded=expanded)
         for name in sorted(groups)
@@ -81,20 +85,20 @@ def option_rows(
 
 def _group_row(name: str, description: str, members: list[VolumeOption], edits: StagedChanges, expanded: bool) -> Row:
     n = sum(1 for option in members if option.is_set)
-    set_count = ngettext("{n} set", "{n} set", n).format(n=count(n)) if n else ""
-    cells = (Cell(name, CellKind.NAME, secondary_text=description, strong=True), Cell(set_count), Cell(), Cell())
+    set_count = ngettext("{n} option set", "{n} options set", n).format(n=format_count(n)) if n else ""
+    cells = (Cell(name, CellKind.NAME, secondary_text=description, bold=True), Cell(set_count), Cell(), Cell())
     children = tuple(_option_row(option, edits.get(option.name)) for option in members)
-    return Row(f"{GROUP_KEY_PREFIX}{name}", cells, children, open=expanded)
+    return Row(f"{GROUP_KEY_PREFIX}{name}", cells, children, initially_expanded=expanded)
 
 
 def _option_row(option: VolumeOption, edit: StagedChange | None) -> Row:
-    value = Cell(option.value or DASH, CellKind.MONO, role="" if option.value else "text_muted")
-    state = Cell(_("set"), role="text_secondary") if option.is_set else Cell()
+    value = Cell(option.value or DASH, CellKind.MONO, color_role="" if option.value else "text_muted")
+    state = Cell(_("set"), color_role="text_secondary") if option.is_set else Cell()
     if edit is not None:
         value = Cell(_("{old} → {new}").format(old=option.value or DASH, new=value_text(edit.new_value)), CellKind.MONO)
-        state = Cell(_("staged"), role="accent_text")
+        state = Cell(_("staged"), color_role="accent_text")
     default = Cell(DASH if not option.default else option.default, CellKind.MONO)
-    name = Cell(option.name, CellKind.NAME, strong=option.is_set, tip=option.name)
+    name = Cell(option.name, CellKind.NAME, bold=option.is_set, tip=option.name)
     return Row(option.name, (name, value, default, state), data=option)
 
 

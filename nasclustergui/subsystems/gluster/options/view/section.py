@@ -11,9 +11,9 @@ from PySide6.QtWidgets import QCheckBox, QMenu
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.drivers import Pool
-from nasclustergui.subsystems.gluster.options.model import POOL, OptionGroup, OptionSet, VolumeOption
+from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE, OptionGroup, OptionSet, VolumeOption
 from nasclustergui.subsystems.gluster.options.plans import plan_op_version, plan_options, plan_reset_all
 from nasclustergui.subsystems.gluster.options.read import read_option_groups, read_options
 from nasclustergui.subsystems.gluster.options.view import rows
@@ -31,7 +31,7 @@ from nasclustergui.ui.widgets.parts import (
     Label,
     Panel,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -56,7 +56,7 @@ class OptionsSection(StorageSection):
         reading: The background query of the options, with its latest `value` and `error`.
     """
 
-    filter_hint = N_("Search options")
+    filter_placeholder = N_("Search options")
     is_pool = False
 
     def __init__(self, context: StorageContext) -> None:
@@ -71,12 +71,14 @@ class OptionsSection(StorageSection):
         self._make_changes()
         side = col(stretched(self.card, factor=3), stretched(self.changes_card, factor=2), gap=12)
         option_list = Panel(col(stretched(self.list_stack), margins=(1, 1, 1, 8)))
-        content = row(stretched(option_list, factor=3), stretched(box(side), factor=2), gap=12, margins=(12, 12, 12, 4))
+        content = row(
+            stretched(option_list, factor=3), stretched(as_widget(side), factor=2), gap=12, margins=(12, 12, 12, 4)
+        )
         self.content_stack = ContentStack(
-            box(col(self.action_bar, stretched(content), gap=0)), _("Loading options…"), self._on_stop
+            as_widget(col(self.action_bar, stretched(content), gap=0)), _("Loading options…"), self._on_stop
         )
         self.setLayout(col(self.content_stack, gap=0))
-        self.reading = self.add_query(self._read, self._on_read, self.content_stack)
+        self.reading = self.add_polled_query(self._read, self._on_read, self.content_stack)
         self._connect()
         self.setFocusProxy(self.tree)
         self._show()
@@ -86,24 +88,24 @@ class OptionsSection(StorageSection):
     def _make_list(self) -> None:
         self.only_set_checkbox = QCheckBox(_("Changed only"))
         self.only_set_checkbox.setToolTip(_("Show only options that were set by a user or by gluster"))
-        self.groups_button = button(_("Option groups"), icon="sliders-horizontal", small=True, menu=True)
+        self.groups_button = button(_("Option groups"), icon="sliders-horizontal", small=True, has_menu=True)
         self._menu = QMenu(self.groups_button)
         self._menu.setToolTipsVisible(True)
         self.groups_button.setMenu(self._menu)
         self.reset_all_button = tool_button(_("Reset all…"), "undo-2", self.propose_reset_all)
         buttons = [] if self.is_pool else [self.groups_button, self.reset_all_button]
-        self.action_bar: ActionBar = ActionBar(buttons, leading=[self.only_set_checkbox])
+        self.action_bar: ActionBar = ActionBar(buttons, left_widgets=[self.only_set_checkbox])
         if self.is_pool:
             self.action_bar.set_status(_("These options apply to the whole pool. Open a volume for its own options."))
         self.tree = rows.option_tree()
         self._custom_button = button(_("Set anyway"), icon="plus", on_click=self._on_custom)
-        self.list_stack = ContentStack(self.tree, loading="")
+        self.list_stack = ContentStack(self.tree, loading_text="")
 
     def _make_changes(self) -> None:
         self.changes_tree = rows.change_tree()
         self._count = Label(_("No pending changes"), "strong")
         self._note = Label("", "caption", "warn", wrap=True)
-        self._source = ElidedLabel("", "caption", "text_muted", middle=True)
+        self._source = ElidedLabel("", "caption", "text_muted", elide_middle=True)
         self.unstage_button = tool_button(
             _("Unstage"), "x", lambda: self._unstage(self.changes_tree.current_key()), "quiet"
         )
@@ -118,9 +120,9 @@ class OptionsSection(StorageSection):
         )
 
     def _connect(self) -> None:
-        self.content_stack.retry.connect(self.reading.start)
+        self.content_stack.retry_requested.connect(self.reading.start)
         self.only_set_checkbox.toggled.connect(lambda _on: self._show())
-        self.tree.row_changed.connect(lambda _key: self._show_card())
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)
         self.tree.delete_requested.connect(self._on_delete)
         self.card.change_staged.connect(self.stage)
@@ -128,15 +130,15 @@ class OptionsSection(StorageSection):
         self.card.op_version_requested.connect(
             lambda value: self.propose_with_state(plan_op_version, value, self._current_options())
         )
-        self.changes_tree.row_changed.connect(lambda _key: self._show_buttons())
+        self.changes_tree.current_row_changed.connect(lambda _key: self._show_buttons())
         self.changes_tree.row_activated.connect(self.select)
         self.changes_tree.delete_requested.connect(self._unstage)
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         """Show a new state. It includes the explicitly set options; if those changed, all options are read again."""
-        super().set_view(view)
+        super().set_section_data(view)
         self.staged.reconcile(self.explicit_values())
         if (
             self.latest_reading is not None
@@ -174,7 +176,7 @@ class OptionsSection(StorageSection):
     def _read(self, pool: Pool, job: Job) -> OptionsReading | None:
         volume = self.volume
         if self.is_pool:
-            return OptionsReading(read_options(pool, POOL, {}, job), groups=(), explicit={})
+            return OptionsReading(read_options(pool, POOL_SCOPE, {}, job), groups=(), explicit={})
         if volume is None:
             return None
         return OptionsReading(
@@ -212,16 +214,20 @@ class OptionsSection(StorageSection):
         text = self._filter_text
         only_set = self.only_set_checkbox.isChecked()
         inputs = (self.latest_reading, tuple(self.staged.values()), text, only_set, dict(self.explicit_values()))
-        if self.latest_reading is not None and (inputs, self.view) != self._shown:
+        if self.latest_reading is not None and (inputs, self.section_data) != self._shown:
             if self._shown is None or inputs != self._shown[0]:  # every poll creates a new view
                 self._list_options(text, only_set)
-            self._shown = inputs, self.view
+            self._shown = inputs, self.section_data
             self._show_card()
         self._show_buttons()
 
     def _list_options(self, text: str, only_set: bool) -> None:
         option_rows = rows.option_rows(
-            options=self.options().values(), edits=self.staged, text=text, only_set=only_set, expanded=self.is_pool
+            options=self.options().values(),
+            edits=self.staged,
+            filter_text=text,
+            only_explicitly_set=only_set,
+            expanded=self.is_pool,
         )
         self.tree.update_rows(option_rows)
         if text.strip() or only_set:
@@ -255,17 +261,17 @@ class OptionsSection(StorageSection):
     def _show_buttons(self) -> None:
         n = len(self.staged)
         conflicts = len(self.staged.conflicts(self.explicit_values()))
-        text = ngettext("{n} pending change", "{n} pending changes", n).format(n=count(n))
+        text = ngettext("{n} pending change", "{n} pending changes", n).format(n=format_count(n))
         self._count.set_text(text if n else _("No pending changes"))
         self._source.setVisible(bool(self._source.text()))
         note = ngettext(
             "Someone else has changed {n} of these options in the meantime.",
             "Someone else has changed {n} of these options in the meantime.",
             conflicts,
-        ).format(n=count(conflicts))
+        ).format(n=format_count(conflicts))
         self._note.set_text(note if conflicts else "")
         self._note.setVisible(bool(conflicts))
-        unreadable = self.unreadable()
+        unreadable = self.read_only_reason()
         self.review_button.set_enabled(bool(n) and not unreadable, unreadable or _("Stage a change first."))
         self.discard_button.set_enabled(bool(n), _("There are no pending changes."))
         self.unstage_button.set_enabled(bool(self.changes_tree.current_key()) and bool(n), _("Select a change."))
@@ -299,8 +305,8 @@ class OptionsSection(StorageSection):
         self._show()
 
     def review(self) -> None:
-        if reason := self.unreadable():
-            self.notice.emit(DisplayState.WARNING, reason)
+        if reason := self.read_only_reason():
+            self.toast_requested.emit(DisplayState.WARNING, reason)
         elif len(self.staged):
             self.propose_with_state(plan_options, self.volume, self.staged.new_values(), self._current_options())
 

@@ -36,7 +36,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Row, box, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, Row, as_widget, col, row, stretched
 
 # refresh intervals while visible: normally, and when there is a problem
 REFRESH_MS = 60_000
@@ -47,7 +47,7 @@ SURVEY_TIMEOUT_MS = 60_000
 class PeersSection(StorageSection):
     """The table of peers, the card of the selected one, and a banner about rejected peers."""
 
-    filter_hint = N_("Filter peers")
+    filter_placeholder = N_("Filter peers")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -61,26 +61,26 @@ class PeersSection(StorageSection):
             [refresh_button, self.add_button, self.card.buttons[PeerAction.REPAIR]],
             menu=lambda: [[self.add_button], self.card.relevant_buttons()],
         )
-        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 8)))
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
         self.setLayout(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
-        self.tree.row_changed.connect(lambda _key: self._show_card())
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self._run_action(PeerAction.DETACH))
-        self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(self.card.relevant_buttons()))
         self.card.action_requested.connect(self._run_action)
         self.setFocusProxy(self.tree)
-        self.reading = self.add_query(
+        self.reading = self.add_polled_query(
             survey_pool, self._on_survey, interval_ms=REFRESH_MS, timeout_ms=SURVEY_TIMEOUT_MS
         )
         self._problem_timer = single_shot_timer(self, PROBLEM_REFRESH_MS, self.reading.refresh)
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         changed = _peer_states(view.state) != _peer_states(self.state)
-        super().set_view(view)
+        super().set_section_data(view)
         self._show()
-        if changed and not view.unreadable:
+        if changed and not view.read_only_reason:
             self.read()
 
     def select(self, key: str) -> None:
@@ -109,10 +109,10 @@ class PeersSection(StorageSection):
             text = _("As of {time}")
         else:
             text = _("Each node queried directly at {time}")
-        self.action_bar.set_status(text.format(reason=error, time=short_time(self.reading.at)))
+        self.action_bar.set_status(text.format(reason=error, time=short_time(self.reading.read_at)))
         self._show()
         diagnosis = self.diagnosis
-        if diagnosis.node_errors or diagnosis.rejected or diagnosis.differing_nodes or diagnosis.unseen_peers:
+        if diagnosis.node_errors or diagnosis.rejected_nodes or diagnosis.differing_nodes or diagnosis.unseen_peers:
             self._problem_timer.start()
 
     # ---- Display
@@ -125,20 +125,20 @@ class PeersSection(StorageSection):
         return peer_rows(self.state, self.survey, self.diagnosis, self._nodes())
 
     def _show(self) -> None:
-        if self.view is None:  # the survey may arrive before the first view
+        if self.section_data is None:  # the survey may arrive before the first view
             return
         self.diagnosis = diagnose_peers(self.survey, self.state) if self.survey is not NO_SURVEY else NO_DIAGNOSIS
         self.tree.update_rows(self._rows())
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
-        reason = self.unreadable()
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
+        reason = self.read_only_reason()
         self.add_button.set_enabled(not reason, reason)
         self._show_banner()
         self._show_card()
 
     def _show_banner(self) -> None:
         diagnosis = self.diagnosis
-        affected = diagnosis.rejected or diagnosis.differing_nodes
+        affected = diagnosis.rejected_nodes or diagnosis.differing_nodes
         self._banner_row.setVisible(bool(affected))
         if not affected:
             return
@@ -148,7 +148,7 @@ class PeersSection(StorageSection):
                 "Compare the differences below and decide which is correct. "
                 "Without a majority, the application cannot repair peers."
             )
-        elif diagnosis.rejected:
+        elif diagnosis.rejected_nodes:
             title = ngettext("{nodes} is rejected by the pool", "{nodes} are rejected by the pool", len(affected))
             text = _("{nodes} have the same configuration. Repairing copies it to the rejected peer.")
         else:
@@ -160,8 +160,10 @@ class PeersSection(StorageSection):
             text = _(
                 "The nodes run different versions of GlusterFS: {versions}. Bring them all to the same version first."
             )
-        state = "critical" if diagnosis.rejected or not diagnosis.has_majority else "warn"
-        text = text.format(nodes=", ".join(diagnosis.agreeing_nodes), versions=format_versions(diagnosis.versions))
+        state = "critical" if diagnosis.rejected_nodes or not diagnosis.has_majority else "warn"
+        text = text.format(
+            nodes=", ".join(diagnosis.agreeing_nodes), versions=format_versions(diagnosis.nodes_by_version)
+        )
         self.banner.set_message(state, title.format(nodes=", ".join(affected)), text)
 
     def _show_card(self) -> None:
@@ -174,7 +176,7 @@ class PeersSection(StorageSection):
                 state=self.state,
                 survey=self.survey,
                 diagnosis=self.diagnosis,
-                unreadable=self.unreadable(),
+                read_only_reason=self.read_only_reason(),
             )
         else:
             self.card.show_node(str(selected.data), explanation=selected.cells[DETAILS_COLUMN].text)
@@ -186,12 +188,12 @@ class PeersSection(StorageSection):
         candidates = [node for node in self._nodes() if node not in member_nodes]
 
         def plan(preflight: PeerPreflight) -> Plan:
-            return plan_probe(preflight, self.state, self.reader.cluster)
+            return plan_probe(preflight, self.state, self.reader.cluster_name)
 
         dialog = AddPeerDialog(
             candidates=candidates,
             check_host=self._check_host,
-            plan=plan,
+            plan_factory=plan,
             profile=self.reader.profile,
             parent=self.window(),
         )

@@ -9,7 +9,14 @@ from PySide6.QtGui import QHelpEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count, decimal, duration, rate, short_time, size
+from nasclustergui.core.units import (
+    format_byte_rate,
+    format_count,
+    format_decimal,
+    format_duration,
+    format_size,
+    short_time,
+)
 from nasclustergui.subsystems.gluster.performance.model import (
     BlockStats,
     BrickProfile,
@@ -60,7 +67,7 @@ class ProfilePanel(QWidget):
         periods = (_("Since profiling started"), False), (_("Between the last two readings"), True)
         self.period_combo = combo(periods, _("Period"))
         self.summary = ElidedLabel("", "caption", "text_secondary")
-        self.tree = build_table(_("Brick operations"), fop_columns(()), flat=True, severity_first=False)
+        self.tree = build_table(_("Brick operations"), fop_columns(()), flat=True, sort_by_severity=False)
         self.chart = BlockSizeChart()
         self.brick.currentIndexChanged.connect(lambda _index: self._show())
         self.period_combo.currentIndexChanged.connect(lambda _index: self._show())
@@ -126,7 +133,9 @@ class ProfilePanel(QWidget):
 
 def fop_rows(profile: BrickProfile) -> list[Row]:
     """Return one row per operation, sorted by total time."""
-    fops = sorted((fop for fop in profile.fops if fop.calls), key=lambda fop: (-fop.total_time, -fop.calls, fop.name))
+    fops = sorted(
+        (fop for fop in profile.fops if fop.calls), key=lambda fop: (-fop.total_time_ns, -fop.calls, fop.name)
+    )
     return build_rows(fop_columns(profile.fops), fops, lambda fop: fop.name)
 
 
@@ -134,11 +143,11 @@ def _summary_text(profile: BrickProfile) -> str:
     seconds = max(profile.seconds, 1)
     text = _("{time}: {read} read ({read_rate}), {written} written ({write_rate})")
     return text.format(
-        time=duration(profile.seconds),
-        read=size(profile.read),
-        read_rate=rate(profile.read / seconds),
-        written=size(profile.written),
-        write_rate=rate(profile.written / seconds),
+        time=format_duration(profile.seconds),
+        read=format_size(profile.read),
+        read_rate=format_byte_rate(profile.read / seconds),
+        written=format_size(profile.written),
+        write_rate=format_byte_rate(profile.written / seconds),
     )
 
 
@@ -180,7 +189,9 @@ class BlockSizeChart(QWidget):
                 painter.fillRect(QRectF(x, bottom - height, bar_width, height), theme.series_color(color_index))
             painter.setPen(theme.role_color("text_muted"))
             painter.setFont(theme.font("tick"))
-            painter.drawText(QRectF(slot.x(), bottom, slot.width(), theme.px(AXIS_HEIGHT)), _CENTER, size(block.size))
+            painter.drawText(
+                QRectF(slot.x(), bottom, slot.width(), theme.px(AXIS_HEIGHT)), _CENTER, format_size(block.size)
+            )
 
     def _paint_legend(self, painter: QPainter) -> None:
         x = 0.0
@@ -209,7 +220,7 @@ class BlockSizeChart(QWidget):
 
 def _block_text(block: BlockStats) -> str:
     text = _("{size} and larger: {reads} reads, {writes} writes")
-    return text.format(size=size(block.size), reads=count(block.reads), writes=count(block.writes))
+    return text.format(size=format_size(block.size), reads=format_count(block.reads), writes=format_count(block.writes))
 
 
 class TopPanel(QWidget):
@@ -227,25 +238,28 @@ class TopPanel(QWidget):
         super().__init__(parent)
         self.metric_combo = combo(((text, metric.value) for metric, text in metric_labels().items()), _("Ranked by"))
         self.list_size = combo(((_("{n} per brick").format(n=n), n) for n in LIST_SIZES), _("Files per brick"))
-        self.measurement_combo = combo([(_("No measurement"), (0, 0))], _("Measurement"))
-        self.measurement_combo.setToolTip(_("A measurement writes a temporary file to every brick and reads it back."))
-        text = _("Measure {total} in blocks of {size}")
+        self.measurement_combo = combo([(_("No throughput test"), (0, 0))], _("Throughput test"))
+        self.measurement_combo.setToolTip(
+            _("A throughput test writes a temporary file to every brick and reads it back.")
+        )
+        text = _("Test with {total} in blocks of {size}")
         for block_size, block_count in MEASUREMENTS:
             self.measurement_combo.addItem(
-                text.format(total=size(block_size * block_count), size=size(block_size)), (block_size, block_count)
+                text.format(total=format_size(block_size * block_count), size=format_size(block_size)),
+                (block_size, block_count),
             )
-        self.read_button = tool_button(_("Read"), "refresh-cw", self.read_requested.emit)
+        self.read_button = tool_button(_("Load list"), "refresh-cw", self.read_requested.emit)
         self.reset_button = tool_button(_("Reset counters…"), icon="", callback=self.clear_requested.emit)
         self._read_at = ElidedLabel("", "caption", "text_muted")
         self.tree = Tree(
             [(_("Brick / file"), STRETCH), (_("Count"), 150), (_("Time"), 250)],
             right_aligned=(1,),
-            severity_first=False,
+            sort_by_severity=False,
             hide_below_width={2: 700},
-            name=_("Most used files"),
+            accessible_name=_("Most used files"),
         )
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
-        self.stack.retry.connect(self.read_requested)
+        self.stack.retry_requested.connect(self.read_requested)
         tools = row(
             self.metric_combo,
             self.list_size,
@@ -292,18 +306,18 @@ def _top_row(brick: TopBrick, metric: TopMetric) -> Row:
     value = ""
     when = ""
     if brick.throughput is not None:
-        value = _("{n} MB/s measured").format(n=decimal(brick.throughput))
+        value = _("{n} MB/s measured").format(n=format_decimal(brick.throughput))
     elif brick.open_now is not None:
-        value = _("{n} currently open").format(n=count(brick.open_now))
-        when = _("max. {n}, {time}").format(n=count(brick.open_most), time=brick.open_most_at.split(".")[0])
+        value = _("{n} currently open").format(n=format_count(brick.open_now))
+        when = _("peak of {n} at {time}").format(n=format_count(brick.open_most), time=brick.open_most_at.split(".")[0])
     amount = _("{n} MB/s") if metric.is_throughput else "{n}"
     files = []
     for file in brick.files:
         file_cells = (
             Cell(file.path, CellKind.MONO),
-            Cell(amount.format(n=count(file.value)), CellKind.NUMBER),
+            Cell(amount.format(n=format_count(file.value)), CellKind.NUMBER),
             Cell(file.at.split(".")[0]),
         )
-        files.append(Row(f"{brick.brick}{file.path}", file_cells, sort=(file.path, file.value)))
-    cells = (Cell(brick.brick, CellKind.NAME, "hard-drive", strong=True), Cell(value, CellKind.NUMBER), Cell(when))
-    return Row(brick.brick, cells, tuple(files), open=True)
+        files.append(Row(f"{brick.brick}{file.path}", file_cells, sort_values=(file.path, file.value)))
+    cells = (Cell(brick.brick, CellKind.NAME, "hard-drive", bold=True), Cell(value, CellKind.NUMBER), Cell(when))
+    return Row(brick.brick, cells, tuple(files), initially_expanded=True)

@@ -17,13 +17,13 @@ from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.performance.model import BrickProfile, is_profiled
-from nasclustergui.subsystems.gluster.performance.plans import plan_profile, plan_top_clear
-from nasclustergui.subsystems.gluster.performance.read import read_profile, read_top
+from nasclustergui.subsystems.gluster.performance.plans import plan_set_profiling, plan_top_clear
+from nasclustergui.subsystems.gluster.performance.read import read_profile_counters, read_top
 from nasclustergui.subsystems.gluster.performance.view.panels import ProfilePanel, TopPanel
 from nasclustergui.ui.pages.section import tool_button
-from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
+from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, button, col, row, stretched
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, as_widget, button, col, row, stretched
 
 REFRESH_INTERVAL_MS = 6_000  # each reading takes the volume lock
 
@@ -37,21 +37,21 @@ class PerformanceSection(StorageSection):
         self.profile_panel = ProfilePanel()
         self.top_panel = TopPanel()
         self.stack = ContentStack(self.profile_panel, _("Querying the bricks…"))
-        views = [View(_("Operations"), self.stack), View(_("Busiest files"), self.top_panel)]
+        views = [SwitchableView(_("Operations"), self.stack), SwitchableView(_("Busiest files"), self.top_panel)]
         switcher = ViewSwitcher(_("Performance views"), views)
         self.view_selector = switcher.selector
         self._shows_operations = True  # also read by the worker thread
-        self._banner_row = box(row(stretched(self.banner), margins=(12, 8, 12, 0)))
+        self._banner_row = as_widget(row(stretched(self.banner), margins=(12, 8, 12, 0)))
         self._banner_row.hide()
         self.setLayout(col(self._banner_row, stretched(switcher), gap=0))
         self.view_selector.currentIndexChanged.connect(self._on_view_selected)
         self.top_panel.read_requested.connect(self.read_top)
         self.top_panel.clear_requested.connect(lambda: self.propose_with_state(plan_top_clear, self.volume))
-        self.reading = self.add_query(self._read, self._on_profile, self.stack, REFRESH_INTERVAL_MS)
+        self.reading = self.add_polled_query(self._read, self._on_profile, self.stack, REFRESH_INTERVAL_MS)
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         before = self.volume
-        super().set_view(view)
+        super().set_section_data(view)
         volume = view.volume
         if volume is None:
             return
@@ -66,7 +66,7 @@ class PerformanceSection(StorageSection):
 
     def _show(self, volume: Volume) -> None:
         profiling = _is_profiling(volume)
-        blocker = self.unreadable()
+        blocker = self.read_only_reason()
         self.stop.set_enabled(not blocker, blocker)
         blocker = blocker or ("" if volume.status is VolumeStatus.STARTED else _("The volume is stopped."))
         for action_button in (self.start, self.top_panel.read_button, self.top_panel.reset_button):
@@ -85,7 +85,7 @@ class PerformanceSection(StorageSection):
             "Stop profiling when you are done."
         )
         self.banner.set_message(DisplayState.BUSY, title, text)
-        if self.stack.showing() != "failed":
+        if self.stack.current_view_name() != "failed":
             self.stack.show_loading()
 
     # ---- Reading
@@ -95,7 +95,7 @@ class PerformanceSection(StorageSection):
         volume = self.volume
         if volume is None or not _is_profiling(volume) or not self._shows_operations:
             raise Cancelled
-        return read_profile(pool, volume.name, job)
+        return read_profile_counters(pool, volume.name, job)
 
     def _on_profile(self) -> None:
         bricks = self.reading.value
@@ -128,7 +128,7 @@ class PerformanceSection(StorageSection):
     def _toggle_profiling(self) -> None:
         volume = self.volume
         if volume is not None:
-            self.propose_with_state(plan_profile, volume, not _is_profiling(volume))
+            self.propose_with_state(plan_set_profiling, volume, not _is_profiling(volume))
 
 
 def _is_profiling(volume: Volume) -> bool:

@@ -16,10 +16,10 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.series import Series
-from nasclustergui.core.units import DASH, NBSP, count, duration, percent, short_time, size
+from nasclustergui.core.units import DASH, NBSP, format_count, format_duration, format_percent, format_size, short_time
 from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels, disabled_reasons
 from nasclustergui.subsystems.gluster.drivers import Pool
-from nasclustergui.subsystems.gluster.heal.view.summary import CHART_GAP_AFTER, CHART_SECONDS, KeyFigure
+from nasclustergui.subsystems.gluster.heal.view.summary import CHART_MAX_GAP_SECONDS, CHART_SECONDS, KeyFigure
 from nasclustergui.subsystems.gluster.model import NodeProgress, TaskKind, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
@@ -33,16 +33,16 @@ from nasclustergui.subsystems.gluster.rebalance.model import RebalanceSurvey
 from nasclustergui.subsystems.gluster.rebalance.read import nodes_with_stale_record, survey_rebalance
 from nasclustergui.subsystems.gluster.rebalance.view.tables import files_view, format_rate, node_columns, node_rows
 from nasclustergui.subsystems.gluster.volumes import plans as volume_plans
-from nasclustergui.ui.charts.axis import RATE, Quantity
+from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, Quantity
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.pages.section import build_table, tool_button
-from nasclustergui.ui.widgets.parts import Button, EmptyPlaceholder, Meter, box, col, row, stretched
+from nasclustergui.ui.widgets.parts import Button, EmptyPlaceholder, Meter, as_widget, col, row, stretched
 
 SURVEY_INTERVAL_MS = 10_000  # interval for querying the nodes while visible and no rebalance is running; takes no lock
 NODES_VIEW = 0
 FILES_VIEW = 1
-PER_SECOND = Quantity(lambda n: format_rate(n) + NBSP + _("files/s"), min_top=10.0)
+PER_SECOND = Quantity(lambda n: format_rate(n) + NBSP + _("files/s"), smallest_axis_max=10.0)
 
 
 class RebalanceSummaryBar(QWidget):
@@ -69,21 +69,21 @@ class RebalanceSummaryBar(QWidget):
     def show_running(self, progress: TaskProgress, stale_note: str) -> None:
         """Show a running rebalance, with a note on the age of the values if they are stale."""
         estimate = progress.estimate
-        nodes = progress.task.nodes
+        nodes = progress.task.node_progress
         is_stale = bool(stale_note)
         has_counters = progress.task.kind is not TaskKind.FIX_LAYOUT
         known = estimate.progress is not None
         self.bar.set_value(estimate.progress or 0.0, "busy", is_stale or not known)
         self.bar.setVisible(True)
         self.percent_done.set_value(
-            percent(int((estimate.progress or 0) * 100)) if known else DASH, stale_note, is_stale
+            format_percent(int((estimate.progress or 0) * 100)) if known else DASH, stale_note, is_stale
         )
-        self._show_time_left(estimate.seconds_left, has_counters, is_stale)
+        self._show_time_left(estimate.seconds_left_range, has_counters, is_stale)
         rate = _("{n} files/s").format(n=format_rate(estimate.rate)) if estimate.rate else DASH
         self.speed.set_value(rate, detail="", stale=is_stale)
         self._show_counts(nodes, has_counters, is_stale)
         self.run_time.set_value(
-            duration(max((node.seconds for node in nodes), default=None)), detail="", stale=is_stale
+            format_duration(max((node.run_time_seconds for node in nodes), default=None)), detail="", stale=is_stale
         )
 
     def show_last_run(self, survey: RebalanceSurvey | None) -> None:
@@ -95,14 +95,14 @@ class RebalanceSummaryBar(QWidget):
         self._show_counts(nodes, bool(nodes), is_stale=False)
         ended_at = model.ended_at(survey) if survey is not None and nodes else 0.0
         self.time_left.set_value(DASH, _("last run ended {time}").format(time=short_time(ended_at)) if ended_at else "")
-        self.run_time.set_value(duration(max((node.seconds for node in nodes), default=None)))
+        self.run_time.set_value(format_duration(max((node.run_time_seconds for node in nodes), default=None)))
 
     def _show_time_left(self, left: tuple[float, float, float] | None, has_counters: bool, is_stale: bool) -> None:
         """Show the remaining (lowest, likely, highest) seconds, e.g. as "about 6 min" with "4 to 9 min" beside it."""
         if left is None:
             self.time_left.set_value(_("no estimate yet") if has_counters else DASH, detail="", stale=is_stale)
             return
-        low, likely, high = (duration(round(seconds)) for seconds in left)
+        low, likely, high = (format_duration(round(seconds)) for seconds in left)
         time_range = _("{low} to {high}").format(low=low, high=high) if low != high else ""
         self.time_left.set_value(_("about {time}").format(time=likely), time_range, is_stale)
 
@@ -115,10 +115,10 @@ class RebalanceSummaryBar(QWidget):
         moved = sum(node.bytes for node in nodes)
         failed = sum(node.failures for node in nodes)
         skipped = sum(node.skipped for node in nodes)
-        self.migrated.set_value(count(files), size(moved), is_stale)
-        self.scanned.set_value(count(sum(node.lookups for node in nodes)), detail="", stale=is_stale)
+        self.migrated.set_value(format_count(files), format_size(moved), is_stale)
+        self.scanned.set_value(format_count(sum(node.lookups for node in nodes)), detail="", stale=is_stale)
         self.not_migrated.set_value(
-            _("{n} failed").format(n=count(failed)), _("{n} skipped").format(n=count(skipped)), is_stale
+            _("{n} failed").format(n=format_count(failed)), _("{n} skipped").format(n=format_count(skipped)), is_stale
         )
 
 
@@ -133,9 +133,15 @@ class RebalanceSection(TaskSection):
         self.summary = RebalanceSummaryBar()
         self.findings_view = FindingsView(_action_labels())
         self.files_chart = StripChart(
-            _("Files migrated"), (), PER_SECOND, seconds=CHART_SECONDS, gap_after=CHART_GAP_AFTER
+            _("Files migrated"), (), PER_SECOND, span_seconds=CHART_SECONDS, max_gap_seconds=CHART_MAX_GAP_SECONDS
         )
-        self.bytes_chart = StripChart(_("Data migrated"), (), RATE, seconds=CHART_SECONDS, gap_after=CHART_GAP_AFTER)
+        self.bytes_chart = StripChart(
+            _("Data migrated"),
+            (),
+            BYTE_RATE_QUANTITY,
+            span_seconds=CHART_SECONDS,
+            max_gap_seconds=CHART_MAX_GAP_SECONDS,
+        )
         for chart in (self.files_chart, self.bytes_chart):
             chart.set_lines((ChartLine(self._empty_series),))
             chart.activated.connect(partial(self._open_chart, chart))
@@ -145,17 +151,17 @@ class RebalanceSection(TaskSection):
         self.monitor_button = tool_button(
             _("Monitor…"), "eye", lambda: self.propose_with_state(rebalance_plans.plan_monitor_rebalance, self.volume)
         )
-        self.nodes = build_table(_("Migration progress by node"), node_columns(), flat=True, severity_first=False)
+        self.nodes = build_table(_("Migration progress by node"), node_columns(), flat=True, sort_by_severity=False)
         self.file_list = files_view(context)
         self.findings_view.action_requested.connect(self.run_action)
         text = _("The volume has only one set of bricks. Add another set to spread its files.")
         self.not_applicable_placeholder = EmptyPlaceholder("arrow-left-right", _("Nothing to rebalance"), text)
-        charts = box(row(stretched(self.files_chart), stretched(self.bytes_chart), gap=12))
+        charts = as_widget(row(stretched(self.files_chart), stretched(self.bytes_chart), gap=12))
         details = {_("Nodes"): self.nodes, _("Not migrated"): self.file_list}
         buttons = (self.monitor_button, self.start, self.fix_layout_button, self.stop)
-        self.compose(self.summary, self.findings_view, charts, details, _("Rebalance details"), *buttons)
-        context.changed.connect(self._discard_stale_check)
-        self.reading = self.add_query(self._read, self.update_display, interval_ms=SURVEY_INTERVAL_MS)
+        self.build_layout(self.summary, self.findings_view, charts, details, _("Rebalance details"), *buttons)
+        context.invalidated.connect(self._discard_stale_check)
+        self.reading = self.add_polled_query(self._read, self.update_display, interval_ms=SURVEY_INTERVAL_MS)
 
     def _button(self, action: VolumeAction) -> Button:
         return tool_button(*action_labels()[action], lambda: self.propose_action(action))
@@ -164,11 +170,11 @@ class RebalanceSection(TaskSection):
         if self.volume is not None:
             DetailChartDialog(chart, self.volume.name, self.window()).show()
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         before = self.volume
         if view.volume is not None:
             self.file_list.set_volume(view.volume)
-        super().set_view(view)
+        super().set_section_data(view)
         if before is not None and view.volume is not None and before.tasks != view.volume.tasks:
             self.reading.refresh()  # a task started or ended, so the survey is outdated
 
@@ -192,19 +198,19 @@ class RebalanceSection(TaskSection):
                 self.propose_action(VolumeAction.REBALANCE)
             case RebalanceAction.WAIT:
                 self.propose_with_state(
-                    rebalance_plans.plan_wait_for_orphans, volume, model.orphaned_nodes(volume, survey)
+                    rebalance_plans.plan_wait_for_orphans, volume, model.nodes_with_orphaned_process(volume, survey)
                 )
             case RebalanceAction.TERMINATE:
                 self.propose_with_state(
-                    rebalance_plans.plan_terminate_orphans, volume, model.orphaned_nodes(volume, survey)
+                    rebalance_plans.plan_terminate_orphans, volume, model.nodes_with_orphaned_process(volume, survey)
                 )
             case RebalanceAction.RESTART_GLUSTERD:
                 self.propose_with_state(rebalance_plans.plan_clear_stale_record, volume, survey.stale_record_nodes)
             case RebalanceAction.RESTART_VOLUME:
-                self.propose_with_state(rebalance_plans.plan_clear_by_force, volume)
+                self.propose_with_state(rebalance_plans.plan_clear_by_volume_restart, volume)
             case RebalanceAction.SHOW_FILES:
                 self.view_selector.setCurrentIndex(FILES_VIEW)
-                self.file_list.start()
+                self.file_list.start_loading()
 
     # ---- Querying the nodes
 
@@ -231,8 +237,8 @@ class RebalanceSection(TaskSection):
 
     # ---- Display
 
-    def applies(self, volume: Volume) -> bool:
-        return len(volume.sets) > 1
+    def applies_to(self, volume: Volume) -> bool:
+        return len(volume.brick_sets) > 1
 
     def show_volume(self, view: SectionData, volume: Volume) -> None:
         task = running_rebalance(volume)
@@ -240,10 +246,10 @@ class RebalanceSection(TaskSection):
         survey = self.reading.value
         if progress is not None and progress.task.kind is TaskKind.REMOVE_BRICK:
             progress = None
-        reasons = disabled_reasons(volume, view.state, view.unreadable)
-        self._show_buttons(reasons, view.unreadable, running=task is not None)
+        reasons = disabled_reasons(volume, view.state, view.read_only_reason)
+        self._show_buttons(reasons, view.read_only_reason, running=task is not None)
         self._show_charts(progress)
-        action_blockers = dict.fromkeys(RebalanceAction, view.unreadable) | {
+        action_blockers = dict.fromkeys(RebalanceAction, view.read_only_reason) | {
             RebalanceAction.START: reasons[VolumeAction.REBALANCE],
             RebalanceAction.SHOW_FILES: "",
         }
@@ -251,11 +257,17 @@ class RebalanceSection(TaskSection):
             rebalance_findings(volume, view.state, progress, survey, now=wall_time()), action_blockers
         )
         if task is not None and progress is not None and progress.running:
-            self.summary.show_running(progress, view.stale)
-            stale = bool(view.stale)
-            nodes = progress.task.nodes
+            self.summary.show_running(progress, view.stale_label)
+            stale = bool(view.stale_label)
+            nodes = progress.task.node_progress
             rows = node_rows(
-                volume, view.state, nodes, task.kind, estimates=progress.node_estimates, stale=stale, live=True
+                volume,
+                view.state,
+                nodes,
+                task.kind,
+                estimates=progress.node_estimates,
+                stale=stale,
+                task_is_running=True,
             )
         else:
             self.summary.show_last_run(survey)
@@ -263,7 +275,13 @@ class RebalanceSection(TaskSection):
                 (model.last_run_kind(survey), model.last_run_progress(survey)) if survey is not None else (None, ())
             )
             rows = node_rows(
-                volume, view.state, nodes, kind=kind or TaskKind.REBALANCE, estimates={}, stale=False, live=False
+                volume,
+                view.state,
+                nodes,
+                kind=kind or TaskKind.REBALANCE,
+                estimates={},
+                stale=False,
+                task_is_running=False,
             )
         self.nodes.update_rows(rows)
 
@@ -302,5 +320,5 @@ def _action_labels() -> Mapping[RebalanceAction, tuple[str, str, str]]:
         RebalanceAction.TERMINATE: (_("Terminate process and rebalance…"), "circle-stop", "caution"),
         RebalanceAction.RESTART_GLUSTERD: (_("Restart glusterd…"), "rotate-cw", "caution"),
         RebalanceAction.RESTART_VOLUME: (_("Stop and start volume…"), "rotate-cw", "caution"),
-        RebalanceAction.SHOW_FILES: (_("Show first files"), "file-text", "normal"),
+        RebalanceAction.SHOW_FILES: (_("Show affected files"), "file-text", "normal"),
     }

@@ -7,12 +7,12 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext, pgettext
-from nasclustergui.core.units import DASH, count, decimal
+from nasclustergui.core.units import DASH, format_count, format_decimal
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.model import GlusterState, NodeProgress, TaskKind, TaskState, Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
-from nasclustergui.subsystems.gluster.page.progress import node_bar
+from nasclustergui.subsystems.gluster.page.progress import node_progress_value
 from nasclustergui.subsystems.gluster.page.volume_rows import ProgressValue
 from nasclustergui.subsystems.gluster.rebalance.findings import node_name
 from nasclustergui.subsystems.gluster.rebalance.meter import node_key
@@ -40,14 +40,14 @@ class NodeProgressRow(NamedTuple):
 def node_columns() -> tuple[Column[NodeProgressRow], ...]:
     def progress_cell(line: NodeProgressRow) -> Cell:
         bar = line.bar
-        return EMPTY_CELL if bar is None else Cell(bar.text, CellKind.PROGRESS, value=bar.value, tip=bar.tip)
+        return EMPTY_CELL if bar is None else Cell(bar.text, CellKind.PROGRESS, bar_fraction=bar.value, tip=bar.tip)
 
     def failures(line: NodeProgressRow) -> int | None:
         return None if line.counts is None else line.counts.failures
 
     def failures_cell(line: NodeProgressRow) -> Cell | int | None:
         n = failures(line)
-        return Cell(count(n), CellKind.NUMBER, role="critical") if n else n
+        return Cell(format_count(n), CellKind.NUMBER, color_role="critical") if n else n
 
     return (
         Column(_("Node"), lambda node: node.name, ColumnKind.NAME, width=STRETCH, icon="server"),
@@ -72,7 +72,7 @@ def node_columns() -> tuple[Column[NodeProgressRow], ...]:
 
 def format_rate(rate: float | None) -> str:
     """Format a rate in files per second, with one decimal place below 10."""
-    return decimal(rate, 0 if rate >= 10 else 1) if rate else DASH
+    return format_decimal(rate, 0 if rate >= 10 else 1) if rate else DASH
 
 
 def node_rows(
@@ -83,20 +83,20 @@ def node_rows(
     estimates: Mapping[str, ProgressEstimate],
     stale: bool,
     *,
-    live: bool,
+    task_is_running: bool,
 ) -> list[Row]:
     """Return a row per node, with nodes that reported nothing last. `estimates` is keyed by `node_key`.
 
-    `live` is set for a running task. Otherwise the counters are those that each node saved at the end.
+    `task_is_running` is set for a running task. Otherwise the counters are those that each node saved at the end.
     """
     items = []
     for node in sorted(nodes, key=lambda node: node_name(node, state)):
         node_running = node.state is TaskState.RUNNING
         estimate = estimates.get(node_key(node), ProgressEstimate())
-        has_counters = kind is not TaskKind.FIX_LAYOUT and (live or not node_running)
-        bar = node_bar(node, estimate) if has_counters and live else None
+        has_counters = kind is not TaskKind.FIX_LAYOUT and (task_is_running or not node_running)
+        bar = node_progress_value(node, estimate) if has_counters and task_is_running else None
         rate = estimate.rate if node_running else None
-        seconds = node.seconds if live or has_counters else None
+        seconds = node.run_time_seconds if task_is_running or has_counters else None
         counts = node if has_counters else None
         name = node_name(node, state)
         items.append(
@@ -141,7 +141,9 @@ def file_columns() -> tuple[Column[NotMovedFile], ...]:
         Column(_("Result"), lambda file: badges[file.status], ColumnKind.STATE, width=130),
         Column(_("Reason"), lambda file: reason_text(file.reason), width=380, tip=lambda file: file.reason),
         Column(_("Node"), lambda file: file.node, width=100),
-        Column(_("Time (UTC)"), lambda file: Cell(file.time, role="text_muted"), width=150, hide_below_width=1000),
+        Column(
+            _("Time (UTC)"), lambda file: Cell(file.time, color_role="text_muted"), width=150, hide_below_width=1000
+        ),
     )
 
 
@@ -165,15 +167,15 @@ def files_view(context: StorageContext) -> OnDemandList[NotMovedList]:
     listing = ListSpec(
         name=_("Files that were not migrated"),
         columns=file_columns(),
-        rows=file_rows,
-        load_button=("file-text", _("Show first files")),
+        build_rows=file_rows,
+        load_button=("file-text", _("Show affected files")),
         refresh_text=_("Refresh"),
         read=read_not_moved,
         loading_text=_("Reading the logs of all nodes…"),
-        summary=_summary_text,
-        empty_message=_empty_text,
+        format_summary=_summary_text,
+        format_empty_message=_empty_text,
     )
-    return OnDemandList(context, listing, severity_first=False)
+    return OnDemandList(context, listing, sort_by_severity=False)
 
 
 def _empty_text(listed: NotMovedList | None, _volume: Volume | None) -> tuple[str, str]:
@@ -185,7 +187,7 @@ def _empty_text(listed: NotMovedList | None, _volume: Volume | None) -> tuple[st
 
 def _summary_text(listed: NotMovedList, volume: Volume) -> str:
     n = len(listed.files)
-    parts = [ngettext("{n} file", "{n} files", n).format(n=count(n))]
+    parts = [ngettext("{n} file", "{n} files", n).format(n=format_count(n))]
     if listed.truncated_nodes:
         text = _("only the first {n} on {nodes}; see /var/log/glusterfs/{volume}-rebalance.log for more")
         parts.append(text.format(n=MAX_FILES_PER_NODE, nodes=", ".join(listed.truncated_nodes), volume=volume.name))
@@ -194,7 +196,7 @@ def _summary_text(listed: NotMovedList, volume: Volume) -> str:
 
 def _unread_logs_text(listed: NotMovedList) -> str:
     return (
-        _("The logs of {nodes} could not be read.").format(nodes=", ".join(listed.unreachable))
-        if listed.unreachable
+        _("The logs of {nodes} could not be read.").format(nodes=", ".join(listed.node_errors))
+        if listed.node_errors
         else ""
     )

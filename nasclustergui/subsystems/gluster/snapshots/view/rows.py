@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule_script import translate
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.tree import Tree
-from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.theme.states import STATE_SORT_RANK
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
 NEUTRAL_RANK = 99  # rank of rows that need no attention, so they keep their natural order
@@ -58,7 +58,7 @@ def snapshot_tree() -> Tree:
         ],
         right_aligned=(3,),
         hide_below_width={4: 900, 3: 700},
-        name=_("Volumes and their snapshots"),
+        accessible_name=_("Volumes and their snapshots"),
     )
 
 
@@ -85,7 +85,7 @@ def volume_badge(
     supported = supports_snapshots(node_info.storage.get(name, ()))
     if supported is False:
         return StatusBadge("stopped", _("Not supported"))
-    if len(inventory.of_volume(name)) >= inventory.config.limit(name):
+    if len(inventory.of_volume(name)) >= inventory.config.effective_limit(name):
         return StatusBadge("warn", _("Limit reached"))
     if volume.status is not VolumeStatus.STARTED:
         return StatusBadge("stopped", _("Stopped"))
@@ -97,17 +97,17 @@ def volume_badge(
 def schedule_badge(status: ScheduleStatus) -> StatusBadge:
     """Return the badge for the status of a schedule."""
     last = status.last_run
-    if any(node.running for node in status.installed_on):
+    if any(node.running for node in status.node_schedules):
         return StatusBadge("busy", _("Taking snapshot"))
     if last is not None and last.outcome == RunOutcome.FAILED:
         return StatusBadge("critical", _("Failed"))
-    if not status.active:
+    if not status.timer_active:
         return StatusBadge("warn", _("Disabled"))
     if not status.is_consistent:
         return StatusBadge("warn", _("Inconsistent"))
     if last is None:
         return StatusBadge("stopped", _("Not run yet"))
-    return StatusBadge("ok", _("Taken"))
+    return StatusBadge("ok", _("Snapshot taken"))
 
 
 def schedule_title(status: ScheduleStatus) -> str:
@@ -134,7 +134,7 @@ def schedule_details(status: ScheduleStatus) -> str:
     """Describe the error of the last run, or else the next run and where the schedule is missing."""
     last = status.last_run
     if last is not None and last.outcome == RunOutcome.FAILED:
-        return f"{last.node}: {translate_message(last.text)}"
+        return f"{last.node}: {translate_message(last.outcome_message)}"
     parts = []
     if status.next_run_at is not None:
         parts.append(_("next run {time}").format(time=short_time(status.next_run_at)))
@@ -154,8 +154,8 @@ def _volume_row(
     badge = volume_badge(volume, name, inventory, node_info)
     snapshots = inventory.of_volume(name)
     storages = node_info.storage.get(name, ())
-    newest = next((snapshot.created for snapshot in snapshots if snapshot.created is not None), None)
-    count_text = _("{n} of {limit}").format(n=len(snapshots), limit=inventory.config.limit(name))
+    newest = next((snapshot.created_at for snapshot in snapshots if snapshot.created_at is not None), None)
+    count_text = _("{n} of {limit}").format(n=len(snapshots), limit=inventory.config.effective_limit(name))
     # the first unsupported brick
     blocker = next(
         (f"{storage.brick}: {storage.reason}" for storage in storages if storage.supports_snapshots is False), ""
@@ -165,13 +165,23 @@ def _volume_row(
         *(_schedule_row(status, inventory) for status in node_info.schedules_of(name)),
         *(_snapshot_row(snapshot, stale) for snapshot in snapshots),
     )
-    rank = min([SEVERITY[badge.state], *(row.rank for row in children if row.rank is not None)])
+    rank = min(
+        [STATE_SORT_RANK[badge.state], *(row.severity_rank for row in children if row.severity_rank is not None)]
+    )
     cells = _cells(
         icon="database", name=name, badge=badge, created_at=newest, count_text=count_text, details=details, stale=stale
     )
     sort = (None, None, newest, float(len(snapshots)))
     has_children = bool(children)
-    return Row(f"v/{name}", cells, children, sort=sort, data=volume or name, open=has_children, rank=rank)
+    return Row(
+        f"v/{name}",
+        cells,
+        children,
+        sort_values=sort,
+        data=volume or name,
+        initially_expanded=has_children,
+        severity_rank=rank,
+    )
 
 
 def _schedule_row(status: ScheduleStatus, inventory: SnapshotInventory) -> Row:
@@ -192,8 +202,8 @@ def _schedule_row(status: ScheduleStatus, inventory: SnapshotInventory) -> Row:
         details=schedule_details(status),
     )
     key = f"t/{status.volume}/{status.period.value}"
-    rank = min(SEVERITY[badge.state], SEVERITY["ok"])
-    return Row(key, cells, data=status, rank=rank, sort=(None, None, last_run_at))
+    rank = min(STATE_SORT_RANK[badge.state], STATE_SORT_RANK["ok"])
+    return Row(key, cells, data=status, severity_rank=rank, sort_values=(None, None, last_run_at))
 
 
 def snapshot_badge(snapshot: Snapshot) -> StatusBadge:
@@ -203,7 +213,7 @@ def snapshot_badge(snapshot: Snapshot) -> StatusBadge:
 
 def _snapshot_row(snapshot: Snapshot, stale: bool) -> Row:
     name = snapshot.name or _("(unnamed)")
-    at = snapshot.created
+    at = snapshot.created_at
     cells = _cells(
         icon="camera",
         name=name,
@@ -213,7 +223,7 @@ def _snapshot_row(snapshot: Snapshot, stale: bool) -> Row:
         details=snapshot.description,
         stale=stale,
     )
-    return Row(f"s/{snapshot.uuid}", cells, data=snapshot, rank=NEUTRAL_RANK, sort=(None, None, at))
+    return Row(f"s/{snapshot.uuid}", cells, data=snapshot, severity_rank=NEUTRAL_RANK, sort_values=(None, None, at))
 
 
 def _cells(
@@ -226,11 +236,11 @@ def _cells(
     stale: bool = False,
 ) -> tuple[Cell, ...]:
     return (
-        Cell(name, CellKind.NAME, icon, strong=icon == "database"),
+        Cell(name, CellKind.NAME, icon, bold=icon == "database"),
         Cell(badge.label, CellKind.STATE, state=badge.state, stale=stale),
         Cell(short_time(created_at), stale=stale),
         Cell(count_text, CellKind.NUMBER, stale=stale),
-        Cell(details, role="text_secondary"),
+        Cell(details, color_role="text_secondary"),
     )
 
 
@@ -238,7 +248,7 @@ class SnapshotCard(SelectionCard):
     """Shows details and actions for the selected volume, schedule or snapshot.
 
     Attributes:
-        delete_action: The action that the Del key triggers, "" for none.
+        delete_key_action: The action that the Del key triggers, "" for none.
     """
 
     def __init__(self, parent: QWidget) -> None:
@@ -254,7 +264,7 @@ class SnapshotCard(SelectionCard):
             CardAction("unschedule", _("Remove schedule…"), "trash-2", "danger-quiet"),
         )
         super().__init__(actions, parent)
-        self.delete_action = ""
+        self.delete_key_action = ""
 
     def show_row(
         self,
@@ -262,14 +272,14 @@ class SnapshotCard(SelectionCard):
         state: GlusterState,
         inventory: SnapshotInventory,
         node_info: SnapshotNodeInfo,
-        blocker: str,
-        take_blocker: str,
+        read_only_reason: str,
+        create_disabled_reason: str,
     ) -> None:
-        """Show a row. `blocker` says why nothing can be changed, `take_blocker` why no snapshot can be taken."""
+        """Show a row. `read_only_reason` disables all changes, `create_disabled_reason` only taking a snapshot."""
         if isinstance(item, Snapshot):
-            self._show_snapshot(item, state, blocker)
+            self._show_snapshot(item, state, read_only_reason)
         elif isinstance(item, ScheduleStatus):
-            self._show_schedule(item, blocker)
+            self._show_schedule(item, read_only_reason)
         else:
             name = item.name if isinstance(item, Volume) else str(item)
             self._show_volume(
@@ -277,8 +287,8 @@ class SnapshotCard(SelectionCard):
                 volume=state.volume(name),
                 inventory=inventory,
                 node_info=node_info,
-                blocker=blocker,
-                take_blocker=take_blocker,
+                blocker=read_only_reason,
+                take_blocker=create_disabled_reason,
             )
 
     def _show_volume(
@@ -292,13 +302,13 @@ class SnapshotCard(SelectionCard):
     ) -> None:
         badge = volume_badge(volume, name, inventory, node_info)
         snapshots = inventory.of_volume(name)
-        facts = [_("{n} of {limit} snapshots").format(n=len(snapshots), limit=inventory.config.limit(name))]
+        facts = [_("{n} of {limit} snapshots").format(n=len(snapshots), limit=inventory.config.effective_limit(name))]
         if inventory.config.auto_delete:
             facts.append(_("auto-delete above {percent} %").format(percent=inventory.config.soft_percent))
         unsupported = supports_snapshots(node_info.storage.get(name, ())) is False
         # gluster can only delete by volume while the volume exists
         can_delete_all = bool(snapshots) and volume is not None
-        self.delete_action = "delete-all" if can_delete_all else ""
+        self.delete_key_action = "delete-all" if can_delete_all else ""
         # The buttons to show, each with the reason why it is disabled, or "".
         actions = (
             {"schedule": blocker or (take_blocker if unsupported else ""), "limits": blocker}
@@ -314,16 +324,16 @@ class SnapshotCard(SelectionCard):
         )
         if volume is None:
             note = _("The volume no longer exists. Its snapshots can be cloned to new volumes.")
-        self.show_item(name, badge, facts=" · ".join(facts), note=note, actions=actions)
+        self.show_item(name, badge, summary=" · ".join(facts), note=note, disabled_reason_by_action=actions)
 
     def _show_schedule(self, status: ScheduleStatus, blocker: str) -> None:
-        self.delete_action = "unschedule"
+        self.delete_key_action = "unschedule"
         facts = []
         if status.next_run_at is not None:
             facts.append(_("next run {time}").format(time=short_time(status.next_run_at)))
         if status.schedule is not None:
             facts.append(_("keeps the latest {n}").format(n=status.schedule.keep))
-        lines = [_node_line(node) for node in status.installed_on]
+        lines = [_node_line(node) for node in status.node_schedules]
         lines += [_("{node}: schedule not installed").format(node=node) for node in status.missing_on]
         lines += [
             _("{node}: unknown ({reason})").format(node=node, reason=reason) for node, reason in status.node_errors
@@ -335,15 +345,19 @@ class SnapshotCard(SelectionCard):
         name = f"{status.volume}: {schedule_title(status)}"
         actions = {"schedule": blocker, "unschedule": blocker}
         self.show_item(
-            name, badge=schedule_badge(status), facts=" · ".join(facts), note="\n".join(lines), actions=actions
+            name,
+            badge=schedule_badge(status),
+            summary=" · ".join(facts),
+            note="\n".join(lines),
+            disabled_reason_by_action=actions,
         )
 
     def _show_snapshot(self, snapshot: Snapshot, state: GlusterState, blocker: str) -> None:
-        self.delete_action = "delete"
+        self.delete_key_action = "delete"
         facts = _("{volume}, taken at an unknown time")
-        if snapshot.created is not None:
+        if snapshot.created_at is not None:
             facts = _("{volume} as of {time}")
-        facts = facts.format(volume=snapshot.volume, time=short_time(snapshot.created))
+        facts = facts.format(volume=snapshot.volume, time=short_time(snapshot.created_at))
         restore_blocker = _("The volume no longer exists.") if state.volume(snapshot.volume) is None else ""
         actions = {"deactivate" if snapshot.active else "activate": blocker, "clone": blocker}
         actions |= {"restore": blocker or restore_blocker, "delete": blocker}
@@ -355,11 +369,13 @@ class SnapshotCard(SelectionCard):
             mount = f"mount -t glusterfs {host}:/snaps/{snapshot.name}/{snapshot.volume} /mnt"
         name = snapshot.name or _("(unnamed)")
         badge = snapshot_badge(snapshot)
-        self.show_item(name, badge, facts, note=snapshot.description, actions=actions, command=mount)
+        self.show_item(
+            name, badge, facts, note=snapshot.description, disabled_reason_by_action=actions, copyable_command=mount
+        )
 
 
 def _node_line(node: NodeSchedule) -> str:
-    if not node.active:
+    if not node.timer_active:
         return _("{node}: timer disabled").format(node=node.node)
     if node.last_run_at is None:
         return _("{node}: has not run yet").format(node=node.node)
@@ -368,7 +384,9 @@ def _node_line(node: NodeSchedule) -> str:
         RunOutcome.SKIPPED: _("{node}, {time}: skipped. {text}"),
         RunOutcome.FAILED: _("{node}, {time}: failed. {text}"),
     }[node.outcome]
-    return template.format(node=node.node, time=short_time(node.last_run_at), text=translate_message(node.text))
+    return template.format(
+        node=node.node, time=short_time(node.last_run_at), text=translate_message(node.outcome_message)
+    )
 
 
 def _unknown_support_note(name: str, node_info: SnapshotNodeInfo) -> str:
@@ -390,7 +408,7 @@ def _unsupported_note(name: str, node_info: SnapshotNodeInfo) -> str:
     ]
     more = [_("and {n} more").format(n=len(problems) - MAX_LISTED_BRICKS)] if len(problems) > MAX_LISTED_BRICKS else []
     head = _(
-        "Snapshots are not supported: every brick must be on its own thin logical volume (LVM). "
-        "You can move bricks to such disks one by one with “Replace brick…”."
+        "Snapshots are not supported: every brick must be on its own thin logical volume (LVM) or, with GlusterFS "
+        "11, on ZFS. You can move bricks to such disks one by one with “Replace brick…”."
     )
     return "\n".join([head, *problems[:MAX_LISTED_BRICKS], *more])

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import (
     SnapshotSchedule,
     read_schedules,
 )
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import schedule_peers
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage, check_can_snapshot
 from nasclustergui.subsystems.gluster.snapshots.view.rows import (
     SnapshotCard,
@@ -39,7 +39,7 @@ from nasclustergui.subsystems.gluster.snapshots.view.rows import (
 )
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import PolledQuery, tool_button
-from nasclustergui.ui.widgets.parts import ContentStack, Row, box, col, stretched
+from nasclustergui.ui.widgets.parts import ContentStack, Row, as_widget, col, stretched
 
 # the inventory is one query without a lock; node info queries every node
 INVENTORY_INTERVAL_MS = 5_000
@@ -48,13 +48,13 @@ NODE_INFO_INTERVAL_MS = 30_000
 
 def read_node_info(pool: Pool, job: Job) -> SnapshotNodeInfo:
     """Read the brick storage and the schedules from every connected node of the profile."""
-    state = pool.read_info(job)
-    nodes = [peer.node for peer in schedule_peers(state)]
+    state = pool.read_volumes_and_peers(job)
+    nodes = [peer.node for peer in peers_in_failover_order(state)]
     return SnapshotNodeInfo(read_brick_storage(pool, state.volumes, job), read_schedules(pool, nodes, job))
 
 
 class SnapshotsSection(StorageSection):
-    filter_hint = N_("Filter snapshots")
+    filter_placeholder = N_("Filter snapshots")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -70,25 +70,25 @@ class SnapshotsSection(StorageSection):
             [self.take_button, self.card.buttons["schedule"]],
             menu=lambda: [[self.take_button, *self.card.relevant_buttons()], [self.pool_limits_button]],
         )
-        self.stack = ContentStack(box(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading snapshots…"))
+        self.stack = ContentStack(as_widget(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading snapshots…"))
         self.setLayout(col(self.stack, gap=0))
-        self.tree.row_changed.connect(lambda _key: self._show_card())
+        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)
-        self.tree.delete_requested.connect(lambda _key: self.run_action(self.card.delete_action))
-        self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))
+        self.tree.delete_requested.connect(lambda _key: self.run_action(self.card.delete_key_action))
+        self.tree.set_context_menu_factory(lambda _row: self.row_menu(self.card.relevant_buttons()))
         self.card.action_requested.connect(self.run_action)
-        self.reading: PolledQuery[SnapshotInventory | None] = self.add_query(
+        self.reading: PolledQuery[SnapshotInventory | None] = self.add_polled_query(
             self._read_inventory, self._show, self.stack, INVENTORY_INTERVAL_MS
         )
-        self.nodes: PolledQuery[SnapshotNodeInfo] = self.add_query(
+        self.nodes: PolledQuery[SnapshotNodeInfo] = self.add_polled_query(
             read_node_info, self._on_node_info, interval_ms=NODE_INFO_INTERVAL_MS
         )
         self.setFocusProxy(self.tree)
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
-        super().set_view(view)
+    def set_section_data(self, view: SectionData) -> None:
+        super().set_section_data(view)
         self._show()
 
     def select(self, key: str) -> None:
@@ -123,8 +123,12 @@ class SnapshotsSection(StorageSection):
             return self.state.volume(data.volume)
         return self.state.volume(data.name) if isinstance(data, Volume) else None
 
-    def unreadable(self) -> str:
-        return super().unreadable() if self.reading.error is None else _("The snapshot list is currently unavailable.")
+    def read_only_reason(self) -> str:
+        return (
+            super().read_only_reason()
+            if self.reading.error is None
+            else _("The snapshot list is currently unavailable.")
+        )
 
     def _take_blocker(self, volume: Volume | None) -> str:
         """Return why no snapshot of the volume can be taken, or "" if one can."""
@@ -157,7 +161,7 @@ class SnapshotsSection(StorageSection):
     def _show(self) -> None:
         inventory = self.reading.value
         if inventory is None:
-            if self.reading.at is not None and self.reading.error is None:
+            if self.reading.read_at is not None and self.reading.error is None:
                 text = _("Snapshots require the lvm2 package on all nodes, and every brick on a thin logical volume.")
                 self.stack.show_empty("camera", _("LVM is not installed"), text)
                 self.card.clear()
@@ -178,14 +182,14 @@ class SnapshotsSection(StorageSection):
         self._expanded = expandable
         if self._pending_selection:
             self.select(self._pending_selection)
-        if self.tree.rows.shown_count() and not self.tree.current_key():
-            self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
+        if self.tree.tree_model.visible_row_count() and not self.tree.current_key():
+            self.tree.setCurrentIndex(self.tree.tree_model.index(0, 0))
         self._show_card()
 
     def _show_card(self) -> None:
         selected = self.tree.current_row()
         inventory = self.reading.value
-        blocker = self.unreadable()
+        blocker = self.read_only_reason()
         reason = blocker or self._take_blocker(self.volume)
         self.take_button.set_enabled(not reason, reason)
         self.pool_limits_button.set_enabled(not blocker, blocker)
@@ -193,7 +197,12 @@ class SnapshotsSection(StorageSection):
             self.card.clear()
         else:
             self.card.show_row(
-                selected.data, self.state, inventory, self.node_info, blocker=blocker, take_blocker=reason
+                selected.data,
+                self.state,
+                inventory,
+                self.node_info,
+                read_only_reason=blocker,
+                create_disabled_reason=reason,
             )
 
     def _on_activated(self, _key: str) -> None:
@@ -219,7 +228,7 @@ class SnapshotsSection(StorageSection):
         elif isinstance(data, Snapshot) and action != "take":
             return self._snapshot_action(action, data)
         elif action == "unschedule" and isinstance(data, ScheduleStatus):
-            return schedule_plans.plan_unschedule(data, self.reader.cluster)
+            return schedule_plans.plan_unschedule(data, self.reader.cluster_name)
         elif volume is None:
             return None
         elif action == "delete-all":
@@ -245,19 +254,19 @@ class SnapshotsSection(StorageSection):
             self.open_plan_dialog(
                 dialogs.RestoreSnapshotDialog(
                     snapshot=snapshot,
-                    keep_blocker=blocker,
-                    plan=lambda keep: self._plan(plans.plan_restore, snapshot, keep=keep),
+                    backup_disabled_reason=blocker,
+                    plan_factory=lambda name: self._plan(plans.plan_restore, snapshot, backup_snapshot_name=name),
                     profile=self.reader.profile,
                     parent=self.window(),
                 )
             )
             return None
         planner = {"activate": plans.plan_activate, "deactivate": plans.plan_deactivate, "delete": plans.plan_delete}
-        return planner[action](snapshot, self.state, self.reader.cluster)
+        return planner[action](snapshot, self.state, self.reader.cluster_name)
 
     def _plan(self, planner: Callable[..., Plan], *args: object, **kwargs: object) -> Plan:
         """Build a plan from the latest readings."""
-        return planner(*args, self.reading.value, self.state, self.reader.cluster, **kwargs)
+        return planner(*args, self.reading.value, self.state, self.reader.cluster_name, **kwargs)
 
     def _open_limits(self, volume: str) -> None:
         assert self.reading.value is not None
@@ -265,7 +274,7 @@ class SnapshotsSection(StorageSection):
         plan = partial(self._plan, plans.plan_config, volume)
         self.open_plan_dialog(
             dialogs.SnapshotLimitsDialog(
-                volume=volume, config=config, plan=plan, profile=self.reader.profile, parent=self.window()
+                volume=volume, config=config, plan_factory=plan, profile=self.reader.profile, parent=self.window()
             )
         )
 
@@ -283,7 +292,11 @@ class SnapshotsSection(StorageSection):
 
         self.open_plan_dialog(
             dialogs.TakeSnapshotDialog(
-                volume=volume.name, others=others, plan=plan, profile=self.reader.profile, parent=self.window()
+                volume=volume.name,
+                other_volumes=others,
+                plan_factory=plan,
+                profile=self.reader.profile,
+                parent=self.window(),
             )
         )
 
@@ -306,7 +319,7 @@ class SnapshotsSection(StorageSection):
                 volume=volume.name,
                 existing=existing,
                 period=first,
-                plan=plan,
+                plan_factory=plan,
                 profile=self.reader.profile,
                 parent=self.window(),
             )

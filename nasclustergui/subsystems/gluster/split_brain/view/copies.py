@@ -10,10 +10,10 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.split_brain.compare import kind_description
 from nasclustergui.subsystems.gluster.split_brain.contents import (
-    AUTO_CHECKSUM_LIMIT,
+    AUTO_CHECKSUM_MAX_BYTES,
     MAX_DIFF_LINES,
     PREVIEW_BYTES,
     ContentDiff,
@@ -65,7 +65,7 @@ class CopiesPanel(QWidget):
         self._headers: tuple[str, ...] = ()
         self._compare_blocker = ""  # why the contents can't be compared
         self._size_warned_item = ""  # the large item whose size was shown; the next click reads it
-        self._title = ElidedLabel("", "strong", middle=True)
+        self._title = ElidedLabel("", "strong", elide_middle=True)
         self._description = Label("", "caption", "text_secondary", wrap=True)
         self.checksums_button = button(_("Compare contents"), small=True, on_click=self._on_checksums)
         self.stop_button = button(_("Stop reading"), small=True, on_click=self.stop_requested.emit)
@@ -76,8 +76,10 @@ class CopiesPanel(QWidget):
         self.setLayout(col(head, Separator(), stretched(self._tree_layout), gap=0))
         self.set_reading(False)
 
-    def show_entry(self, entry: SplitBrainEntry, checksums: Mapping[str, str] | None, unreadable: str = "") -> None:
-        """Show an entry. `unreadable` is why nothing can be changed now, or ""."""
+    def show_entry(
+        self, entry: SplitBrainEntry, checksums: Mapping[str, str] | None, read_only_reason: str = ""
+    ) -> None:
+        """Show an entry. `read_only_reason` is why nothing can be changed now, or ""."""
         if self.entry is None or entry.heal_id != self.entry.heal_id:
             self._size_warned_item = ""
         self.entry = entry
@@ -87,12 +89,12 @@ class CopiesPanel(QWidget):
         self._make_tree(entry)
         assert self.tree is not None
         self.tree.update_rows(copy_rows(entry, checksums))
-        self._update_buttons(entry, unreadable)
+        self._update_buttons(entry, read_only_reason)
 
     def set_reading(self, reading: bool) -> None:
         """Show whether file contents are being read, and enable the buttons accordingly."""
         self.is_reading = reading
-        self._buttons.set_present(self.stop_button, reading)
+        self._buttons.set_button_available(self.stop_button, reading)
         reason = _("The copies are being read.") if reading else self._compare_blocker
         self.checksums_button.set_enabled(not reason, reason)
         self.difference_button.set_enabled(not reason, reason)
@@ -104,13 +106,13 @@ class CopiesPanel(QWidget):
         old = self.tree
         self._headers = headers
         columns = [(_("Property"), 150), *((head, -1) for head in headers), (_("Comparison"), 104)]
-        self.tree = Tree(columns, flat=True, severity_first=False, name=_("Copies side by side"))
+        self.tree = Tree(columns, flat=True, sort_by_severity=False, accessible_name=_("Copies side by side"))
         self._tree_layout.addWidget(self.tree, 1)
         if old is not None:
             old.hide()
             old.deleteLater()
 
-    def _update_buttons(self, entry: SplitBrainEntry, unreadable: str) -> None:
+    def _update_buttons(self, entry: SplitBrainEntry, read_only_reason: str) -> None:
         if list(self.keep_buttons) != [copy.brick for copy in entry.copies]:
             old = self.keep_buttons
             self.keep_buttons = {copy.brick: self._create_keep_button(copy) for copy in entry.copies}
@@ -120,7 +122,7 @@ class CopiesPanel(QWidget):
                 old_button.hide()
                 old_button.deleteLater()
         for copy in entry.copies:
-            reason = unreadable or decide(entry, ResolutionPolicy.SOURCE_BRICK, copy.brick).unresolved_reason
+            reason = read_only_reason or decide(entry, ResolutionPolicy.SOURCE_BRICK, copy.brick).unresolved_reason
             self.keep_buttons[copy.brick].set_enabled(not reason, reason)
         self._compare_blocker = (
             "" if len(readable_copies(entry)) > 1 else _("There are fewer than two copies with content.")
@@ -141,9 +143,9 @@ class CopiesPanel(QWidget):
             return
         total = sum(copy.size for copy in readable_copies(self.entry))
         largest = max((copy.size for copy in readable_copies(self.entry)), default=0)
-        if largest > AUTO_CHECKSUM_LIMIT and self._size_warned_item != self.entry.heal_id:
+        if largest > AUTO_CHECKSUM_MAX_BYTES and self._size_warned_item != self.entry.heal_id:
             self._size_warned_item = self.entry.heal_id
-            self.checksums_button.set_text(_("Read {size} from the bricks").format(size=size(total)))
+            self.checksums_button.set_text(_("Read {size} from the bricks").format(size=format_size(total)))
             return
         self.checksums_requested.emit()
 
@@ -171,17 +173,17 @@ class DifferenceDialog(DialogFrame):
         if not diff.lines:
             body.addStretch(1)
         close = button(_("Close"), on_click=self.accept)
-        self.compose(body, row(FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12)))
+        self.set_body_and_footer(body, row(FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12)))
 
 
 def difference_summary(diff: ContentDiff) -> str:
     if diff.first_difference is None:
-        if diff.complete:
+        if diff.covers_whole_files:
             return _("The contents are identical.")
-        return _("The first {size} are identical; the rest was not read.").format(size=size(PREVIEW_BYTES))
-    text = _("The first difference is at byte {n}.").format(n=count(diff.first_difference))
+        return _("The first {size} are identical; the rest was not read.").format(size=format_size(PREVIEW_BYTES))
+    text = _("The first difference is at byte {n}.").format(n=format_count(diff.first_difference))
     if not diff.lines:
         return _("{text} The contents are not text.").format(text=text)
     if len(diff.lines) >= MAX_DIFF_LINES:
-        return _("{text} Only the first {n} lines are shown.").format(text=text, n=count(MAX_DIFF_LINES))
+        return _("{text} Only the first {n} lines are shown.").format(text=text, n=format_count(MAX_DIFF_LINES))
     return text

@@ -9,7 +9,7 @@ from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QCheckBox, QWidget
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import count
+from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.split_brain.plans import MAX_ENTRIES_PER_PLAN
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, button, combo, row
@@ -63,7 +63,7 @@ class PolicyBar(QWidget):
         return ResolutionPolicy(value) if value else None
 
     @property
-    def brick(self) -> str:
+    def source_brick(self) -> str:
         """The selected source brick, or "" for other policies."""
         return str(self.bricks.currentData() or "") if self.policy is ResolutionPolicy.SOURCE_BRICK else ""
 
@@ -80,30 +80,32 @@ class PolicyBar(QWidget):
         self.bricks.blockSignals(False)
         self.changed.emit()
 
-    def update_buttons(self, selected: int, resolvable: int, resolvable_total: int, unreadable: str) -> None:
+    def update_buttons(self, selected: int, resolvable: int, resolvable_total: int, read_only_reason: str) -> None:
         """Update the buttons from the number of selected entries and how many of those, and of all, are resolvable."""
         no_policy = "" if self.policy else _("First select which copy to keep.")
         none_resolvable = _("None of these entries can be resolved this way.")
         reason = (
-            unreadable
+            read_only_reason
             or no_policy
             or ("" if selected else _("Select entries first."))
             or ("" if resolvable else none_resolvable)
         )
         self.resolve_selected_button.set_enabled(not reason, reason)
         selected_text = ngettext("Resolve {n} selected…", "Resolve {n} selected…", resolvable).format(
-            n=count(resolvable)
+            n=format_count(resolvable)
         )
         self.resolve_selected_button.set_text(selected_text if resolvable else _("Resolve selected…"))
-        too_many = _("There are more than {n} entries: select some of them.").format(n=count(MAX_ENTRIES_PER_PLAN))
+        too_many = _("There are more than {n} entries: select some of them.").format(
+            n=format_count(MAX_ENTRIES_PER_PLAN)
+        )
         reason = (
-            unreadable
+            read_only_reason
             or no_policy
             or ("" if resolvable_total else none_resolvable)
             or (too_many if resolvable_total > MAX_ENTRIES_PER_PLAN else "")
         )
         self.resolve_all_button.set_enabled(not reason, reason)
-        all_text = _("Resolve all {n}…").format(n=count(resolvable_total))
+        all_text = _("Resolve all {n}…").format(n=format_count(resolvable_total))
         self.resolve_all_button.set_text(all_text if resolvable_total else _("Resolve all…"))
 
     def _on_policy(self) -> None:

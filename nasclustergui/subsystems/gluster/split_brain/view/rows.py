@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.split_brain import backup
 from nasclustergui.subsystems.gluster.split_brain.compare import (
     ComparisonRow,
@@ -30,7 +30,7 @@ def entry_columns(decisions: Mapping[str, Resolution], show_sets: bool) -> tuple
     """
 
     def name(entry: SplitBrainEntry) -> tuple[str, str]:
-        return entry.display_path, _("set {n}").format(n=count(entry.set_number)) if show_sets else ""
+        return entry.display_path, _("set {n}").format(n=format_count(entry.set_number)) if show_sets else ""
 
     def kind(entry: SplitBrainEntry) -> tuple[str, str]:
         return "unknown" if entry.kind is SplitBrainKind.UNCLEAR else "critical", kind_label(entry.kind)
@@ -82,7 +82,7 @@ def _overwrite_text(decision: Resolution) -> str:
     losers = [copy for copy in decision.losers if not copy.arbiter]
     if any(copy.type is FileType.DIRECTORY for copy in losers):
         return _("overwrites a directory with its files")
-    return _("overwrites {size}").format(size=size(backup.required_bytes(losers)))
+    return _("overwrites {size}").format(size=format_size(backup.required_bytes(losers)))
 
 
 def copy_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None) -> list[Row]:
@@ -93,14 +93,16 @@ def copy_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None) -> li
 def _copy_row(line: ComparisonRow) -> Row:
     mark = Cell(_("differs"), CellKind.STATE, state=DisplayState.WARNING) if line.differs else Cell()
     values = tuple(_value_cell(line, value) for value in line.values)
-    return Row(line.key, (Cell(line.label, role="" if line.differs else "text_muted"), *values, mark), rank=0)
+    return Row(
+        line.key, (Cell(line.label, color_role="" if line.differs else "text_muted"), *values, mark), severity_rank=0
+    )
 
 
 def _value_cell(line: ComparisonRow, value: str) -> Cell:
     role = "" if line.differs or line.key == "blames" else "text_secondary"
     if line.key == "sha256" and len(value) == 64:
-        return Cell(value[:CHECKSUM_DISPLAY_LENGTH] + "…", CellKind.MONO, role=role, tip=value)
-    return Cell(value, CellKind.MONO if line.key in ("gfid", "mode") else CellKind.TEXT, role=role)
+        return Cell(value[:CHECKSUM_DISPLAY_LENGTH] + "…", CellKind.MONO, color_role=role, tip=value)
+    return Cell(value, CellKind.MONO if line.key in ("gfid", "mode") else CellKind.TEXT, color_role=role)
 
 
 def copy_header(copy: BrickCopy) -> str:

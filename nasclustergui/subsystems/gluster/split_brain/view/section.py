@@ -11,11 +11,11 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import TypeVar
 
-from nasclustergui.core.clock import collect_response_times
+from nasclustergui.core.clock import collect_response_timestamps
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import count, short_time
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
@@ -36,7 +36,7 @@ from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Label,
     Separator,
-    box,
+    as_widget,
     button,
     col,
     row,
@@ -56,7 +56,7 @@ class SplitBrainSection(StorageSection):
         decisions: The resolution of each entry under the selected policy, by item.
     """
 
-    filter_hint = N_("Filter")
+    filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
@@ -70,7 +70,7 @@ class SplitBrainSection(StorageSection):
         self._started_at = 0.0
         self._make_widgets()
         self._timer = single_shot_timer(self, REFRESH_MS, self.read)
-        context.changed.connect(self._on_changed)
+        context.invalidated.connect(self._on_changed)
 
     def _make_widgets(self) -> None:
         self.summary = Label("", "strong")
@@ -80,15 +80,15 @@ class SplitBrainSection(StorageSection):
         self.copies_panel = CopiesPanel()
         columns = entry_columns({}, show_sets=False)
         self.tree = build_table(
-            _("Entries in split-brain"), columns, flat=True, severity_first=False, multi_select=True
+            _("Entries in split-brain"), columns, flat=True, sort_by_severity=False, multi_select=True
         )
         self.copies_panel.hide()
         self.split = build_splitter({self.tree: 2, self.copies_panel: 3})
         head = row(self.summary, stretched(self.status_label), self.refresh_button, gap=10, margins=(12, 8, 12, 4))
-        content = box(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
+        content = as_widget(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
         self.stack = ContentStack(content, _("Checking for split-brain…"), self._stop_reading_list)
         self.setLayout(col(self.stack, gap=0))
-        self.tree.row_changed.connect(lambda _key: self._show_copies())
+        self.tree.current_row_changed.connect(lambda _key: self._show_copies())
         self.tree.selectionModel().selectionChanged.connect(lambda *_args: self._update_buttons())
         self.policy_bar.changed.connect(self._update_decisions)
         self.policy_bar.resolve_requested.connect(
@@ -98,14 +98,14 @@ class SplitBrainSection(StorageSection):
         self.copies_panel.checksums_requested.connect(self._on_checksums)
         self.copies_panel.stop_requested.connect(self._stop_reading_contents)
         self.copies_panel.difference_requested.connect(self._on_difference)
-        self.stack.retry.connect(self.read)
+        self.stack.retry_requested.connect(self.read)
 
     # ---- Called by the page
 
-    def set_view(self, view: SectionData) -> None:
+    def set_section_data(self, view: SectionData) -> None:
         before = self.volume
         volume = view.volume
-        super().set_view(view)
+        super().set_section_data(view)
         if volume is None:
             return
         self.policy_bar.set_bricks([brick.name for brick in volume.bricks])
@@ -142,7 +142,7 @@ class SplitBrainSection(StorageSection):
         self._busy = True
 
         def read_list(pool: Pool, job: Job) -> SplitBrainList:
-            with collect_response_times():  # a recorded list gets the time at which it was recorded
+            with collect_response_timestamps():  # a recorded list gets the time at which it was recorded
                 return read.read_split_brains(pool, volume, job)
 
         job = self.reader.read(self, read_list, self._on_read, self._on_read_failed)
@@ -196,7 +196,7 @@ class SplitBrainSection(StorageSection):
         if self.split_brains is None:
             return
         self.decisions = {decision.entry.heal_id: decision for decision in self._decisions_for(None)}
-        show_sets = self.volume is not None and len(self.volume.sets) > 1
+        show_sets = self.volume is not None and len(self.volume.brick_sets) > 1
         self.tree.update_rows(entry_rows(self.split_brains.entries, self.decisions, show_sets))
         self._update_buttons()
 
@@ -205,7 +205,7 @@ class SplitBrainSection(StorageSection):
         resolvable, resolvable_total = (
             sum(d.winner is not None for d in self._decisions_for(group)) for group in (selected, None)
         )
-        self.policy_bar.update_buttons(len(selected), resolvable, resolvable_total, self.unreadable())
+        self.policy_bar.update_buttons(len(selected), resolvable, resolvable_total, self.read_only_reason())
 
     def _show_copies(self) -> None:
         entry = self.selected_item(SplitBrainEntry)
@@ -215,7 +215,7 @@ class SplitBrainSection(StorageSection):
         if self.copies_panel.entry is None or self.copies_panel.entry.heal_id != entry.heal_id:
             self._stop_reading_contents()
         copies, checksums = self._checksums.get(entry.heal_id, ((), None))
-        self.copies_panel.show_entry(entry, checksums if copies == entry.copies else None, self.unreadable())
+        self.copies_panel.show_entry(entry, checksums if copies == entry.copies else None, self.read_only_reason())
         if self.copies_panel.isHidden():
             self.copies_panel.show()
             self.split.setSizes([self.height() * 2 // 5, self.height() * 3 // 5])
@@ -228,7 +228,7 @@ class SplitBrainSection(StorageSection):
         if self.split_brains is None or self.policy_bar.policy is None:
             return ()
         selected = self.split_brains.entries if entries is None else entries
-        return policy.decide_all(selected, self.policy_bar.policy, self.policy_bar.brick)
+        return policy.decide_all(selected, self.policy_bar.policy, self.policy_bar.source_brick)
 
     # ---- Actions
 
@@ -248,7 +248,7 @@ class SplitBrainSection(StorageSection):
             if lacking_space:
                 show_error(self.window(), _no_space_error(lacking_space))
             else:
-                self.propose_with_state(partial(plan_resolve, keep=keep), self.volume, decisions)
+                self.propose_with_state(partial(plan_resolve, back_up_losers=keep), self.volume, decisions)
 
         if losing:
             self.reader.read(
@@ -310,7 +310,7 @@ class SplitBrainSection(StorageSection):
 def _status_text(split_brains: SplitBrainList) -> str:
     parts = [_("updated {time}").format(time=short_time(split_brains.read_at))]
     if split_brains.total > len(split_brains.entries):
-        parts.append(_("only the first {n} are shown").format(n=count(len(split_brains.entries))))
+        parts.append(_("only the first {n} are shown").format(n=format_count(len(split_brains.entries))))
     if split_brains.from_indexes_only:
         parts.append(_("a name is not valid UTF-8, so the bricks were queried directly"))
     return " · ".join([*parts, *(f"{brick}: {reason}" for brick, reason in split_brains.unreadable_bricks.items())])
@@ -321,10 +321,10 @@ def _placeholder(volume: Volume, split_brains: SplitBrainList | None) -> tuple[s
     name = volume.name
     if not read.can_have_split_brain(volume) and volume.status is not VolumeStatus.STARTED:
         title = _("Volume {volume} is not started").format(volume=name)
-        return "circle-stop", title, _("It can be checked for split-brain once it is started.")
+        return "circle-stop", title, _("The volume can be checked for split-brain once it is started.")
     if not read.can_have_split_brain(volume):
         title = _("Split-brain cannot occur in volume {volume}").format(volume=name)
-        return "circle-check", title, _("It only affects replicated volumes.")
+        return "circle-check", title, _("Split-brain only affects replicated volumes.")
     if split_brains is not None and split_brains.unreadable_bricks:
         title = _("The split-brain status of {volume} is unknown").format(volume=name)
         text = _("Copies on unreadable bricks cannot be compared.")

@@ -12,16 +12,16 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands, layout
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     REPLICA_2_PROMPT,
     add_bricks_step,
     brick_resources,
-    command_node,
     fault_tolerance_consequence,
     gluster_step,
+    pick_command_node,
     rebalance_consequence,
     rebalance_step,
     require_no_task,
@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import has_bricks, volume_deleted
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 
 
@@ -50,10 +51,10 @@ def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: st
         return plan_start(existing, state, cluster)
     layout.check_spec(spec, state)
     name = spec.name
-    node = command_node(state)
+    node = pick_command_node(state)
     steps = [_create_step(spec, node)]
     if spec.start:
-        steps.append(start_step(name, node, "volume_not_started", undo=commands.volume_stop(name)))
+        steps.append(start_step(name, node, precondition=Require.VOLUME_NOT_STARTED, undo=commands.volume_stop(name)))
     consequences = (*_create_consequences(spec), *_single_node_consequences(spec, state))
     touches = (*volume_resources(name), *brick_resources(spec.bricks))
     undo = _(
@@ -67,13 +68,13 @@ def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: st
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=4.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=4.0,
+        cancel_effect_text=cancel_effect,
         icon="plus",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -83,10 +84,10 @@ def _create_step(spec: layout.VolumeSpec, node: str) -> Step:
     command = commands.volume_create(
         spec.name,
         names,
-        replica=spec.replica,
-        arbiter=spec.arbiter,
+        replica=spec.replica_count,
+        arbiter=spec.arbiter_count,
         thin_arbiter=spec.thin_arbiter,
-        disperse=spec.disperse,
+        disperse=spec.disperse_count,
         redundancy=spec.redundancy,
         transport=spec.transport,
         force=spec.force,
@@ -94,16 +95,24 @@ def _create_step(spec: layout.VolumeSpec, node: str) -> Step:
     title = _("Create volume {volume}")
     args = {"volume": spec.name, "bricks": "\n".join(names)}
     title = title.format(volume=spec.name)
-    check = "volume_absent bricks_unused"
+    precondition = all_of(Require.VOLUME_ABSENT, Require.BRICKS_UNUSED)
     risk = Risk.CAUTION if spec.force else Risk.SAFE
     undo_text = _("Undo: delete the volume")
     undo = commands.volume_delete(spec.name)
     prompt = REPLICA_2_PROMPT if plain_replica_2 else ""
     step = gluster_step(
-        title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, prompt=prompt
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        undo=undo,
+        risk=risk,
+        auto_confirmed_prompt=prompt,
     )
-    created = has_bricks(spec.name, names, set_size=spec.disperse or spec.replica)
-    return step.verified_by(created, undo=[volume_deleted(spec.name)])
+    created = has_bricks(spec.name, names, set_size=spec.disperse_count or spec.replica_count)
+    return step.with_postconditions(created, after_undo=[volume_deleted(spec.name)])
 
 
 def _create_consequences(spec: layout.VolumeSpec) -> tuple[Consequence, ...]:
@@ -117,14 +126,16 @@ def _create_consequences(spec: layout.VolumeSpec) -> tuple[Consequence, ...]:
         title = _("The thin arbiter {location} must be running before a replica fails").format(
             location=spec.thin_arbiter
         )
-        text = _("The pool does not start it. Set it up on its host with setup-thin-arbiter.sh from GlusterFS.")
+        text = _(
+            "The pool does not start the thin arbiter. Set it up on its host with setup-thin-arbiter.sh from GlusterFS."
+        )
         consequences.append(Consequence(Severity.INFO, title, text))
-    if (capacity := volume.available) is not None:
-        consequences.append(Consequence(Severity.INFO, _("{size} usable").format(size=size(capacity))))
+    if (capacity := volume.available_bytes) is not None:
+        consequences.append(Consequence(Severity.INFO, _("{size} usable").format(size=format_size(capacity))))
     nodes = {brick.node_or_host for brick in spec.bricks}
     title = ngettext("{n} brick directory on {nodes}", "{n} brick directories on {nodes}", len(spec.bricks))
     consequences.append(
-        Consequence(Severity.INFO, title.format(n=count(len(spec.bricks)), nodes=", ".join(sorted(nodes))))
+        Consequence(Severity.INFO, title.format(n=format_count(len(spec.bricks)), nodes=", ".join(sorted(nodes))))
     )
     return tuple(consequences)
 
@@ -138,10 +149,12 @@ def _single_node_consequences(spec: layout.VolumeSpec, state: GlusterState) -> t
     return (Consequence(Severity.INFO, title, text),)
 
 
-def created_volume(plan: Plan) -> str:
+def volume_name_created_by(plan: Plan) -> str:
     """Return the name of the volume that the plan creates, or "" if it is another kind of plan."""
-    creation_checks = {"volume_absent", "bricks_unused"}
-    return next((step.args["volume"] for step in plan.steps if creation_checks <= set(step.check.split())), "")
+    creation_checks = {Require.VOLUME_ABSENT, Require.BRICKS_UNUSED}
+    return next(
+        (step.driver_args["volume"] for step in plan.steps if creation_checks <= set(step.precondition.split())), ""
+    )
 
 
 @replannable
@@ -158,12 +171,17 @@ def plan_add_brick(
     layout.check_complete_sets(len(bricks), volume.set_size)
     layout.check_bricks(volume.name, bricks, state)
     require_no_task(volume)
-    node = command_node(state)
+    node = pick_command_node(state)
     with_rebalance = rebalance and volume.status is VolumeStatus.STARTED
     undo_text = _("Undo: remove the bricks, which migrates their files back")
     steps = [
         add_bricks_step(
-            volume, bricks, node, check="volume_exists no_task bricks_unused", undo_text=undo_text, force=force
+            volume,
+            bricks,
+            node,
+            precondition=all_of(Require.VOLUME_EXISTS, Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.BRICKS_UNUSED),
+            undo_text=undo_text,
+            force=force,
         )
     ]
     if with_rebalance:
@@ -181,11 +199,11 @@ def plan_add_brick(
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel_effect,
         icon="plus",
     )
 
@@ -194,8 +212,8 @@ def _add_consequences(volume: Volume, bricks: Sequence[layout.BrickSpec], rebala
     added = layout.VolumeSpec(
         name=volume.name, type=volume.type, bricks=tuple(bricks), set_size=volume.set_size, redundancy=volume.redundancy
     )
-    if (extra := layout.preview_volume(added).available) is not None:
-        yield Consequence(Severity.OK, _("Adds about {size} of usable space").format(size=size(extra)))
+    if (extra := layout.preview_volume(added).available_bytes) is not None:
+        yield Consequence(Severity.OK, _("Adds about {size} of usable space").format(size=format_size(extra)))
     for number in range(0, len(bricks), volume.set_size):
         nodes = [brick.node_or_host for brick in bricks[number : number + volume.set_size]]
         if len(set(nodes)) < len(nodes):

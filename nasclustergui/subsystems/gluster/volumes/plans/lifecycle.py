@@ -14,17 +14,17 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.recipe import replannable
-from nasclustergui.core.units import count, size
+from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients, client_consequences
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     DELETE_PROMPT,
-    command_node,
     gluster_step,
     heal_step,
     kill_brick_step,
     lost_access_consequence,
+    pick_command_node,
     rebalance_consequence,
     rebalance_step,
     require_no_removal,
@@ -38,6 +38,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import volume_deleted
+from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
 @replannable
@@ -47,7 +48,7 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
     if volume.status is VolumeStatus.STARTED and not force:
         raise AlreadyInEffect(_("Volume {volume} is already started.").format(volume=name))
     if force:
-        step = start_step(name, command_node(state), "volume_exists", force=True)
+        step = start_step(name, pick_command_node(state), precondition=Require.VOLUME_EXISTS, force=True)
         text = _(
             "GlusterFS reports success even if a brick directory is missing, so the bricks are checked afterwards."
         )
@@ -60,7 +61,9 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         undo = ""
         cancel_effect = _("Bricks that have already been started keep running.")
     else:
-        step = start_step(name, command_node(state), "volume_not_started", undo=commands.volume_stop(name))
+        step = start_step(
+            name, pick_command_node(state), precondition=Require.VOLUME_NOT_STARTED, undo=commands.volume_stop(name)
+        )
         consequences = [Consequence(Severity.OK, _("Clients can use volume {volume} again").format(volume=name))]
         undo = _("Stop the volume again.")
         cancel_effect = _("The volume is stopped again.")
@@ -78,11 +81,11 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         cluster=cluster,
         steps=steps,
         consequences=tuple(consequences),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=volume_resources(name),
-        seconds=4.0,
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(name),
+        estimated_seconds=4.0,
+        cancel_effect_text=cancel_effect,
         icon="play",
     )
 
@@ -96,7 +99,7 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
     if volume.status is not VolumeStatus.STARTED:
         raise AlreadyInEffect(_("Volume {volume} is not started.").format(volume=volume.name))
     require_no_removal(volume)
-    node = command_node(state)
+    node = pick_command_node(state)
     stop = stop_step(volume, node)
     files_kept = Consequence(Severity.OK, _("All files remain on the bricks"))
     consequences = sort_by_severity(
@@ -111,11 +114,11 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=5.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=5.0,
+        cancel_effect_text=cancel_effect,
         icon="circle-stop",
     )
 
@@ -136,23 +139,34 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
         text = _("Volume {volume} cannot be deleted while peers are disconnected: {nodes}.")
         hint = _("GlusterFS requires all peers for this. Bring them back online first.")
         raise InvalidInput(text.format(volume=name, nodes=", ".join(disconnected)), hint=hint)
-    node = command_node(state)
+    node = pick_command_node(state)
     started = volume.status is VolumeStatus.STARTED
     if started:
         require_no_removal(volume)
-    stop_steps = (*stop_rebalance_steps(volume, node), stop_step(volume, node, "peers_connected")) if started else ()
+    stop_steps = (
+        (*stop_rebalance_steps(volume, node), stop_step(volume, node, Require.PEERS_CONNECTED)) if started else ()
+    )
     title = _("Delete volume {volume}").format(volume=name)
     command = commands.volume_delete(name)
-    check = "volume_not_started peers_connected same_volume"
+    precondition = all_of(Require.VOLUME_NOT_STARTED, Require.PEERS_CONNECTED, Require.VOLUME_UUID_UNCHANGED)
     args = {"volume": name, "id": volume.uuid}
     risk = Risk.DESTRUCTIVE
     undo_text = _("Cannot be undone")
-    delete = gluster_step(title, node, command, check, args=args, undo_text=undo_text, risk=risk, prompt=DELETE_PROMPT)
-    delete = delete.verified_by(volume_deleted(name))
+    delete = gluster_step(
+        title,
+        node,
+        command,
+        precondition,
+        driver_args=args,
+        undo_text=undo_text,
+        risk=risk,
+        auto_confirmed_prompt=DELETE_PROMPT,
+    )
+    delete = delete.with_postconditions(volume_deleted(name))
     undo = _(
         "A deleted volume cannot be restored as it was. You can create a new one from the same bricks with “force”."
     )
-    cancel_effect = _("Until the last step the volume is only stopped, and it is started again.")
+    cancel_effect = _("Before the last step, the volume is only stopped, not deleted. Cancelling starts it again.")
     consequences = _delete_consequences(volume, clients)
     steps = (*stop_steps, delete)
     touches = volume_resources(name, "settings", "bricks")
@@ -162,13 +176,13 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=touches,
-        seconds=seconds,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=seconds,
+        cancel_effect_text=cancel_effect,
         icon="trash-2",
-        rollback=True,
+        rollback_on_failure=True,
     )
 
 
@@ -177,14 +191,16 @@ def _delete_consequences(volume: Volume, clients: ConnectedClients | None) -> tu
     deleted = _("Volume {volume} is permanently deleted, including its options and quotas").format(volume=volume.name)
     unreachable = Consequence(Severity.CRITICAL, _("Clients can no longer access its files"))
     access = lost_access_consequence(volume) if started else unreachable
-    if volume.usable is not None and volume.available is not None:
-        used = max(0, volume.usable - volume.available)
-        text = _("Up to {size} of files, including those of other volumes on the same disks.").format(size=size(used))
+    if volume.usable_bytes is not None and volume.available_bytes is not None:
+        used = max(0, volume.usable_bytes - volume.available_bytes)
+        text = _("Up to {size} of files, including those of other volumes on the same disks.").format(
+            size=format_size(used)
+        )
         access = replace(access, text=text)
     client_notes = client_consequences(volume.name, clients) if started else ()
     consequences = sort_by_severity((Consequence(Severity.CRITICAL, deleted), access, *client_notes))
     bricks = ", ".join(brick.name for brick in volume.bricks[:6]) + (", …" if len(volume.bricks) > 6 else "")
-    text = _("They use disk space until you remove them on the nodes: {bricks}").format(bricks=bricks)
+    text = _("The brick directories use disk space until you remove them on the nodes: {bricks}").format(bricks=bricks)
     return (*consequences, Consequence(Severity.INFO, _("The brick directories and their files are kept"), text))
 
 
@@ -192,20 +208,22 @@ def _delete_consequences(volume: Volume, clients: ConnectedClients | None) -> tu
 def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout: bool = False) -> Plan:
     """Plan to spread the files evenly over all sets or, with `fix_layout`, only to let new files use the new sets."""
     require_started(volume)
-    if len(volume.sets) < 2:
+    if len(volume.brick_sets) < 2:
         text = _("Volume {volume} has only one set of bricks, so there is nothing to rebalance.")
         raise InvalidInput(text.format(volume=volume.name), hint=_("Add a set of bricks first."))
     require_no_task(volume)
-    step = rebalance_step(volume.name, command_node(state), fix_layout)
+    step = rebalance_step(volume.name, pick_command_node(state), fix_layout)
     consequences = [rebalance_consequence()]
     if fix_layout:
-        consequences = [Consequence(Severity.INFO, _("New files use all sets; existing files are not moved"))]
+        consequences = [
+            Consequence(Severity.INFO, _("New files are distributed over all bricks; existing files are not moved"))
+        ]
     if offline_bricks := [brick.name for brick in volume.bricks if brick.online is False]:
         text = _("Files on inaccessible sets are not moved, and the rebalance may fail: {bricks}")
         consequences.append(
             Consequence(Severity.WARN, _("Some bricks are offline"), text.format(bricks=", ".join(offline_bricks)))
         )
-    undo = _("Stopping it leaves every file where it currently is. No files are lost.")
+    undo = _("Stopping the rebalance leaves every file where it currently is. No files are lost.")
     cancel_effect = _("The rebalance is stopped. Files that have been moved stay in their new location.")
     touches = volume_resources(volume.name, "rebalance")
     icon = "arrow-left-right"
@@ -214,11 +232,11 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
         cluster=cluster,
         steps=(step,),
         consequences=tuple(consequences),
-        undo=undo,
+        undo_text=undo,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=None,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=None,
+        cancel_effect_text=cancel_effect,
         icon=icon,
     )
 
@@ -227,7 +245,7 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
 def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     if running_rebalance(volume) is None:
         raise AlreadyInEffect(_("No rebalance is running on volume {volume}.").format(volume=volume.name))
-    steps = stop_rebalance_steps(volume, command_node(state))
+    steps = stop_rebalance_steps(volume, pick_command_node(state))
     touches = volume_resources(volume.name)
     consequences = (
         Consequence(Severity.INFO, _("Files that have been moved stay in their new location; none are lost")),
@@ -239,11 +257,11 @@ def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Pl
         cluster=cluster,
         steps=steps,
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=volume.name,
-        touches=touches,
-        seconds=2.0,
-        cancel_effect=cancel_effect,
+        affected_resources=touches,
+        estimated_seconds=2.0,
+        cancel_effect_text=cancel_effect,
         icon="circle-stop",
     )
 
@@ -256,12 +274,12 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         text = _("Volume {volume} has no redundancy, so there is nothing to heal from.")
         raise InvalidInput(text.format(volume=name))
     require_started(volume)
-    node = command_node(state)
+    node = pick_command_node(state)
     offline_bricks = [brick for brick in volume.bricks if brick.online is False]
     title = (_("Run a full heal of {volume}") if full else _("Heal {volume}")).format(volume=name)
     steps = [heal_step(name, node, title, full)]
     if any(brick.host_uuid not in state.disconnected_uuids for brick in offline_bricks):
-        steps.insert(0, start_step(name, node, "volume_started", force=True))
+        steps.insert(0, start_step(name, node, precondition=Require.VOLUME_STARTED, force=True))
     consequences = tuple(_heal_consequences(volume, full, [brick.name for brick in offline_bricks]))
     undo = _("Healing only synchronizes the replicas, so there is nothing to undo.")
     cancel_effect = _("The heal continues in the cluster. Only the progress monitoring stops.")
@@ -270,24 +288,26 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         cluster=cluster,
         steps=tuple(steps),
         consequences=consequences,
-        undo=undo,
+        undo_text=undo,
         confirmation_name=name,
-        touches=volume_resources(name, "heal"),
-        seconds=None,
-        cancel_effect=cancel_effect,
+        affected_resources=volume_resources(name, "heal"),
+        estimated_seconds=None,
+        cancel_effect_text=cancel_effect,
         icon="heart-pulse",
     )
 
 
 def _heal_consequences(volume: Volume, full: bool, offline_bricks: list[str]) -> Iterator[Consequence]:
     if offline_bricks:
-        text = _("They cannot be healed until they are back online: {bricks}").format(bricks=", ".join(offline_bricks))
+        text = _("These bricks cannot be healed until they are back online: {bricks}").format(
+            bricks=", ".join(offline_bricks)
+        )
         yield Consequence(Severity.WARN, _("Some bricks are offline"), text)
     if full:
         text = _("This reads the whole volume, which takes a long time and increases the load on the bricks.")
         yield Consequence(Severity.BUSY, _("All files are compared, including those not known to differ"), text)
     elif pending := volume.heal_pending:
         title = ngettext("{n} entry pending heal", "{n} entries pending heal", pending)
-        yield Consequence(Severity.BUSY, title.format(n=count(pending)), _("Clients are unaffected."))
+        yield Consequence(Severity.BUSY, title.format(n=format_count(pending)), _("Clients are unaffected."))
     else:
         yield Consequence(Severity.INFO, _("No pending heals are known"))

@@ -17,7 +17,7 @@ def test_ca_is_imported_before_an_administrator_is_added(qtbot: QtBot) -> None:
     qtbot.addWidget(pane)
     commands = []
     pane.plan_proposed.connect(lambda plan: commands.append(plan.steps[0].command.argv[2]))
-    pane.inventory_query._on_value(replace(example_inventory(), authority=None))
+    pane.inventory_query._on_value(replace(example_inventory(), ca_certificate=None))
     assert not pane.renew_button.isEnabled()
     assert not pane.administrator_button.isEnabled()
     pane.import_button.click()

@@ -64,7 +64,7 @@ def visible_text(section: AccessSection) -> str:
 
 def test_unreadable_users_are_not_shown_as_empty(section: AccessSection) -> None:
     section.access_query._on_value(AccessState(True, profile_user="nasadmin", error=DENIED, read_at=1e9))
-    assert "The users are unavailable" in visible_text(section)
+    assert "The users cannot be listed" in visible_text(section)
     assert "log in as root" in visible_text(section)
     assert "has no users" not in visible_text(section)
     assert not section.add_button.isEnabled()
@@ -123,7 +123,7 @@ def test_every_button_proposes_a_plan_or_shows_an_error(section: AccessSection, 
     section.dialog.end.setText("/c")
     section.dialog.review_button.click()
     assert str(proposed.pop().steps[0].command) == "etcdctl role grant-permission nas readwrite /a /c"
-    rows = section.roles.tree.rows
+    rows = section.roles.tree.tree_model
     assert section.roles.tree.select_key(rows.row(rows.index(0, 0)).children[1].key)  # type: ignore[union-attr]
     assert section.remove_button.text() == "Revoke permission…"
     section.remove_button.click()
@@ -167,7 +167,7 @@ def certificate(days: float) -> Certificate:
         issuer="CA",
         not_before=now - SECONDS_PER_DAY,
         not_after=now + days * SECONDS_PER_DAY,
-        names=("10.0.0.11",),
+        alt_names=("10.0.0.11",),
         usages=(),
         public_key=b"",
         pem=b"",
@@ -179,11 +179,11 @@ def test_certificate_rows_show_problems(section: AccessSection) -> None:
         EndpointTls("https://10.0.0.11:2379", True, True, certificate(400)),
         EndpointTls("https://10.0.0.12:2379", True, False, certificate(20)),
         EndpointTls("http://10.0.0.13:2379", False),
-        EndpointTls("https://10.0.0.14:2379", fault="connection refused"),
+        EndpointTls("https://10.0.0.14:2379", read_error="connection refused"),
     )
     files = (
         ProfileCertificate("cert", "/c.crt", certificate(-2)),
-        ProfileCertificate("ca", "/ca.crt", fault="Permission denied"),
+        ProfileCertificate("ca", "/ca.crt", read_error="Permission denied"),
     )
     found = TlsState(endpoints, files, 1e9)
     said = [(row.cells[0].text, row.cells[1].text) for row in certificate_rows(found, {"10.0.0.11": "node1"})]

@@ -20,7 +20,7 @@ from nasclustergui.remote.keyvalue.types import Put, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
 from nasclustergui.subsystems.etcd.page import ConfigurationPage
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.etcd_history_store import HistoryStore
 
 TIMEOUT_MS = 5000
@@ -44,7 +44,7 @@ def store() -> HistoryStore:
 
 @pytest.fixture
 def reader(store: HistoryStore) -> Iterator[EtcdReader]:
-    jobs = Jobs()
+    jobs = JobRunner()
     yield EtcdReader(Profile("fra-storage", ()), jobs, lambda: store.store)
     jobs.close()
 
@@ -57,7 +57,9 @@ def page(qtbot: QtBot, reader: EtcdReader) -> Iterator[ConfigurationPage]:
     page.run_action("config.changes")
     page.show()
     live = page.change_views.live
-    qtbot.waitUntil(lambda: live.feed.status.is_live and live.stack.showing() == "content", timeout=TIMEOUT_MS)
+    qtbot.waitUntil(
+        lambda: live.feed.status.is_live and live.stack.current_view_name() == "content", timeout=TIMEOUT_MS
+    )
     yield page
     page.shut_down()
 
@@ -70,7 +72,7 @@ def collect_plans(page: ConfigurationPage) -> list[Plan]:
 
 def feed_rows(page: ConfigurationPage) -> list[list[str]]:
     page.change_views.live._on_tick()
-    model = page.change_views.live.tree.rows
+    model = page.change_views.live.tree.tree_model
     found = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
     return [[cell.text for cell in row.cells[1:]] for row in found if row is not None]
 
@@ -139,11 +141,11 @@ def test_unreachable_etcd_shows_error_and_can_be_retried(qtbot: QtBot, reader: E
     out = LiveFeedView(reader)
     qtbot.addWidget(out)
     out.show()
-    qtbot.waitUntil(lambda: out.stack.showing() == "failed", timeout=TIMEOUT_MS)
+    qtbot.waitUntil(lambda: out.stack.current_view_name() == "failed", timeout=TIMEOUT_MS)
     assert out.badge.label == "No connection"
     store.down = None
-    out.stack.retry.emit()
-    qtbot.waitUntil(lambda: out.stack.showing() == "content", timeout=TIMEOUT_MS)
+    out.stack.retry_requested.emit()
+    qtbot.waitUntil(lambda: out.stack.current_view_name() == "content", timeout=TIMEOUT_MS)
     out.shut_down()
 
 
@@ -198,7 +200,7 @@ def test_key_history(page: ConfigurationPage, qtbot: QtBot) -> None:
     view.tree.selectAll()
     assert diff_text(view.diff).split("\n--\n") == ["~ OLD", "~ WORKGROUP"]
     page.change_views.show_history(b"/nothing")
-    qtbot.waitUntil(lambda: view.stack.showing() == "empty" and view.history is not None, timeout=TIMEOUT_MS)
+    qtbot.waitUntil(lambda: view.stack.current_view_name() == "empty" and view.history is not None, timeout=TIMEOUT_MS)
 
 
 def test_compare_revisions_and_restore_keys(page: ConfigurationPage, store: HistoryStore, qtbot: QtBot) -> None:
@@ -223,7 +225,7 @@ def test_compare_revisions_and_restore_keys(page: ConfigurationPage, store: Hist
 def test_export_and_delete(page: ConfigurationPage, qtbot: QtBot, tmp_path: Path) -> None:
     plans = collect_plans(page)
     notices = []
-    page.notice.connect(lambda state, text: notices.append((state, text)))
+    page.toast_requested.connect(lambda state, text: notices.append((state, text)))
     view = page.change_views.prefixes
     view.backup_folder = tmp_path
     file = tmp_path / "x.json"
@@ -265,7 +267,7 @@ def test_import_preview_is_refreshed_after_a_plan(
     assert plans[1].risk is Risk.DESTRUCTIVE
     store.put(WORKGROUP, "WORKGROUP")
     store.delete("/cluster/extra")
-    reader.changed.emit()
+    reader.invalidated.emit()
     qtbot.waitUntil(lambda: not view.import_view.review_button.isEnabled(), timeout=TIMEOUT_MS)
     file.write_text("{}")
     view.import_view.refresh_button.click()
@@ -291,13 +293,13 @@ def test_import_uses_backup_folder_chosen_after_preview(
 def test_each_tab_has_its_own_filter(page: ConfigurationPage, store: HistoryStore) -> None:
     store.put(WORKGROUP, "A")
     store.put("/cluster/config/nfs/version", "4.1")
-    page.tabs.filter.setText("nfs")
+    page.tabs.filter_field.setText("nfs")
     assert len(feed_rows(page)) == 1
     page.tabs.show_tab("history")
-    assert page.tabs.filter.text() == ""
+    assert page.tabs.filter_field.text() == ""
     page.tabs.show_tab("changes")
-    assert (page.tabs.filter.text(), len(feed_rows(page))) == ("nfs", 1)
-    page.tabs.filter.clear()
+    assert (page.tabs.filter_field.text(), len(feed_rows(page))) == ("nfs", 1)
+    page.tabs.filter_field.clear()
     assert len(feed_rows(page)) == 2
 
 

@@ -12,12 +12,12 @@ from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
-from nasclustergui.subsystems.etcd.coordination.holdings import HoldingKind, acquire
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeaseKind, acquire
 from nasclustergui.subsystems.etcd.coordination.view.rows import clock_offset_text
 from nasclustergui.subsystems.etcd.coordination.view.section import CoordinationSection
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
-from nasclustergui.subsystems.etcd.store import Store
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.subsystems.etcd.store import EtcdStore
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes
 from tests.support.etcd_memory_store import MemoryStore, StoreClient
 
@@ -31,16 +31,16 @@ def memory() -> MemoryStore:
 
 
 @pytest.fixture
-def store(memory: MemoryStore) -> Iterator[Store]:
-    made = Store(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
+def store(memory: MemoryStore) -> Iterator[EtcdStore]:
+    made = EtcdStore(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
     yield made
     memory.down = None
-    made.holdings.close()
+    made.held_leases.close()
 
 
 @pytest.fixture
-def section(qtbot: QtBot, store: Store) -> Iterator[CoordinationSection]:
-    jobs = Jobs()
+def section(qtbot: QtBot, store: EtcdStore) -> Iterator[CoordinationSection]:
+    jobs = JobRunner()
     desk = EtcdReader(cluster_scenes.PROFILE, jobs, lambda: store)
     made = CoordinationSection(desk)
     qtbot.addWidget(made)
@@ -57,18 +57,18 @@ def show(qtbot: QtBot, section: CoordinationSection) -> None:
 
 def refresh(qtbot: QtBot, section: CoordinationSection) -> None:
     before = section.coordination
-    section.reader.changed.emit()  # as after a plan
+    section.reader.invalidated.emit()  # as after a plan
     qtbot.waitUntil(lambda: section.coordination is not before)
 
 
 def cells(section: CoordinationSection, view: str, key: str) -> list[str]:
     tree = getattr(section, view).tree
-    row = tree.rows.row(tree.rows.find(key))
+    row = tree.tree_model.row(tree.tree_model.find(key))
     return [cell.text.replace("\u00a0", " ") for cell in row.cells] if row is not None else []
 
 
 def add_foreign_contender(memory: MemoryStore, name: str, value: str = "") -> int:
-    lease = memory.lease(60)
+    lease = memory.grant_lease(60)
     memory.put(f"{name}/{lease:x}", value, lease=lease)
     return lease
 
@@ -81,7 +81,7 @@ def collect_plans(section: CoordinationSection) -> list[Plan]:
 
 def test_empty_state(qtbot: QtBot, section: CoordinationSection) -> None:
     show(qtbot, section)
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     assert section.queues._empty.isVisible()
     assert not section.queues.tree.isVisible()
     assert not section.release_button.isEnabled()
@@ -89,9 +89,9 @@ def test_empty_state(qtbot: QtBot, section: CoordinationSection) -> None:
 
 
 def test_own_and_foreign_queue_entries(
-    qtbot: QtBot, section: CoordinationSection, store: Store, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdStore, memory: MemoryStore
 ) -> None:
-    acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=60, job=Job("x"))
+    acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=60, job=Job("x"))
     waits = add_foreign_contender(memory, LOCK)
     leader = add_foreign_contender(memory, ELECTION, "node1")
     show(qtbot, section)
@@ -110,14 +110,16 @@ def test_own_and_foreign_queue_entries(
 
 
 def test_leases_show_their_purpose(
-    qtbot: QtBot, section: CoordinationSection, store: Store, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdStore, memory: MemoryStore
 ) -> None:
-    beat = memory.lease(15)
+    beat = memory.grant_lease(15)
     memory.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=beat)
-    operation = memory.lease(15)
+    operation = memory.grant_lease(15)
     memory.put("/cluster/locks/operation", "{}", lease=operation)
-    bare = memory.lease(60)
-    ours = acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=60, job=Job("x")).lease
+    bare = memory.grant_lease(60)
+    ours = acquire(
+        store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=60, job=Job("x")
+    ).lease
     show(qtbot, section)
     holds = [cells(section, "leases", f"lease:{lease:x}")[4] for lease in (beat, operation, bare, ours)]
     assert holds == [
@@ -136,11 +138,13 @@ def test_leases_show_their_purpose(
 
 
 def test_lost_lock_is_reported_once(
-    qtbot: QtBot, section: CoordinationSection, store: Store, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdStore, memory: MemoryStore
 ) -> None:
-    held = acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=60, job=Job("x"))
+    held = acquire(
+        store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=60, job=Job("x")
+    )
     notices: list[str] = []
-    section.notice.connect(lambda _state, text: notices.append(text))
+    section.toast_requested.connect(lambda _state, text: notices.append(text))
     show(qtbot, section)
     memory.expire(held.lease)
     refresh(qtbot, section)
@@ -152,7 +156,7 @@ def test_lost_lock_is_reported_once(
 
 def test_heartbeats(qtbot: QtBot, section: CoordinationSection, memory: MemoryStore) -> None:
     names = [node.name for node in cluster_scenes.PROFILE.nodes]
-    lease = memory.lease(15)
+    lease = memory.grant_lease(15)
     memory.put(f"/cluster/nodes/{names[0]}/last_heartbeat", "2020-01-01T00:00:00Z", lease=lease)
     memory.put(f"/cluster/nodes/{names[1]}/ip", "10.0.0.2")
     show(qtbot, section)
@@ -170,15 +174,15 @@ def test_heartbeats(qtbot: QtBot, section: CoordinationSection, memory: MemorySt
 def test_stale_values_are_marked(qtbot: QtBot, section: CoordinationSection, memory: MemoryStore) -> None:
     memory.down = StoreError("No etcd endpoint is reachable.", hint="Check that etcd runs.")
     section.show()
-    qtbot.waitUntil(lambda: section.stack.showing() == "failed")
+    qtbot.waitUntil(lambda: section.stack.current_view_name() == "failed")
     memory.down = None
-    lease = memory.lease(15)
+    lease = memory.grant_lease(15)
     name = cluster_scenes.PROFILE.nodes[0].name
     memory.put(f"/cluster/nodes/{name}/ip", "10.0.0.1", lease=lease)
-    section.stack.retry.emit()
-    qtbot.waitUntil(lambda: section.stack.showing() == "content")
+    section.stack.retry_requested.emit()
+    qtbot.waitUntil(lambda: section.stack.current_view_name() == "content")
     memory.down = StoreError("No etcd endpoint is reachable.")
-    section.reader.changed.emit()
+    section.reader.invalidated.emit()
     qtbot.waitUntil(lambda: cells(section, "heartbeats", f"node:{name}")[1] == "Not read")
 
 
@@ -188,22 +192,22 @@ def test_services(qtbot: QtBot, section: CoordinationSection, memory: MemoryStor
     show(qtbot, section)
     assert cells(section, "services", "service:web") == ["web", "3", "—", "Permanently", "port = 8080"]
     section.set_filter("nothing like it")
-    assert section.services.tree.rows.shown_count() == 0
+    assert section.services.tree.tree_model.visible_row_count() == 0
 
 
 def test_cluster_lock_status_is_always_shown(qtbot: QtBot, section: CoordinationSection) -> None:
     show(qtbot, section)
-    holder = LockHolder("bert@desk-4", "b", "Heal volume data", started=1795452153.0)
+    holder = LockHolder("bert@desk-4", "b", "Heal volume data", started_at=1795452153.0)
     commands: list[str] = []
-    section.command.connect(commands.append)
+    section.command_requested.connect(commands.append)
     for state, text, broken in (
         (LockState.FREE, "No change is running on the cluster", False),
         (LockState.HELD_BY_OTHER, holder.description, True),
-        (LockState.OURS, "This window is running “Heal volume data”.", False),
+        (LockState.HELD_BY_US, "This window is running “Heal volume data”.", False),
         (LockState.UNAVAILABLE, "Cluster lock unavailable", False),
         (LockState.UNKNOWN, "The cluster lock has not been read yet", False),
     ):
-        section.reader.set_lock(LockStatus(state, holder, "etcd did not respond in time."))
+        section.reader.set_lock_status(LockStatus(state, holder, "etcd did not respond in time."))
         assert section.lock_status.text.text() == text
         assert section.lock_status.break_button.isVisible() == broken
     section.lock_status.break_button.click()

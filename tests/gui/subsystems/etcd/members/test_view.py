@@ -18,9 +18,9 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.subsystems.etcd.members.dialogs import AddMemberDialog, CompactDialog, SnapshotDialog
 from nasclustergui.subsystems.etcd.members.view.section import MembersSection
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
-from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdView
-from nasclustergui.subsystems.etcd.store import Store
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader
+from nasclustergui.subsystems.etcd.store import EtcdStore
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 
 MIB = 1 << 20
@@ -39,22 +39,22 @@ def member(n: int, **change: Any) -> Member:
         client_urls=(f"https://10.0.0.1{n}:2379",),
         peer_urls=(f"https://10.0.0.1{n}:2380",),
         healthy=True,
-        leader=n == 1,
+        is_leader=n == 1,
         version="3.4.23",
         db_size=24 * MIB,
         raft_term=7,
         raft_index=412_345,
         endpoint=f"https://10.0.0.1{n}:2379",
-        db_in_use=9 * MIB,
+        db_size_in_use=9 * MIB,
         revision=31_207,
-        seconds=0.004,
+        response_seconds=0.004,
     )
     return replace(healthy, **change)
 
 
 def offline_member(n: int) -> Member:
-    nothing = {"db_size": None, "db_in_use": None, "raft_term": None, "raft_index": None, "revision": None}
-    return member(n, healthy=False, error="timed out", version="", seconds=None, leader=False, **nothing)
+    nothing = {"db_size": None, "db_size_in_use": None, "raft_term": None, "raft_index": None, "revision": None}
+    return member(n, healthy=False, error="timed out", version="", response_seconds=None, is_leader=False, **nothing)
 
 
 def state(*members: Member, alarms: tuple[MemberAlarm, ...] = ()) -> EtcdState:
@@ -74,10 +74,10 @@ class FakeNode:
 class MembersTabHarness:
     def __init__(self, qtbot: QtBot) -> None:
         self.state = state()
-        self.jobs = Jobs()
+        self.jobs = JobRunner()
         nodes: Any = {f"node{n}": FakeNode() for n in range(1, 5)}
         client: Any = None
-        store = Store(client, nodes, lambda _job: self.state)
+        store = EtcdStore(client, nodes, lambda _job: self.state)
         self.section = MembersSection(EtcdReader(PROFILE, self.jobs, lambda: store))
         qtbot.addWidget(self.section)
         self.section.resize(1180, 680)
@@ -88,7 +88,7 @@ class MembersTabHarness:
 
     def show(self, now: EtcdState, error: StoreError | None = None) -> None:
         self.state = now
-        self.section.set_view(EtcdView(now, error))
+        self.section.set_poll_result(EtcdPollResult(now, error))
 
     def select_member(self, n: int) -> None:
         self.section.select(f"node{n}")
@@ -97,8 +97,8 @@ class MembersTabHarness:
         assert found.label == f"node{n}"
 
     def statuses(self) -> dict[str, str]:
-        model = self.section.tree.rows
-        rows = [model.row(model.index(i, 0)) for i in range(model.shown_count())]
+        model = self.section.tree.tree_model
+        rows = [model.row(model.index(i, 0)) for i in range(model.visible_row_count())]
         return {row.cells[0].text: row.cells[1].text for row in rows if row is not None}
 
 
@@ -123,7 +123,7 @@ def press(scene: MembersTabHarness, name: str) -> None:
 def test_members_are_listed_and_selection_survives_a_poll(scene: MembersTabHarness) -> None:
     assert scene.statuses() == {"node1": "Leader", "node2": "Follower", "node3": "Follower"}
     scene.select_member(3)
-    scene.show(state(member(1), member(2, seconds=0.009), member(3, raft_index=412_999)))
+    scene.show(state(member(1), member(2, response_seconds=0.009), member(3, raft_index=412_999)))
     chosen = scene.section.selected_member()
     assert chosen is not None
     assert chosen.label == "node3"
@@ -140,7 +140,7 @@ def test_unknown_values_are_dashes(scene: MembersTabHarness) -> None:
 
 
 def test_without_leader_banner_is_shown_and_actions_are_limited(scene: MembersTabHarness) -> None:
-    scene.show(state(member(1, leader=False), offline_member(2), offline_member(3)))
+    scene.show(state(member(1, is_leader=False), offline_member(2), offline_member(3)))
     section = scene.section
     assert section.banner.title().startswith("etcd has no leader: 1 of 3 voting members is online, 2 are required")
     assert not section.add_button.isEnabled()
@@ -150,7 +150,7 @@ def test_without_leader_banner_is_shown_and_actions_are_limited(scene: MembersTa
 
 
 def test_force_new_cluster_needs_confirmation_and_warns_of_data_loss(scene: MembersTabHarness, qtbot: QtBot) -> None:
-    scene.show(state(member(3, leader=False), offline_member(1), offline_member(2)))
+    scene.show(state(member(3, is_leader=False), offline_member(1), offline_member(2)))
     scene.select_member(3)
     press(scene, "force")
     qtbot.waitUntil(lambda: bool(scene.plans))
@@ -174,9 +174,9 @@ def test_loading_and_failed_states(qtbot: QtBot) -> None:
     section = MembersSection(EtcdReader(PROFILE))
     qtbot.addWidget(section)
     section.show()
-    assert section.stack.showing() == "loading"
-    section.set_view(EtcdView(None, StoreError("No etcd endpoint is reachable.")))
-    assert section.stack.showing() == "failed"
+    assert section.stack.current_view_name() == "loading"
+    section.set_poll_result(EtcdPollResult(None, StoreError("No etcd endpoint is reachable.")))
+    assert section.stack.current_view_name() == "failed"
 
 
 def test_transfer_leadership_and_remove_member(scene: MembersTabHarness) -> None:
@@ -204,7 +204,7 @@ def test_healthy_member_cannot_be_removed_while_another_is_offline(scene: Member
 
 
 def test_defragment_runs_one_at_a_time_with_leader_last(scene: MembersTabHarness) -> None:
-    scene.show(state(member(1), member(2), member(3, db_in_use=24 * MIB)))
+    scene.show(state(member(1), member(2), member(3, db_size_in_use=24 * MIB)))
     scene.section.defragment_button.click()
     plan = scene.plans[-1]
     assert command_lines(plan) == [f"env ETCDCTL_ENDPOINTS=https://10.0.0.1{n}:2379 etcdctl defrag" for n in (2, 1)]
@@ -212,7 +212,7 @@ def test_defragment_runs_one_at_a_time_with_leader_last(scene: MembersTabHarness
 
 
 def test_promote_learner(scene: MembersTabHarness) -> None:
-    scene.show(state(member(1), member(2), member(3), member(4, learner=True)))
+    scene.show(state(member(1), member(2), member(3), member(4, is_learner=True)))
     assert scene.statuses()["node4"] == "Learner"
     scene.select_member(4)
     press(scene, "promote")
@@ -299,8 +299,8 @@ def test_screenshots(qtbot: QtBot, look: str, output: Any) -> None:
     theme.apply_theme(look)
     scene = MembersTabHarness(qtbot)
     scenes = {
-        "well": state(member(1), member(2, db_in_use=23 * MIB), member(3), member(4, learner=True)),
-        "leaderless": state(member(1, leader=False), offline_member(2), offline_member(3)),
+        "well": state(member(1), member(2, db_size_in_use=23 * MIB), member(3), member(4, is_learner=True)),
+        "leaderless": state(member(1, is_leader=False), offline_member(2), offline_member(3)),
         "full": state(alarms=NOSPACE_ALARMS),
         "lost": state(member(1), member(2), offline_member(3)),
     }

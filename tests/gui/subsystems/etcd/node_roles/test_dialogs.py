@@ -32,14 +32,14 @@ PROFILE = Profile(
     tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in range(1, 5)),
     etcd=EtcdProfile(("https://10.0.0.1:2379",)),
 )
-MEMBERS = tuple(Member(n, f"node{n}", f"node{n}", healthy=True, leader=n == 1) for n in (1, 2, 3))
+MEMBERS = tuple(Member(n, f"node{n}", f"node{n}", healthy=True, is_leader=n == 1) for n in (1, 2, 3))
 STATE = EtcdState(MEMBERS)
 INSTALLATION = EtcdInstallation("3.4.23", load_state="loaded", data_dir="/var/lib/etcd/default")
 CANDIDATE = PromotionCandidate(
     "node4",
     STATE,
     installation=INSTALLATION,
-    host="10.0.0.4",
+    listen_host="10.0.0.4",
     settings={"ETCD_DATA_DIR": "/d", "ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.4:2380"},
     peer_url="https://10.0.0.4:2380",
     client_url="https://10.0.0.4:2379",
@@ -48,7 +48,7 @@ CANDIDATE = PromotionCandidate(
         PreflightFinding(Severity.WARN, "/d contains old etcd data.", "The plan renames the directory."),
         PreflightFinding(Severity.OK, "etcd 3.4.23 is installed"),
     ),
-    assessment=assess_promotion(STATE, "node4", None),
+    quorum_assessment=assess_promotion(STATE, "node4", None),
 )
 MISSING = PreflightFinding(Severity.CRITICAL, "node4 has no file /a.crt.", "Name certificate and key.", "certificates")
 
@@ -107,7 +107,7 @@ def test_changing_certificates_discards_earlier_results(qtbot: Any) -> None:
     late = nodes.answer
     dialog.form.source_buttons[CertificateSource.ISSUE].click()
     assert not dialog.review_button.isEnabled()
-    assert dialog.findings.showing() == "loading"
+    assert dialog.findings.current_view_name() == "loading"
     late(CANDIDATE)  # a late result for the previous choice
     assert not dialog.review_button.isEnabled()
     dialog.form.ca.edit.setText("/pki/ca.crt")
@@ -116,12 +116,12 @@ def test_changing_certificates_discards_earlier_results(qtbot: Any) -> None:
     assert nodes.asked[-1] == CertificateChoice(CertificateSource.ISSUE, ca="/pki/ca.crt", ca_key="/pki/ca.key")
     wrong = PreflightFinding(Severity.CRITICAL, "/pki/ca.key status is unavailable: no such file.", "", "ca_key")
     nodes.answer(replace(CANDIDATE, findings=(wrong,)))
-    assert dialog.form.ca_key.reason == wrong.text
+    assert dialog.form.ca_key.error_text == wrong.text
 
 
 def test_unfinished_promotion_can_be_undone(qtbot: Any) -> None:
     dialog, nodes, _plans = open_promote_dialog(qtbot)
-    own = Member(4, "node4", "node4", learner=True)
+    own = Member(4, "node4", "node4", is_learner=True)
     state = replace(STATE, members=(*MEMBERS, own))
     nodes.answer(replace(CANDIDATE, state=state, member=own, stage=PromotionStage.LEARNER))
     assert dialog.undo_button.isVisible()
@@ -133,7 +133,7 @@ def test_unfinished_promotion_can_be_undone(qtbot: Any) -> None:
 def test_etcd_error_is_shown_and_can_be_retried(qtbot: Any) -> None:
     dialog, nodes, _plans = open_promote_dialog(qtbot)
     nodes.fail(StoreError("etcd has no leader."))
-    assert dialog.findings.showing() == "failed"
+    assert dialog.findings.current_view_name() == "failed"
     assert not dialog.review_button.isEnabled()
     dialog.recheck_button.click()
     assert len(nodes.asked) == 2
@@ -162,7 +162,7 @@ def test_clean_up_requires_leftovers(qtbot: Any) -> None:
     dialog = open_demote_dialog(qtbot, DemotionCandidate("node1", STATE, None, INSTALLATION))
     assert not dialog.review_button.isEnabled()
     assert open_demote_dialog(
-        qtbot, DemotionCandidate("node1", STATE, None, replace(INSTALLATION, data_entries=("member",)))
+        qtbot, DemotionCandidate("node1", STATE, None, replace(INSTALLATION, data_dir_entries=("member",)))
     ).review_button.isEnabled()
 
 

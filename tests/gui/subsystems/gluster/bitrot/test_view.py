@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.bitrot.model import (
 )
 from nasclustergui.subsystems.gluster.bitrot.view.section import BitrotSection
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, GeoWorker, SecondaryVolume, WorkerStatus
-from nasclustergui.subsystems.gluster.geo_replication.read import NotInstalled
+from nasclustergui.subsystems.gluster.geo_replication.read import GsyncdNotInstalled
 from nasclustergui.subsystems.gluster.geo_replication.view.section import GeoReplicationSection
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
@@ -34,7 +34,13 @@ SCRUB = ScrubStatus(
     "weekly",
     (
         NodeScrubStatus(
-            node="node1", scrubbed=9, skipped=1, errors=1, last_run_at=scenes.AT, seconds=5.0, corrupted=(CORRUPTED,)
+            node="node1",
+            scrubbed_count=9,
+            skipped_count=1,
+            error_count=1,
+            last_run_at=scenes.AT,
+            last_run_seconds=5.0,
+            corrupted_files=(CORRUPTED,),
         ),
         NodeScrubStatus("node2", 0, 0, 0),
     ),
@@ -47,13 +53,13 @@ def bitrot(qtbot: QtBot) -> BitrotSection:
     section = BitrotSection(StorageContext("fra-storage"))
     qtbot.addWidget(section)
     section.resize(1216, 700)
-    section.set_view(SectionData(POOL, VOLUME))
+    section.set_section_data(SectionData(POOL, VOLUME))
     section.reading._on_value(SCRUB)
     return section
 
 
 def test_node_that_was_never_scrubbed_is_not_shown_as_healthy(bitrot: BitrotSection) -> None:
-    rows = {entry.cells[0].text: entry for entry in (bitrot.tree.rows.row(bitrot.tree.rows.find(k)) for k in
+    rows = {entry.cells[0].text: entry for entry in (bitrot.tree.tree_model.row(bitrot.tree.tree_model.find(k)) for k in
             ("n/node1", "n/node2")) if entry}  # fmt: skip
     assert rows["node1"].cells[1].text == "1 corrupted"
     assert rows["node2"].cells[1].text == "Not scrubbed yet"
@@ -89,11 +95,11 @@ def test_heal_requires_a_verified_copy(bitrot: BitrotSection) -> None:
 def test_failed_read_disables_actions_and_disabled_shows_empty_state(bitrot: BitrotSection) -> None:
     bitrot.reading._on_failed(ServiceDown("connection timeout"))
     assert not bitrot.action_buttons["ondemand"].isEnabled()
-    assert bitrot.stack.showing() == "content"
+    assert bitrot.stack.current_view_name() == "content"
     off = replace(VOLUME, options={})
     bitrot.reading._on_value(None)
-    bitrot.set_view(SectionData(scenes.pool(off), off))
-    assert bitrot.stack.showing() == "empty"
+    bitrot.set_section_data(SectionData(scenes.pool(off), off))
+    assert bitrot.stack.current_view_name() == "empty"
     assert bitrot.enable_button.isEnabled()
 
 
@@ -102,7 +108,7 @@ def geo(qtbot: QtBot) -> GeoReplicationSection:
     section = GeoReplicationSection(StorageContext("fra-storage"))
     qtbot.addWidget(section)
     section.resize(1216, 700)
-    section.set_view(SectionData(POOL, VOLUME))
+    section.set_section_data(SectionData(POOL, VOLUME))
     return section
 
 
@@ -136,14 +142,14 @@ def test_session_shows_worst_status_and_matching_actions(
 
 def test_geo_replication_empty_not_installed_and_failed_read(geo: GeoReplicationSection) -> None:
     geo.reading._on_value(())
-    assert geo.content_stack.showing() == "empty"
+    assert geo.content_stack.current_view_name() == "empty"
     assert geo.empty_state_button.isEnabled()
-    geo.reading._on_value(NotInstalled("node1: geo-replication is not installed", hint="Install it."))
-    assert geo.content_stack.showing() == "empty"
+    geo.reading._on_value(GsyncdNotInstalled("node1: geo-replication is not installed", hint="Install it."))
+    assert geo.content_stack.current_view_name() == "empty"
     assert "not installed" in geo.empty_state_button.toolTip()
     geo.reading._on_value((session(WorkerStatus.ACTIVE),))
     geo.reading._on_failed(ServiceDown("connection timeout"))
-    assert geo.content_stack.showing() == "content"
+    assert geo.content_stack.current_view_name() == "content"
     assert not geo.card.buttons["stop"].isEnabled()
 
 

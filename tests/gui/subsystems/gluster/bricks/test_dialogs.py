@@ -67,7 +67,7 @@ def volume_with_removal(state: TaskState, files: int = 4000, failures: int = 0) 
         failures=failures,
         skipped=0,
         state=state,
-        seconds=60.0,
+        run_time_seconds=60.0,
     )
     nodes = () if state is TaskState.NOT_STARTED else (node,)
     return replace(found, tasks=(Task(TaskKind.REMOVE_BRICK, state, "t", nodes, (last.name,)),))
@@ -188,19 +188,19 @@ def test_new_replicas_are_added_to_existing_sets(page: StoragePage, qtbot: QtBot
         "4 replicas",
     ]
     fixed = SlotPosition(0, 0)
-    assert dialog.draft.is_fixed(fixed)
+    assert dialog.draft.holds_existing_brick(fixed)
     dialog.set_editor.remove(fixed)
     assert dialog.draft.disk_at(fixed) is not None
     dialog.auto_assign()
-    qtbot.waitUntil(lambda: not dialog.missing_input())
+    qtbot.waitUntil(lambda: not dialog.missing_input_text())
     dialog.review_button.click()
     (plan,) = plans
     words = str(plan.steps[0].command)
     assert "add-brick office replica 3" in words
     assert len(dialog.bricks()) == 2
     for number, (disk, _path) in enumerate(dialog.bricks()):
-        assert disk.node not in {b.node for b in replica2_volume().sets[number]}
-    assert plan.steps[1].follow == "heal"
+        assert disk.node not in {b.node for b in replica2_volume().brick_sets[number]}
+    assert plan.steps[1].background_task == "heal"
 
 
 def test_changing_replica_count_keeps_assigned_disks(page: StoragePage) -> None:
@@ -250,7 +250,7 @@ def test_removal_in_progress_shows_status_and_actions(
     words = {action: action_labels()[action][0] for action in REMOVAL_ACTIONS}
     assert {action for action, text in words.items() if shown.get(text)} == offered
     assert shown[action_labels()[VolumeAction.REMOVE_BRICKS][0]] is (not offered)
-    first = page.tree.rows.row(page.tree.rows.index(0, 0))
+    first = page.tree.tree_model.row(page.tree.tree_model.index(0, 0))
     assert first is not None
     assert first.cells[2].text == badge
     sentence = describe_sets(page, found.name)

@@ -27,7 +27,7 @@ def page(qtbot: QtBot) -> StoragePage:
 
 
 def test_added_blank_disks_are_prepared_first(page: StoragePage) -> None:
-    dialog = page.proposals.add_bricks(scenes.data(), page)
+    dialog = page.proposals.open_add_bricks_dialog(scenes.data(), page)
     dialog.rebalance_box.setChecked(False)
     assert not dialog.thin_box.isVisible()
     dialog.auto_assign()
@@ -39,13 +39,13 @@ def test_added_blank_disks_are_prepared_first(page: StoragePage) -> None:
 
 def test_auto_assign_prefers_formatted_disks(page: StoragePage) -> None:
     page.set_disks(UNUSED + scenes.disks())
-    dialog = page.proposals.create_volume(page)
+    dialog = page.proposals.open_create_volume_dialog(page)
     dialog.auto_assign()
     assert {disk.is_blank for disk in dialog.draft.added_disks()} == {False}
 
 
 def test_thin_lvm_without_kernel_support_is_refused(page: StoragePage) -> None:
-    dialog = page.proposals.create_volume(page)
+    dialog = page.proposals.open_create_volume_dialog(page)
     dialog.form.name.setText("projects")
     dialog.auto_assign()
     dialog.thin_box.setChecked(True)

@@ -7,28 +7,35 @@ import pytest
 from nasclustergui.subsystems.gluster.dialogs.assessment import (
     FailureOutcome,
     brick_set_badge,
-    critical_pairs,
+    critical_node_pairs_text,
     drop_hint,
     explain_shape,
     layout_warnings,
     needs_force,
     worst_outcome,
 )
-from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SetShape, SlotPosition, describe_missing_disks
+from nasclustergui.subsystems.gluster.dialogs.draft import (
+    BrickSetShape,
+    LayoutDraft,
+    SlotPosition,
+    describe_missing_disks,
+)
 from nasclustergui.subsystems.gluster.model import VolumeType
 from tests.support.storage_scenes import TIB, disk, disks
 
-REPLICA3 = SetShape(VolumeType.REPLICATE, 3)
-ARBITER = SetShape(VolumeType.ARBITER, 3)
-DISPERSE42 = SetShape(VolumeType.DISPERSE, 6, 2)
-PLAIN = SetShape(VolumeType.DISTRIBUTE, 1)
+REPLICA3 = BrickSetShape(VolumeType.REPLICATE, 3)
+ARBITER = BrickSetShape(VolumeType.ARBITER, 3)
+DISPERSE42 = BrickSetShape(VolumeType.DISPERSE, 6, 2)
+PLAIN = BrickSetShape(VolumeType.DISTRIBUTE, 1)
 
 
-def filled(shape: SetShape, *names: str) -> LayoutDraft:
+def filled(shape: BrickSetShape, *names: str) -> LayoutDraft:
     """Return a draft with one disk of each of these nodes, in order."""
     draft = LayoutDraft(shape)
     for n, name in enumerate(names):
-        assert draft.assign(disk(name, f"sd{'bcdefghi'[n]}"), SlotPosition(n // shape.size, n % shape.size))
+        assert draft.assign(
+            disk(name, f"sd{'bcdefghi'[n]}"), SlotPosition(n // shape.bricks_per_set, n % shape.bricks_per_set)
+        )
     return draft
 
 
@@ -49,12 +56,12 @@ def test_next_position_fills_set_from_other_nodes_then_starts_new_set() -> None:
 def test_next_position_rejects_unusable_and_assigned_disks() -> None:
     draft = filled(REPLICA3, "node1")
     assert draft.next_position(disk("node2", "sdx", unusable_reason="it has no file system yet")) is None
-    assert draft.next_position(draft.members(0)[0]) is None
+    assert draft.next_position(draft.disks_in_set(0)[0]) is None
 
 
 def test_occupied_slot_rejects_disk_and_moving_clears_old_slot() -> None:
     draft = filled(REPLICA3, "node1", "node2")
-    first, second = draft.members(0)
+    first, second = draft.disks_in_set(0)
     assert draft.rejection_reason(first, SlotPosition(0, 1)) == "occupied by node2 sdc"
     assert not draft.assign(first, SlotPosition(0, 1))
     assert draft.assign(first, SlotPosition(0, 2))
@@ -72,7 +79,7 @@ def test_emptied_set_is_removed_unless_it_is_the_only_one() -> None:
 def test_moving_last_disk_of_set_removes_that_set() -> None:
     draft = filled(REPLICA3, "node1", "node2", "node3", "node4")
     draft.clear_slot(SlotPosition(0, 0))
-    moved = draft.members(1)[0]
+    moved = draft.disks_in_set(1)[0]
     assert draft.assign(moved, SlotPosition(0, 0))
     assert draft.position_of(moved) == SlotPosition(0, 0)
     assert len(draft.sets) == 1
@@ -80,17 +87,17 @@ def test_moving_last_disk_of_set_removes_that_set() -> None:
 
 def test_reshape_keeps_disk_order() -> None:
     draft = filled(REPLICA3, "node1", "node2", "node3", "node4")
-    draft.reshape(SetShape(VolumeType.REPLICATE, 2))
+    draft.reshape(BrickSetShape(VolumeType.REPLICATE, 2))
     assert [[d.node for d in group if d] for group in draft.sets] == [["node1", "node2"], ["node3", "node4"]]
 
 
 def test_arrange_spreads_over_nodes_and_racks_in_complete_sets() -> None:
     draft = LayoutDraft(REPLICA3)
-    assert draft.arrange(disks()) == 6
-    assert len(draft.complete_sets()) == 2
-    assert not draft.partial_sets()
-    for number in draft.complete_sets():
-        members = draft.members(number)
+    assert draft.auto_assign(disks()) == 6
+    assert len(draft.complete_set_indices()) == 2
+    assert not draft.partial_set_indices()
+    for number in draft.complete_set_indices():
+        members = draft.disks_in_set(number)
         assert len({d.node for d in members}) == 3
         assert len({d.rack for d in members}) == 3
         assert all(d.usable for d in members)
@@ -100,33 +107,33 @@ def test_arrange_completes_manually_started_set() -> None:
     draft = LayoutDraft(REPLICA3)
     chosen = disk("node5", "sdc")
     draft.assign(chosen, SlotPosition(0, 1))
-    draft.arrange(disks())
+    draft.auto_assign(disks())
     assert draft.sets[0][1] == chosen
-    assert 0 in draft.complete_sets()
+    assert 0 in draft.complete_set_indices()
 
 
 def test_arrange_uses_shared_disks_only_as_last_resort() -> None:
     free = tuple(disk(f"node{n}", "sdb") for n in (1, 2, 3))
-    shared = tuple(disk(f"node{n}", "sdc", used_by=("data",)) for n in (1, 2, 3))
+    shared = tuple(disk(f"node{n}", "sdc", used_by_volumes=("data",)) for n in (1, 2, 3))
     draft = LayoutDraft(REPLICA3)
-    draft.arrange((*shared, *free))
-    assert draft.members(0) == list(free)
+    draft.auto_assign((*shared, *free))
+    assert draft.disks_in_set(0) == list(free)
     assert len(draft.sets) == 1
     alone = LayoutDraft(REPLICA3)
-    alone.arrange(shared)
-    assert len(alone.complete_sets()) == 1
+    alone.auto_assign(shared)
+    assert len(alone.complete_set_indices()) == 1
 
 
 def test_arrange_assigns_nothing_with_too_few_nodes() -> None:
     draft = LayoutDraft(REPLICA3)
-    assert draft.arrange((disk("node1", "sdb"), disk("node1", "sdc"), disk("node2", "sdb"))) == 0
+    assert draft.auto_assign((disk("node1", "sdb"), disk("node1", "sdc"), disk("node2", "sdb"))) == 0
     assert draft.sets == [[None, None, None]]
 
 
 def test_arrange_uses_smallest_disk_for_arbiter() -> None:
     draft = LayoutDraft(ARBITER)
-    draft.arrange((disk("node1", "sdb"), disk("node2", "sdb"), disk("node3", "nvme1", 0.1)))
-    assert [d.node for d in draft.members(0)] == ["node1", "node2", "node3"]
+    draft.auto_assign((disk("node1", "sdb"), disk("node2", "sdb"), disk("node3", "nvme1", 0.1)))
+    assert [d.node for d in draft.disks_in_set(0)] == ["node1", "node2", "node3"]
 
 
 @pytest.mark.parametrize(
@@ -134,7 +141,7 @@ def test_arrange_uses_smallest_disk_for_arbiter() -> None:
     [
         (REPLICA3, ("node1", "node2", "node3"), FailureOutcome.ACCESSIBLE, FailureOutcome.INACCESSIBLE),
         (ARBITER, ("node1", "node2", "node3"), FailureOutcome.ACCESSIBLE, FailureOutcome.LOST),
-        (SetShape(VolumeType.REPLICATE, 2), ("node1", "node2"), FailureOutcome.ACCESSIBLE, FailureOutcome.LOST),
+        (BrickSetShape(VolumeType.REPLICATE, 2), ("node1", "node2"), FailureOutcome.ACCESSIBLE, FailureOutcome.LOST),
         (
             DISPERSE42,
             ("node1", "node2", "node3", "node4", "node5", "node6"),
@@ -142,7 +149,7 @@ def test_arrange_uses_smallest_disk_for_arbiter() -> None:
             FailureOutcome.ACCESSIBLE,
         ),
         (
-            SetShape(VolumeType.DISPERSE, 4, 1),
+            BrickSetShape(VolumeType.DISPERSE, 4, 1),
             ("node1", "node2", "node3", "node4"),
             FailureOutcome.ACCESSIBLE,
             FailureOutcome.LOST,
@@ -153,7 +160,7 @@ def test_arrange_uses_smallest_disk_for_arbiter() -> None:
     ],
 )
 def test_outcome_of_node_failures(
-    shape: SetShape, names: tuple[str, ...], one: FailureOutcome, two: FailureOutcome
+    shape: BrickSetShape, names: tuple[str, ...], one: FailureOutcome, two: FailureOutcome
 ) -> None:
     draft = filled(shape, *names)
     assert worst_outcome(draft, 1) is one
@@ -170,7 +177,7 @@ def test_outcome_of_node_failures(
     ],
 )
 def test_critical_pairs_are_named_if_few(names: tuple[str, ...], said: str) -> None:
-    assert critical_pairs(filled(SetShape(VolumeType.REPLICATE, 2), *names)) == said
+    assert critical_node_pairs_text(filled(BrickSetShape(VolumeType.REPLICATE, 2), *names)) == said
 
 
 def test_incomplete_set_has_no_outcome_or_capacity() -> None:
@@ -245,9 +252,9 @@ def test_missing_disks_text_names_excluded_nodes() -> None:
 
 
 def test_warnings_are_sorted_by_severity() -> None:
-    draft = LayoutDraft(SetShape(VolumeType.REPLICATE, 2))
+    draft = LayoutDraft(BrickSetShape(VolumeType.REPLICATE, 2))
     draft.assign(disk("node1", "root", 8.0, warning="contains the operating system"), SlotPosition(0, 0))
-    draft.assign(disk("node1", "sdb", 10.0, used_by=("media",)), SlotPosition(0, 1))
+    draft.assign(disk("node1", "sdb", 10.0, used_by_volumes=("media",)), SlotPosition(0, 1))
     notes = layout_warnings(draft)
     texts = [note.text for note in notes]
     assert "Set 1 has 2 bricks on node1, so one failure takes them all offline" in texts
@@ -261,7 +268,7 @@ def test_warnings_are_sorted_by_severity() -> None:
 
 def test_inefficient_disperse_count_is_noted() -> None:
     assert any(
-        "2, 4, 8 or 16" in note.text for note in layout_warnings(LayoutDraft(SetShape(VolumeType.DISPERSE, 4, 1)))
+        "2, 4, 8 or 16" in note.text for note in layout_warnings(LayoutDraft(BrickSetShape(VolumeType.DISPERSE, 4, 1)))
     )
     assert not layout_warnings(LayoutDraft(DISPERSE42))
 
@@ -270,11 +277,11 @@ def test_inefficient_disperse_count_is_noted() -> None:
     ("shape", "words"),
     [
         (REPLICA3, "Each file is stored on 3 nodes. Each set tolerates 1 failure; after 2, the data is intact"),
-        (SetShape(VolumeType.REPLICATE, 2), "Each file is stored on 2 nodes."),
+        (BrickSetShape(VolumeType.REPLICATE, 2), "Each file is stored on 2 nodes."),
         (ARBITER, "a third, small brick decides which replica is correct"),
         (DISPERSE42, "split into 4 data fragments plus 2 for parity. Each set tolerates 2 failures. Uses 1.5 TiB"),
         (PLAIN, "If a disk fails, its files are lost."),
     ],
 )
-def test_volume_type_explanation(shape: SetShape, words: str) -> None:
+def test_volume_type_explanation(shape: BrickSetShape, words: str) -> None:
     assert words in explain_shape(shape)

@@ -12,7 +12,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
-from nasclustergui.subsystems.gluster.dialogs.set_editor import SetEditor
+from nasclustergui.subsystems.gluster.dialogs.set_editor import BrickSetEditor
 from nasclustergui.subsystems.gluster.page import StoragePage
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.theme import manager as theme
@@ -35,7 +35,7 @@ def dialog(qtbot: QtBot) -> CreateVolumeDialog:
     return found
 
 
-def centre(editor: SetEditor, place: SlotPosition) -> QPoint:
+def centre(editor: BrickSetEditor, place: SlotPosition) -> QPoint:
     return editor.slot_rect(place).center().toPoint()
 
 
@@ -73,7 +73,7 @@ def test_occupied_slot_rejects_drop_with_reason(dialog: CreateVolumeDialog) -> N
     assert not drag_over(editor, other, at)
     assert not drop(editor, other, at)
     assert dialog.hint.text() == "node6 sdc: occupied by node5 sdc"
-    assert [d.node for _p, d in dialog.draft.assigned()] == ["node5"]
+    assert [d.node for _p, d in dialog.draft.assignments()] == ["node5"]
 
 
 def test_foreign_drag_data_is_ignored(dialog: CreateVolumeDialog) -> None:
@@ -86,7 +86,7 @@ def test_foreign_drag_data_is_ignored(dialog: CreateVolumeDialog) -> None:
     unknown = QMimeData()
     unknown.setData(slot_paint.DISK_MIME_TYPE, b"node9:/bricks/x\xff")
     assert not drop(dialog.set_editor, unknown, centre(dialog.set_editor, SlotPosition(0, 0)))
-    assert not list(dialog.draft.assigned())
+    assert not list(dialog.draft.assignments())
 
 
 def test_disk_can_be_moved_to_another_slot(dialog: CreateVolumeDialog) -> None:
@@ -114,9 +114,9 @@ def test_pressing_and_moving_disk_starts_drag(dialog: CreateVolumeDialog, monkey
         return MOVE if drop(dialog.set_editor, drag.mimeData(), target) else Qt.DropAction.IgnoreAction
 
     monkeypatch.setattr(QDrag, "exec", run)
-    dialog.disks.select_key("node5:/bricks/sdc")
-    viewport = dialog.disks.viewport()
-    start = dialog.disks.visualRect(dialog.disks.currentIndex()).center()
+    dialog.disk_tree.select_key("node5:/bricks/sdc")
+    viewport = dialog.disk_tree.viewport()
+    start = dialog.disk_tree.visualRect(dialog.disk_tree.currentIndex()).center()
     move_pressed(viewport, start, start + QPoint(60, 10))
     held = dialog.draft.disk_at(SlotPosition(0, 1))
     assert held is not None
@@ -126,9 +126,9 @@ def test_pressing_and_moving_disk_starts_drag(dialog: CreateVolumeDialog, monkey
 def test_unusable_disk_cannot_be_dragged(dialog: CreateVolumeDialog, monkeypatch: pytest.MonkeyPatch) -> None:
     started: list[QDrag] = []
     monkeypatch.setattr(QDrag, "exec", lambda drag, *_actions: started.append(drag) or MOVE)
-    dialog.disks.select_key("node3:/bricks/sdd")
-    start = dialog.disks.visualRect(dialog.disks.currentIndex()).center()
-    move_pressed(dialog.disks.viewport(), start, start + QPoint(60, 10))
+    dialog.disk_tree.select_key("node3:/bricks/sdd")
+    start = dialog.disk_tree.visualRect(dialog.disk_tree.currentIndex()).center()
+    move_pressed(dialog.disk_tree.viewport(), start, start + QPoint(60, 10))
     assert not started
 
 
@@ -161,9 +161,11 @@ def test_real_mouse_drags_disk(qtbot: QtBot, dialog: CreateVolumeDialog) -> None
     dialog.move(20, 20)
     qtbot.waitExposed(dialog)
     dialog.activateWindow()
-    dialog.disks.select_key("node5:/bricks/sdc")
+    dialog.disk_tree.select_key("node5:/bricks/sdc")
     qtbot.wait(500)  # without a window manager, nothing signals that the window has settled
-    start = dialog.disks.viewport().mapToGlobal(dialog.disks.visualRect(dialog.disks.currentIndex()).center())
+    start = dialog.disk_tree.viewport().mapToGlobal(
+        dialog.disk_tree.visualRect(dialog.disk_tree.currentIndex()).center()
+    )
     end = dialog.set_editor.mapToGlobal(centre(dialog.set_editor, SlotPosition(0, 1)))
     with qtbot.waitSignal(dialog.set_editor.changed, timeout=30_000):
         mouse = subprocess.Popen(["xdotool", *xdotool_drag_arguments(start, end)])

@@ -17,7 +17,7 @@ from nasclustergui.core.errors import CommandTimeout
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.machines.block_devices.candidates import unused_disks
 from nasclustergui.subsystems.gluster.actions import VolumeAction
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage, DirectoryState, MountEntry
@@ -61,13 +61,13 @@ def make_diagnosis(storage: BrickStorage, volume: Volume | None = None, only: st
             DirectoryState.PRESENT,
             mount=DISK,
             volume_id=found.uuid,
-            entries=9,
+            entry_count=9,
             size=12 * TIB,
             free=TIB,
         )
         mine = (brick.node, brick.path) == (storage.node, storage.path)
         seen.append(diagnose_brick(state, found, brick, storage if mine else healthy))
-    lost = {FAILED: OnlyCopy(found.name, FAILED, 2, 3, only)} if only else {}
+    lost = {FAILED: OnlyGoodCopy(found.name, FAILED, 2, 3, only)} if only else {}
     return VolumeDiagnosis(state, found, tuple(seen), lost, frozenset(b.name for b in found.bricks))
 
 
@@ -84,7 +84,7 @@ class Requests:
 def opened(qtbot: QtBot) -> Callable[..., tuple[DiskWizard, Requests]]:
     def build(
         found: VolumeDiagnosis | None,
-        mode: DiskWizardMode = DiskWizardMode.FAILED,
+        mode: DiskWizardMode = DiskWizardMode.FAILED_DISK,
         brick: str = "",
         volume: Volume | None = None,
     ) -> tuple[DiskWizard, Requests]:
@@ -93,7 +93,7 @@ def opened(qtbot: QtBot) -> Callable[..., tuple[DiskWizard, Requests]]:
         qtbot.addWidget(dialog)
         dialog.plan_ready.connect(requests.plans.append)
         dialog.set_disks(scenes.disks(), str)
-        dialog.begin(brick)
+        dialog.start_diagnosis(brick)
         dialog.resize(1120, 780)
         dialog.show()
         if found is not None:
@@ -111,7 +111,12 @@ def answer_inspection(dialog: DiskWizard, requests: Requests, **more: object) ->
     """Respond to the wizard's most recent request to inspect a destination."""
     host, _colon, path = requests.inspections[-1].partition(":")
     mount = MountEntry("/dev/new", path.rsplit("/", 1)[0], "xfs", frozenset({"rw"}))
-    values: dict[str, object] = {"directory": DirectoryState.ABSENT, "mount": mount, "size": 8 * TIB, "free": 8 * TIB}
+    values: dict[str, object] = {
+        "directory_state": DirectoryState.ABSENT,
+        "mount": mount,
+        "size": 8 * TIB,
+        "free": 8 * TIB,
+    }
     storage = BrickStorage(host, path, **(values | more))  # type: ignore[arg-type]
     dialog.show_destination(
         requests.inspections[-1], (BrickSpec(host, path, host, size=storage.size, free=storage.free), storage)
@@ -119,21 +124,21 @@ def answer_inspection(dialog: DiskWizard, requests: Requests, **more: object) ->
 
 
 def test_blank_disk_takes_over_the_mount_point_or_gets_its_own(opened: Opened, output: Path) -> None:
-    unmounted = replace(EMPTY, mount=MountEntry("/dev/sda1", "/", "ext4"), fstab_mount="/bricks/sdd")
+    unmounted = replace(EMPTY, mount=MountEntry("/dev/sda1", "/", "ext4"), fstab_mount_point="/bricks/sdd")
     dialog, requests = opened(make_diagnosis(unmounted))
     choice = dialog.remedy_choice
-    assert not choice.radios[BrickRemedy.SAME_PATH].isEnabled()
+    assert not choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
     disks = unused_disks(survey_of(disk_output("sdx"), "@fstab /bricks/sdd UUID=old", node="node3"), rack="")
     dialog.set_disks(disks, str)
-    choice.radios[BrickRemedy.SAME_PATH].click()
+    choice.radios[BrickRemedy.RESET_BRICK].click()
     QApplication.processEvents()
     dialog.grab().save(str(output / "disk-wizard-blank.png"))
     titles = [step.title for step in dialog.make_plan().steps]
     assert titles[:3] == ["Format /dev/sdx with XFS", "Add /bricks/sdd to /etc/fstab", "Mount /bricks/sdd"]
     assert f"Commit the reset of {FAILED}" in titles
-    choice.radios[BrickRemedy.ELSEWHERE].click()
+    choice.radios[BrickRemedy.REPLACE_BRICK].click()
     choice.disk_slot.set_disk(disks[0])
-    assert (dialog.missing_input(), requests.inspections) == ("", [])
+    assert (dialog.missing_input_text(), requests.inspections) == ("", [])
     assert f"Replace {FAILED} with node3:/bricks/sdx/data" in [step.title for step in dialog.make_plan().steps]
 
 
@@ -142,8 +147,8 @@ def test_broken_disk_blocks_same_path_until_new_disk_is_mounted(opened: Opened, 
     assert requests.finds == [""]
     assert dialog.brick == FAILED
     assert any("returns errors" in line.text() for line in dialog.diagnosis_panel.message_labels)
-    assert not dialog.remedy_choice.radios[BrickRemedy.SAME_PATH].isEnabled()
-    assert dialog.remedy_choice.remedy() is BrickRemedy.ELSEWHERE
+    assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
+    assert dialog.remedy_choice.remedy() is BrickRemedy.REPLACE_BRICK
     assert not dialog.review_button.isEnabled()
     assert dialog.hint.text() == "Select a disk for the brick"
     dialog.grab().save(str(output / "disk-broken.png"))
@@ -151,7 +156,7 @@ def test_broken_disk_blocks_same_path_until_new_disk_is_mounted(opened: Opened, 
     assert requests.finds == ["", FAILED]
     assert not dialog.refresh_button.isEnabled()
     dialog.show_findings(make_diagnosis(EMPTY))
-    dialog.remedy_choice.radios[BrickRemedy.SAME_PATH].click()
+    dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].click()
     assert dialog.review_button.isEnabled()
     dialog.review_button.click()
     assert requests.plans[0].title == f"Reset brick {FAILED}"
@@ -163,7 +168,7 @@ def test_screenshots(opened: Opened, output: Path, look: str) -> None:
     theme.apply_theme(look)
     dialog, _requests = opened(make_diagnosis(EMPTY))
     dialog.grab().save(str(output / f"disk-same-place-{look}.png"))
-    assert dialog.remedy_choice.remedy() is BrickRemedy.SAME_PATH
+    assert dialog.remedy_choice.remedy() is BrickRemedy.RESET_BRICK
 
 
 def test_disk_selected_by_keyboard_is_inspected(opened: Opened, output: Path) -> None:
@@ -213,7 +218,7 @@ def test_risky_or_occupied_destination_must_be_accepted(opened: Opened, output: 
     dialog, requests = opened(make_diagnosis(BROKEN))
     disk = next(d for d in scenes.disks() if d.key == "node1:/bricks/sde")
     dialog.remedy_choice.disk_slot.set_disk(disk)
-    answer_inspection(dialog, requests, directory=DirectoryState.PRESENT, entries=4)
+    answer_inspection(dialog, requests, directory_state=DirectoryState.PRESENT, entry_count=4)
     notes = " ".join(dialog.remedy_choice.notes.texts())
     assert "two bricks on node1" in notes
     assert "not empty" in notes
@@ -237,7 +242,7 @@ def test_losing_only_good_copy_must_be_accepted(opened: Opened, output: Path) ->
 
 
 def test_brick_with_healthy_disk_is_only_restarted(opened: Opened) -> None:
-    healthy = replace(EMPTY, directory=DirectoryState.PRESENT, volume_id="id-data", entries=3)
+    healthy = replace(EMPTY, directory_state=DirectoryState.PRESENT, volume_id="id-data", entry_count=3)
     dialog, requests = opened(make_diagnosis(healthy))
     assert dialog.remedy_choice.remedy() is BrickRemedy.RESTART
     dialog.review_button.click()
@@ -251,8 +256,8 @@ def test_wizard_opened_during_heal_continues_it(opened: Opened, output: Path) ->
     bricks[5] = replace(
         bricks[5], online=True, size=12 * TIB, free=10 * TIB, heal_pending=0, inodes=1000, inodes_free=800
     )
-    volume = replace(hurt, bricks=tuple(bricks), heal_peak=1284)
-    healthy = replace(EMPTY, directory=DirectoryState.PRESENT, volume_id="id-data", entries=3)
+    volume = replace(hurt, bricks=tuple(bricks), peak_heal_backlog=1284)
+    healthy = replace(EMPTY, directory_state=DirectoryState.PRESENT, volume_id="id-data", entry_count=3)
     dialog, requests = opened(make_diagnosis(healthy, volume), brick=FAILED)
     assert dialog.remedy_choice.remedy() is BrickRemedy.HEAL_AND_VERIFY
     texts = [line[2].text() for line in dialog.stages._lines]
@@ -273,23 +278,23 @@ def test_wizard_opened_during_heal_continues_it(opened: Opened, output: Path) ->
 def test_failed_diagnosis_is_shown_as_unknown(opened: Opened, output: Path) -> None:
     dialog, _requests = opened(None)
     assert not dialog.review_button.isEnabled()
-    dialog.show_failed(CommandTimeout("node1", "connection timeout", hint="Warning."))
+    dialog.show_diagnosis_error(CommandTimeout("node1", "connection timeout", hint="Warning."))
     dialog.grab().save(str(output / "disk-failed.png"))
     assert not dialog.review_button.isEnabled()
-    unknown = BrickStorage("node3", "/bricks/sdd/data", unknown_reason="node3: no answer within 20 s")
+    unknown = BrickStorage("node3", "/bricks/sdd/data", inspection_error="node3: no answer within 20 s")
     dialog.show_findings(make_diagnosis(unknown))
     assert any("unknown" in line.text() for line in dialog.diagnosis_panel.message_labels)
-    assert not dialog.remedy_choice.radios[BrickRemedy.SAME_PATH].isEnabled()
+    assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
 
 
 def test_distributed_volume_offers_no_other_disk(opened: Opened) -> None:
     media = scenes.media()
     plain = replace(media, tasks=(), bricks=(replace(media.bricks[0], online=False), *media.bricks[1:]))
     assert plain.type is VolumeType.DISTRIBUTE
-    storage = replace(BROKEN, node="node1", path="/bricks/sdc/media", mount=replace(DISK, point="/bricks/sdc"))
+    storage = replace(BROKEN, node="node1", path="/bricks/sdc/media", mount=replace(DISK, mount_point="/bricks/sdc"))
     dialog, _requests = opened(make_diagnosis(storage, plain), volume=plain)
-    assert not dialog.remedy_choice.radios[BrickRemedy.ELSEWHERE].isEnabled()
-    assert "add a brick" in dialog.remedy_choice.reason_labels[BrickRemedy.ELSEWHERE].text()
+    assert not dialog.remedy_choice.radios[BrickRemedy.REPLACE_BRICK].isEnabled()
+    assert "add a brick" in dialog.remedy_choice.reason_labels[BrickRemedy.REPLACE_BRICK].text()
     assert not dialog.review_button.isEnabled()
 
 
@@ -337,5 +342,5 @@ def test_brick_context_menu_opens_wizard(page: StoragePage) -> None:
     assert not dialog.review_button.isEnabled()  # this test has no connection, which the wizard reports
     dialog.reject()
     assert page.proposals.disk_wizard is None
-    assert page.run_action(f"gluster.{VolumeAction.FAILED_DISK}:data")
+    assert page.run_action(f"gluster.{VolumeAction.REPLACE_FAILED_DISK}:data")
     assert page.proposals.disk_wizard is not None

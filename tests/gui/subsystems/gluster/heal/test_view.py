@@ -66,15 +66,15 @@ class FakeReader(StorageContext):
         self,
         owner: QObject,
         work: Callable[..., object],
-        done: Callable[[object], object],
-        failed: Callable[[NasError], object],
+        on_done: Callable[[object], object],
+        on_failed: Callable[[NasError], object],
     ) -> Job:
-        job = Job("read", quiet=True)
+        job = Job("read", unlisted=True)
         self.jobs.append(job)
         if isinstance(self.answer, NasError):
-            failed(self.answer)
+            on_failed(self.answer)
         elif self.answer is not None:
-            done(self.answer)
+            on_done(self.answer)
         return job
 
 
@@ -98,7 +98,7 @@ def open_section(page: StoragePage, volume: Volume, *more: Volume) -> HealSectio
     for n, one in enumerate((volume, *more)):
         page.set_state(scenes.pool(one, at=now - 5 * (len(more) - n)))
     assert page.run_action(f"gluster.healing:{volume.name}")
-    section = page.volume_page.section()
+    section = page.volume_page.current_section()
     assert isinstance(section, HealSection)
     return section
 
@@ -128,7 +128,7 @@ def test_offline_brick_shows_gap_and_unknown_instead_of_zero(page: StoragePage) 
     assert cells(section, "node1:/bricks/sdd/data")[2:4] == ["Source", "1,284"]
     names = [line.name for line in section.chart.lines]
     assert names == ["node1", "node2", "node3"]
-    assert section.chart.lines[2].series.last != section.chart.lines[2].series.last  # NaN
+    assert section.chart.lines[2].series.last_value != section.chart.lines[2].series.last_value  # NaN
     cells(section, "node4:/bricks/sdb/data")
     assert section.chart.title == "Backlog by brick in set 1"
 
@@ -149,7 +149,7 @@ def test_disabled_self_heal_offers_to_enable_it(page: StoragePage) -> None:
     page.plan_proposed.connect(plans.append)
     off = replace(scenes.archive(), options={"cluster.disperse-self-heal-daemon": "disable"})
     section = open_section(page, off)
-    section.findings_view.buttons[HealAction.ENABLE].click()
+    section.findings_view.buttons[HealAction.ENABLE_SELF_HEAL].click()
     assert str(plans[0].steps[0].command).endswith("volume heal archive enable")
     assert cells(section, "node1:/bricks/sdf/archive")[4:6] == ["—", "Disabled"]
 
@@ -168,7 +168,7 @@ def test_probe_results_are_shown_and_expire(page: StoragePage) -> None:
         HealCause.DAEMON_SUSPENDED,
     ]
     assert cells(section, BRICK)[5] == "Suspended"
-    gone = replace(probe, bricks={node2: BrickHealFacts(directory_exists=False, has_heal_index=False)})
+    gone = replace(probe, facts_by_brick={node2: BrickHealFacts(directory_exists=False, has_heal_index=False)})
     section.reading._on_value(gone)
     assert cells(section, node2)[3] == "—"  # its count predates the loss of the index, so it is unknown
     section.reading._on_value(replace(probe, read_at=time.time() - 3600))
@@ -177,9 +177,9 @@ def test_probe_results_are_shown_and_expire(page: StoragePage) -> None:
 
 def test_split_brain_finding_links_to_its_section(page: StoragePage) -> None:
     sent: list[str] = []
-    page.command.connect(sent.append)
+    page.command_requested.connect(sent.append)
     vm = scenes.vm_images(2)
-    split = replace(vm, bricks=(replace(vm.bricks[0], split_brain=2), *vm.bricks[1:]))
+    split = replace(vm, bricks=(replace(vm.bricks[0], split_brain_count=2), *vm.bricks[1:]))
     section = open_section(page, split)
     section.findings_view.buttons[HealAction.SPLIT_BRAIN].click()
     assert sent == ["gluster.split-brain:vm-images"]
@@ -190,16 +190,18 @@ def test_entries_are_listed_on_request_and_can_be_filtered(page: StoragePage, de
     section.view_selector.setCurrentIndex(ENTRIES_VIEW)
     assert not desk.jobs
     section.entries.load_button.click()
-    assert section.entries.stack.showing() == "content"
+    assert section.entries.stack.current_view_name() == "content"
     tree = section.entries.tree
-    shown = [[cell.text for cell in row.cells] for n in range(3) if (row := tree.rows.row(tree.rows.index(n, 0)))]
+    shown = [
+        [cell.text for cell in row.cells] for n in range(3) if (row := tree.tree_model.row(tree.tree_model.index(n, 0)))
+    ]
     assert shown[0][:4] == ["/images/a.qcow2", "File", "Split-brain", "node1"]
     assert {"/lat\\xe9n", "<gfid:4b3df0a4-0984-4b5f-a915-716a3561aac9>"} == {row[0] for row in shown[1:]}
     facts = section.entries._summary_label.text().replace("\u00a0", " ")
     assert facts.startswith("3 entries · 1 in split-brain · listed ")
     assert facts.endswith("No information from node2:/bricks/sde/vm-images (Transport endpoint is not connected)")
     section.set_filter("4b3df0a4")
-    assert tree.rows.rowCount() == 1
+    assert tree.tree_model.rowCount() == 1
     assert section.findings_view.findings[0].cause is HealCause.SPLIT_BRAIN
 
 
@@ -208,15 +210,15 @@ def test_listing_can_be_cancelled_and_old_list_survives_failure(page: StoragePag
     section.view_selector.setCurrentIndex(ENTRIES_VIEW)
     desk.answer = None  # never responds
     section.entries.load_button.click()
-    assert section.entries.stack.showing() == "loading"
+    assert section.entries.stack.current_view_name() == "loading"
     next(b for b in section.entries.stack.findChildren(Button) if b.text() == "Stop").click()
     assert desk.jobs[0].cancelled
-    assert section.entries.stack.showing() == "empty"
+    assert section.entries.stack.current_view_name() == "empty"
     desk.answer = LISTED
     section.entries.load_button.click()
     desk.answer = LockBusy("node1", "gluster", 1, "", message="locked", hint="Wait.")
     section.entries.refresh_button.click()
-    assert section.entries.stack.showing() == "content"  # with a banner that shows its age
+    assert section.entries.stack.current_view_name() == "content"  # with a banner that shows its age
     assert section.entries.refresh_button.isEnabled()
 
 
@@ -225,7 +227,7 @@ def test_crawls_are_read_on_request_except_for_dispersed_volumes(page: StoragePa
     section.view_selector.setCurrentIndex(CRAWLS_VIEW)
     desk.answer = CRAWLS
     section.crawls.load_button.click()
-    row = section.crawls.tree.rows.row(section.crawls.tree.rows.index(0, 0))
+    row = section.crawls.tree.tree_model.row(section.crawls.tree.tree_model.index(0, 0))
     assert row is not None
     assert [cell.text for cell in row.cells] == [
         BRICK,
@@ -238,7 +240,7 @@ def test_crawls_are_read_on_request_except_for_dispersed_volumes(page: StoragePa
     ]
     page.set_state(scenes.pool(at=time.time() + 5))
     page.run_action("gluster.healing:archive")
-    other = page.volume_page.section()
+    other = page.volume_page.current_section()
     assert isinstance(other, HealSection)
     other.view_selector.setCurrentIndex(CRAWLS_VIEW)
     assert not other.crawls.load_button.isVisible()
@@ -257,7 +259,7 @@ def test_stale_values_are_marked(page: StoragePage) -> None:
     old = scenes.pool(scenes.vm_images(), at=at, status_error=why, blocking_nodes=("node3",))
     page.set_state(replace(old, read_at=time.time()))
     page.run_action("gluster.healing:vm-images")
-    section = page.volume_page.section()
+    section = page.volume_page.current_section()
     assert isinstance(section, HealSection)
     assert section.findings_view.findings[0].title == "GlusterFS is waiting for node3"
     assert "Last seen " in section.summary.backlog.text()

@@ -53,7 +53,7 @@ def test_instructions_are_offered_after_volume_creation(space: Workspace, qtbot:
     bricks = tuple(brick_on_disk(disk, "my-files", state) for disk in storage_scenes.disks()[:5:2])
     plan = plans.plan_create_volume(VolumeSpec("my-files", VolumeType.REPLICATE, bricks, 3), state, "fra-storage")
     space.controller.plan_ended.emit(Job(plan.title), plan, None)
-    (toast,) = space.main_window.toasts.shown
+    (toast,) = space.main_window.toasts.visible_toasts
     assert toast.text == "Volume my-files is ready"
     toast_button = next(widget for widget in toast.findChildren(Button) if widget.text())
     qtbot.mouseClick(toast_button, Qt.MouseButton.LeftButton)  # the new volume has not been polled yet
@@ -71,7 +71,7 @@ def test_instructions_are_offered_after_volume_creation(space: Workspace, qtbot:
 def test_other_plans_do_not_offer_instructions(space: Workspace) -> None:
     plan = plans.plan_stop(storage_scenes.healthy(), storage_scenes.pool(), "fra-storage")
     space.controller.plan_ended.emit(Job(plan.title), plan, None)
-    assert [toast.text for toast in space.main_window.toasts.shown] == ["Done: Stop volume data"]
+    assert [toast.text for toast in space.main_window.toasts.visible_toasts] == ["Done: Stop volume data"]
 
 
 def test_instructions_are_offered_on_the_volume_page(space: Workspace, qtbot: QtBot) -> None:

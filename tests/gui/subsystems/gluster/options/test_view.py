@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.options.view.section import OptionsSection
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.readers import plan_input_readers
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from tests.recorded.fake_gluster import DOWN, FakeNodes, Reply, ok
 from tests.support import storage_scenes as scenes
@@ -63,7 +63,7 @@ def script() -> FakePool:
 
 @pytest.fixture
 def desk(script: FakePool) -> Iterator[StorageContext]:
-    jobs = Jobs()
+    jobs = JobRunner()
     yield StorageContext("fra-storage", None, jobs, GlusterManager(FakeNodes(script), {}, "fra-storage").pool)
     jobs.close()
 
@@ -81,9 +81,9 @@ def section(qtbot: QtBot, desk: StorageContext) -> OptionsSection:
     out = OptionsSection(desk)
     qtbot.addWidget(out)
     out.resize(1216, 620)
-    out.set_view(view(volume()))
+    out.set_section_data(view(volume()))
     out.show()
-    qtbot.waitUntil(lambda: out.content_stack.showing() == "content", timeout=5000)
+    qtbot.waitUntil(lambda: out.content_stack.current_view_name() == "content", timeout=5000)
     return out
 
 
@@ -94,7 +94,7 @@ def collect_plans(section: OptionsSection) -> list[Plan]:
 
 
 def option_keys(section: OptionsSection) -> list[str]:
-    rows = section.tree.rows
+    rows = section.tree.tree_model
     groups = [rows.index(n, 0) for n in range(rows.rowCount())]
     return [rows.key(rows.index(k, 0, g)) for g in groups for k in range(rows.rowCount(g))]
 
@@ -174,15 +174,15 @@ def test_options_can_be_edited_by_keyboard(section: OptionsSection) -> None:
 def test_change_rolled_back_by_failed_plan_is_staged_again(section: OptionsSection) -> None:
     stage_change(section, "network.ping-timeout", "30")
     stage_change(section, "performance.cache-size", "1TB")
-    section.set_view(view(volume(**{"network.ping-timeout": "30"})))  # polled between the plan's two steps
-    section.set_view(view(volume()))
+    section.set_section_data(view(volume(**{"network.ping-timeout": "30"})))  # polled between the plan's two steps
+    section.set_section_data(view(volume()))
     assert section.staged.new_values() == {"performance.cache-size": "1TB", "network.ping-timeout": "30"}
 
 
 def test_applied_changes_are_unstaged_and_conflicts_are_reported(section: OptionsSection) -> None:
     stage_change(section, "network.ping-timeout", "30")
     stage_change(section, "performance.cache-size", "128MB")
-    section.set_view(view(volume(**{"network.ping-timeout": "30", "performance.cache-size": "1GB"})))
+    section.set_section_data(view(volume(**{"network.ping-timeout": "30", "performance.cache-size": "1GB"})))
     assert [e.name for e in section.staged.values()] == ["performance.cache-size"]
     assert "Someone else has changed 1 of these options" in section._note.text()
     assert cell_text(section, "performance.cache-size", 1) == "1GB → 128MB"
@@ -191,7 +191,7 @@ def test_applied_changes_are_unstaged_and_conflicts_are_reported(section: Option
 def test_typed_value_survives_a_poll(section: OptionsSection) -> None:
     section.select("network.ping-timeout")
     section.card.editor.setEditText("33")
-    section.set_view(view(volume(**{"auth.allow": "10.0.0.1"})))
+    section.set_section_data(view(volume(**{"auth.allow": "10.0.0.1"})))
     assert section.card.text() == "33"
 
 
@@ -226,7 +226,7 @@ def test_option_group_stages_its_changes(section: OptionsSection) -> None:
 def test_reset_all_proposes_a_plan(section: OptionsSection) -> None:
     proposed = collect_plans(section)
     section.reset_all_button.click()
-    assert [step.args["option"] for step in proposed[0].steps] == ["performance.cache-size"]
+    assert [step.driver_args["option"] for step in proposed[0].steps] == ["performance.cache-size"]
 
 
 def test_reset_all_is_replanned_from_current_options(
@@ -238,14 +238,14 @@ def test_reset_all_is_replanned_from_current_options(
     sharded = scenes.pool(volume(**{"features.shard": "on"}))  # enabled after the section read the options
     pool = GlusterManager(FakeNodes(script), {}, "fra-storage").pool
     now = Replanner(plan_input_readers(pool, lambda _job: sharded), Job("t")).replan(proposed[0])
-    assert [step.args["option"] for step in now.steps] == ["performance.cache-size", "features.shard"]
+    assert [step.driver_args["option"] for step in now.steps] == ["performance.cache-size", "features.shard"]
     assert (now.risk, now.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert now.consequences[0].severity is Severity.CRITICAL
 
 
 def test_unlisted_option_can_be_set(section: OptionsSection) -> None:
     section.set_filter("user.smb")
-    assert section.list_stack.showing() == "empty"
+    assert section.list_stack.current_view_name() == "empty"
     section._custom_button.click()
     stage_change(section, "user.smb", "enable")
     assert section.staged.new_values() == {"user.smb": "enable"}
@@ -253,9 +253,9 @@ def test_unlisted_option_can_be_set(section: OptionsSection) -> None:
 
 def test_changes_are_disabled_while_state_is_unavailable(section: OptionsSection) -> None:
     stage_change(section, "network.ping-timeout", "30")
-    section.set_view(view(volume(), "The volumes are currently unavailable."))
+    section.set_section_data(view(volume(), "The status of the volumes cannot be read at the moment."))
     assert not section.review_button.isEnabled()
-    assert section.review_button.toolTip() == "The volumes are currently unavailable."
+    assert section.review_button.toolTip() == "The status of the volumes cannot be read at the moment."
 
 
 def test_failed_refresh_shows_banner_and_keeps_values(qtbot: QtBot, section: OptionsSection, script: FakePool) -> None:
@@ -265,19 +265,19 @@ def test_failed_refresh_shows_banner_and_keeps_values(qtbot: QtBot, section: Opt
         lambda: bool(section.content_stack._error_banner and section.content_stack._error_banner.isVisible()),
         timeout=5000,
     )
-    assert section.content_stack.showing() == "content"
+    assert section.content_stack.current_view_name() == "content"
 
 
 def test_failed_first_read_can_be_retried(qtbot: QtBot, desk: StorageContext, script: FakePool) -> None:
     script.down = True
     out = OptionsSection(desk)
     qtbot.addWidget(out)
-    out.set_view(view(volume()))
+    out.set_section_data(view(volume()))
     out.show()
-    qtbot.waitUntil(lambda: out.content_stack.showing() == "failed", timeout=5000)
+    qtbot.waitUntil(lambda: out.content_stack.current_view_name() == "failed", timeout=5000)
     script.down = False
-    out.content_stack.retry.emit()
-    qtbot.waitUntil(lambda: out.content_stack.showing() == "content", timeout=5000)
+    out.content_stack.retry_requested.emit()
+    qtbot.waitUntil(lambda: out.content_stack.current_view_name() == "content", timeout=5000)
 
 
 def test_pool_options(qtbot: QtBot, desk: StorageContext, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -289,9 +289,9 @@ def test_pool_options(qtbot: QtBot, desk: StorageContext, monkeypatch: pytest.Mo
     out = PoolOptionsSection(desk)
     qtbot.addWidget(out)
     out.resize(1216, 620)
-    out.set_view(view(None))
+    out.set_section_data(view(None))
     out.show()
-    qtbot.waitUntil(lambda: out.content_stack.showing() == "content", timeout=5000)
+    qtbot.waitUntil(lambda: out.content_stack.current_view_name() == "content", timeout=5000)
     assert len(option_keys(out)) == 10
     assert out.groups_button.isHidden()
     proposed = collect_plans(out)

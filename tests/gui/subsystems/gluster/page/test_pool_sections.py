@@ -45,7 +45,7 @@ def shown(qtbot: QtBot, section: StorageSection, volume: Volume | None = None, *
     qtbot.addWidget(section)
     section.resize(1160, 680)
     section.show()
-    section.set_view(SectionData(scenes.pool(), volume, **more))  # type: ignore[arg-type]
+    section.set_section_data(SectionData(scenes.pool(), volume, **more))  # type: ignore[arg-type]
     QApplication.processEvents()
     return section
 
@@ -84,7 +84,7 @@ def select(section: PeersSection, name: str) -> None:
 
 def test_peers_and_outside_nodes_are_listed_with_relevant_actions(qtbot: QtBot) -> None:
     section = peers_section(qtbot)
-    assert section.tree.rows.shown_count() == 7
+    assert section.tree.tree_model.visible_row_count() == 7
     select(section, "node7")
     assert section.card.relevant_buttons() == [section.card.buttons["add"]]
     select(section, "node2")
@@ -97,7 +97,7 @@ def test_peers_and_outside_nodes_are_listed_with_relevant_actions(qtbot: QtBot) 
 def test_rejected_peer_is_explained_and_repair_is_offered(qtbot: QtBot, output: Path) -> None:
     section = peers_section(qtbot, "node5")
     made = plans_of(section)
-    assert section.diagnosis.rejected == ("node5",)
+    assert section.diagnosis.rejected_nodes == ("node5",)
     assert "node5 is rejected" in section.banner.title()
     select(section, "node5")
     assert section.card.differences.isVisible()
@@ -111,13 +111,13 @@ def test_rejected_peer_is_explained_and_repair_is_offered(qtbot: QtBot, output: 
 def test_detach_is_offered_when_nothing_blocks_it(qtbot: QtBot) -> None:
     section = PeersSection(pool.PollingStorageContext(pool.survey()))
     shown(qtbot, section)
-    section.set_view(SectionData(scenes.pool(scenes.scratch())))
+    section.set_section_data(SectionData(scenes.pool(scenes.scratch())))
     made = plans_of(section)
     select(section, "node1")
     section.card.buttons["detach"].click()
     assert made[0].title == "Remove node1 from the pool"
     away = replace(scenes.pool(scenes.scratch()), peers=pool.peers(node1=PeerState.DISCONNECTED))
-    section.set_view(SectionData(away))
+    section.set_section_data(SectionData(away))
     select(section, "node1")
     assert not section.card.buttons["detach"].isEnabled()
     section.card.buttons["detach-force"].click()
@@ -127,8 +127,10 @@ def test_detach_is_offered_when_nothing_blocks_it(qtbot: QtBot) -> None:
 def test_peer_table_is_shown_when_nodes_cannot_be_queried(qtbot: QtBot) -> None:
     section = PeersSection(pool.PollingStorageContext(DOWN))
     shown(qtbot, section)
-    assert section.tree.rows.shown_count() == 7
-    section.set_view(SectionData(scenes.pool(), unreadable="The volumes are currently unavailable."))
+    assert section.tree.tree_model.visible_row_count() == 7
+    section.set_section_data(
+        SectionData(scenes.pool(), read_only_reason="The status of the volumes cannot be read at the moment.")
+    )
     assert not section.add_button.isEnabled()
 
 
@@ -151,7 +153,7 @@ def test_add_peer_requires_passing_preflight(qtbot: QtBot, output: Path) -> None
     dialog.grab().save(str(output / "dialog-add-peer.png"))
     context.answer = InvalidInput("“-rf” is not a valid host name.")
     dialog.choose("-rf")
-    assert dialog.field.reason
+    assert dialog.field.error_text
     context.answer = PeerPreflight(
         "node7", "node7", (PreflightFinding(Severity.OK, "GlusterFS 10.3, the same version as the pool"),)
     )
@@ -166,11 +168,11 @@ def test_add_peer_requires_passing_preflight(qtbot: QtBot, output: Path) -> None
 def test_clients_are_grouped_by_host_and_daemons_are_optional(qtbot: QtBot, output: Path) -> None:
     section = ClientsSection(pool.FakeStorageContext((pool.clients(), wall_time())))
     shown(qtbot, section, scenes.healthy())
-    assert section.stack.showing() == "content"
-    assert section.tree.rows.shown_count() == 3
+    assert section.stack.current_view_name() == "content"
+    assert section.tree.tree_model.visible_row_count() == 3
     assert "backup.example.org is not connected to" in section.banner.title()
     section.daemons_box.setChecked(True)
-    assert section.tree.rows.shown_count() == 7
+    assert section.tree.tree_model.visible_row_count() == 7
     save(section, output, "section-clients")
 
 
@@ -180,9 +182,9 @@ def test_clients_are_not_read_on_every_poll(qtbot: QtBot) -> None:
     shown(qtbot, section, scenes.healthy())
     asked = context.asked
     for _n in range(5):
-        section.set_view(SectionData(scenes.pool(), scenes.healthy()))
+        section.set_section_data(SectionData(scenes.pool(), scenes.healthy()))
     assert context.asked == asked
-    context.changed.emit()
+    context.invalidated.emit()
     assert context.asked == asked + 1
 
 
@@ -192,7 +194,7 @@ def test_late_clients_of_the_previous_volume_are_discarded(qtbot: QtBot) -> None
     with patch.object(context, "read") as read:
         shown(qtbot, section, scenes.healthy())
     _owner, _work, finish_first_read, _failed = read.call_args.args
-    section.set_view(SectionData(scenes.pool(), replace(scenes.healthy(), name="other", uuid="other")))
+    section.set_section_data(SectionData(scenes.pool(), replace(scenes.healthy(), name="other", uuid="other")))
     no_clients = replace(pool.clients(), clients=())
     context.answer = (no_clients, wall_time())
     finish_first_read((pool.clients(), wall_time()))
@@ -204,16 +206,16 @@ def test_no_clients_stopped_volume_and_error_are_distinguished(qtbot: QtBot, out
     none = replace(pool.clients(), clients=())
     section = ClientsSection(pool.FakeStorageContext((none, wall_time())))
     shown(qtbot, section, scenes.healthy())
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     save(section, output, "section-clients-none")
     section = ClientsSection(pool.FakeStorageContext(DOWN))
     shown(qtbot, section, scenes.healthy())
-    assert section.stack.showing() == "failed"
+    assert section.stack.current_view_name() == "failed"
     save(section, output, "section-clients-failed")
     context = pool.FakeStorageContext((pool.clients(), wall_time()))
     section = ClientsSection(context)
     shown(qtbot, section, replace(scenes.scratch(), status=VolumeStatus.STOPPED))
-    assert (section.stack.showing(), context.asked) == ("empty", 0)
+    assert (section.stack.current_view_name(), context.asked) == ("empty", 0)
 
 
 def test_stop_plan_queries_clients_when_rebuilt(qtbot: QtBot) -> None:
@@ -240,10 +242,10 @@ def test_quorum_section_lists_every_failure(qtbot: QtBot, output: Path) -> None:
     section = QuorumSection(pool.FakeStorageContext())
     shown(qtbot, section, scenes.data())
     assert section.status is not None
-    assert section.tree.rows.shown_count() == 2 + 6
+    assert section.tree.tree_model.visible_row_count() == 2 + 6
     save(section, output, "section-quorum")
     for volume in (scenes.archive(), scenes.media(), scenes.vm_images(), scenes.scratch()):
-        section.set_view(SectionData(scenes.pool(), volume))
+        section.set_section_data(SectionData(scenes.pool(), volume))
         assert section.client_card.rule.text()
         waits = volume.name == "vm-images"
         assert section.banner.isVisible() is waits
@@ -251,7 +253,7 @@ def test_quorum_section_lists_every_failure(qtbot: QtBot, output: Path) -> None:
             assert section.banner.title() == "312 entries pending heal"
             save(section, output, "section-quorum-unhealed")
     assert not section.client_card.change_button.isEnabled() or scenes.scratch().replica > 1
-    section.set_view(SectionData(scenes.pool(), scenes.healthy(), stale="Seen 03:02:17"))
+    section.set_section_data(SectionData(scenes.pool(), scenes.healthy(), stale_label="Seen 03:02:17"))
     assert section.banner.title() == "The brick status is stale"
 
 
@@ -269,7 +271,11 @@ def test_quorum_settings_are_selected_from_menus(qtbot: QtBot) -> None:
         "Enable server quorum for data",
         "Set server quorum to 5 of 6 peers",
     ]
-    section.set_view(SectionData(scenes.pool(), scenes.healthy(), unreadable="The volumes are currently unavailable."))
+    section.set_section_data(
+        SectionData(
+            scenes.pool(), scenes.healthy(), read_only_reason="The status of the volumes cannot be read at the moment."
+        )
+    )
     assert not section.client_card.change_button.isEnabled()
 
 
@@ -303,7 +309,7 @@ def test_profiling_is_offered_when_disabled(qtbot: QtBot) -> None:
     section = PerformanceSection(pool.FakeStorageContext())
     shown(qtbot, section, scenes.healthy())
     made = plans_of(section)
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     section.start.click()
     assert made[0].title == "Start profiling data"
     assert not section.banner.isVisibleTo(section)
@@ -315,7 +321,7 @@ def test_profile_counters_per_brick_total_and_interval(qtbot: QtBot, output: Pat
     made = plans_of(section)
     assert section.banner.isVisible()
     section.reading._on_value(counters())
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     whole = section.profile_panel.selected_profile()
     assert whole is not None
     assert {fop.name: fop.calls for fop in whole.fops}["WRITE"] == 3000
@@ -339,15 +345,15 @@ def test_top_files_are_loaded_on_request(qtbot: QtBot, output: Path) -> None:
     section = PerformanceSection(context)
     shown(qtbot, section, scenes.healthy())
     section.view_selector.setCurrentIndex(1)
-    assert (context.asked, section.top_panel.stack.showing()) == (0, "empty")
+    assert (context.asked, section.top_panel.stack.current_view_name()) == (0, "empty")
     files = (TopFile("/vm/disk1.qcow2", 812), TopFile("/projects/2026/plan.odt", 31))
     context.answer = [TopBrick(b.name, files, 3, 9, "2026-11-23 06:03:09.07") for b in scenes.healthy().bricks[:3]]
     section.top_panel.read_button.click()
-    assert section.top_panel.stack.showing() == "content"
+    assert section.top_panel.stack.current_view_name() == "content"
     save(section, output, "section-top")
     section.top_panel.metric_combo.setCurrentIndex(section.top_panel.metric_combo.findData(TopMetric.WRITE_PERF.value))
     section.top_panel.measurement_combo.setCurrentIndex(1)
     assert section.top_panel.selection() == (TopMetric.WRITE_PERF, 10, 4096, 1024)
     context.answer = DOWN
     section.top_panel.read_button.click()
-    assert section.top_panel.stack.showing() == "failed"
+    assert section.top_panel.stack.current_view_name() == "failed"

@@ -88,21 +88,21 @@ def test_storage_loading(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     window = show_with_header(page, "GlusterFS", qtbot, QSize(1056, 560))
     qtbot.waitUntil(lambda: page.volume_stack.loading.findChildren(QWidget)[0].isVisible(), timeout=5000)
     save_screenshot(window, output / "storage-loading.png")
-    assert page.volume_stack.showing() == "loading"
+    assert page.volume_stack.current_view_name() == "loading"
 
 
 def arranged(page: StoragePage, qtbot: QtBot) -> CreateVolumeDialog:
     """Return the dialog with two sets that lack only the last disk."""
     qtbot.addWidget(page)
     fill(page)
-    dialog = page.proposals.create_volume(page)
+    dialog = page.proposals.open_create_volume_dialog(page)
     dialog.resize(1120, 780)
     dialog.form.name.setText("projects")
     found = {disk.key: disk for disk in scenes.disks()}
     keys = ("node4:/bricks/sdc", "node5:/bricks/sdc", "node6:/bricks/sdc", "node1:/bricks/sde", "node2:/bricks/sde")
     for n, key in enumerate(keys):
         dialog.set_editor.assign(found[key], SlotPosition(n // 3, n % 3))
-    dialog.disks.select_key("node3:/bricks/sde")
+    dialog.disk_tree.select_key("node3:/bricks/sde")
     QApplication.processEvents()
     return dialog
 
@@ -151,7 +151,7 @@ def test_create_volume_on_a_small_screen(page: StoragePage, qtbot: QtBot, output
 def test_add_bricks(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     qtbot.addWidget(page)
     fill(page)
-    dialog = page.proposals.add_bricks(scenes.vm_images(), page)
+    dialog = page.proposals.open_add_bricks_dialog(scenes.vm_images(), page)
     dialog.auto_assign()
     QApplication.processEvents()
     save_screenshot(dialog, output / "add-bricks-light.png")

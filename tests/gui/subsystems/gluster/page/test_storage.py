@@ -77,7 +77,7 @@ def test_selection_and_expanded_rows_survive_poll(page: StoragePage) -> None:
     page.tree.select_key("archive/node4:/bricks/sdf/archive")
     page.set_state(scenes.pool(scenes.healthy(), scenes.archive(), scenes.media(0.7), at=scenes.AT + 5))
     assert page.tree.current_key() == "archive/node4:/bricks/sdf/archive"
-    assert page.tree.isExpanded(page.tree.rows.find("archive"))
+    assert page.tree.isExpanded(page.tree.tree_model.find("archive"))
     volume = page.volume()
     assert volume is not None
     assert volume.name == "archive"
@@ -87,12 +87,12 @@ def test_offline_brick_is_expanded_only_once(page: StoragePage) -> None:
     page.set_state(scenes.pool(scenes.healthy(), scenes.archive()))
     page.tree.expand_key("data", False)
     page.set_state(scenes.pool(scenes.data(), scenes.archive()))
-    brick = page.tree.rows.find("data/node3:/bricks/sdd/data")
+    brick = page.tree.tree_model.find("data/node3:/bricks/sdd/data")
     assert page.tree.isExpanded(brick.parent())
     assert page.tree.isExpanded(brick.parent().parent())
     page.tree.expand_key("data", False)
     page.set_state(scenes.pool(scenes.data(), scenes.archive(), at=scenes.AT + 5))
-    assert not page.tree.isExpanded(page.tree.rows.find("data"))
+    assert not page.tree.isExpanded(page.tree.tree_model.find("data"))
 
 
 def test_deleting_selected_volume_selects_another_or_none(page: StoragePage) -> None:
@@ -102,7 +102,7 @@ def test_deleting_selected_volume_selects_another_or_none(page: StoragePage) -> 
     assert volume is not None
     assert volume.name == "media"
     page.set_state(replace(scenes.pool(), volumes=()))
-    assert page.volume_stack.showing() == "empty"
+    assert page.volume_stack.current_view_name() == "empty"
     assert not page.details.isVisible()
 
 
@@ -177,11 +177,11 @@ def test_delete_key_applies_to_volumes_but_not_bricks(page: StoragePage) -> None
 def test_enter_opens_the_summary_and_escape_returns(page: StoragePage, key: str) -> None:
     page.tree.select_key(key)
     QTest.keyClick(page.tree, Key.Key_Return)
-    summary = page.volume_page.section()
+    summary = page.volume_page.current_section()
     assert isinstance(summary, VolumeSummary)
     assert summary.isVisible()
-    assert summary.status_card.shown()["Type"] == "Dispersed 4 + 2"
-    assert summary.status_card.shown()["Redundancy"] == "tolerates 2 failures"
+    assert summary.status_card.values_by_name()["Type"] == "Dispersed 4 + 2"
+    assert summary.status_card.values_by_name()["Redundancy"] == "tolerates 2 failures"
     assert summary.mount_command.text() == "mount -t glusterfs node1:/archive /mnt/archive"
     QTest.keyClick(page.volume_page, Key.Key_Escape)
     assert page.tree.isVisible()
@@ -191,8 +191,8 @@ def test_enter_opens_the_summary_and_escape_returns(page: StoragePage, key: str)
 def test_opening_another_volume_starts_with_its_summary(page: StoragePage) -> None:
     assert page.run_action("gluster.quorum:data")
     assert page.run_action("gluster.open:media")
-    assert list(page.volume_page.tabs.created) == ["summary"]
-    assert page.volume_page.section().volume == page.volume()
+    assert list(page.volume_page.tabs.created_widgets) == ["summary"]
+    assert page.volume_page.current_section().volume == page.volume()
     assert page.volume_page.title.name.text() == "media"
 
 
@@ -225,7 +225,7 @@ def test_first_step_for_an_offline_brick_is_that_of_the_overview(page: StoragePa
     first = next(problem for problem in problems if problem.subject == "data")
     assert page.details.banner.problem == first
     page.open_volume("data")
-    summary = page.volume_page.section()
+    summary = page.volume_page.current_section()
     assert isinstance(summary, VolumeSummary)
     assert summary.banner.problem == first
 
@@ -242,17 +242,17 @@ def test_buttons_stay_in_place(page: StoragePage) -> None:
 
 def test_first_click_on_usage_lists_the_fullest_volume_first(page: StoragePage) -> None:
     page.tree.header().sectionClicked.emit(USAGE_COLUMN)
-    model = page.tree.rows
+    model = page.tree.tree_model
     rows = [model.row(model.index(number, 0)) for number in range(model.rowCount())]
-    fractions = [row.cells[USAGE_COLUMN].value for row in rows if row is not None and row.data.usable]
+    fractions = [row.cells[USAGE_COLUMN].bar_fraction for row in rows if row is not None and row.data.usable_bytes]
     assert fractions == sorted(fractions, reverse=True)
 
 
 def test_every_search_item_is_handled(page: StoragePage) -> None:
-    items = [item for item in search_items(scenes.pool()) if item.subject in ("", "GlusterFS", "data")]
-    assert {"gluster.open:data", "gluster.mount:data", "gluster.create"} <= {item.command for item in items}
-    assert len([item for item in items if item.subject == "data"]) > len(volume_sections())
-    assert [item.command for item in items if not page.run_action(item.command)] == []
+    items = [item for item in search_items(scenes.pool()) if item.parent_name in ("", "GlusterFS", "data")]
+    assert {"gluster.open:data", "gluster.mount:data", "gluster.create"} <= {item.action_id for item in items}
+    assert len([item for item in items if item.parent_name == "data"]) > len(volume_sections())
+    assert [item.action_id for item in items if not page.run_action(item.action_id)] == []
     assert {item.kind for item in items if item.title == "data"} == {SearchKind.OBJECT}
 
 
@@ -288,11 +288,11 @@ def test_context_menu_has_same_actions(page: StoragePage, qtbot: QtBot) -> None:
 
 def test_filter_matches_brick_nodes(page: StoragePage) -> None:
     page.focus_filter()
-    QTest.keyClicks(page.tabs.filter, "node5")
-    assert page.tree.rows.find("media").isValid()
-    assert not page.tree.rows.find("vm-images").isValid()
-    QTest.keyClick(page.tabs.filter, Key.Key_Escape)
-    assert page.tree.rows.find("vm-images").isValid()
+    QTest.keyClicks(page.tabs.filter_field, "node5")
+    assert page.tree.tree_model.find("media").isValid()
+    assert not page.tree.tree_model.find("vm-images").isValid()
+    QTest.keyClick(page.tabs.filter_field, Key.Key_Escape)
+    assert page.tree.tree_model.find("vm-images").isValid()
 
 
 def test_peers_tab_lists_the_peers_and_hides_the_detail(page: StoragePage) -> None:
@@ -300,16 +300,18 @@ def test_peers_tab_lists_the_peers_and_hides_the_detail(page: StoragePage) -> No
     peers = page.findChild(PeersSection)
     assert peers is not None
     assert peers.isVisible()
-    assert peers.tree.rows.shown_count() == 6
+    assert peers.tree.tree_model.visible_row_count() == 6
     assert not page.details.isVisible()
-    assert page.tabs.filter.placeholderText() == "Filter peers"
+    assert page.tabs.filter_field.placeholderText() == "Filter peers"
     page.tabs.show_tab("volumes")
     assert page.details.isVisible()
 
 
 def test_stale_brick_status_is_marked_and_explained(page: StoragePage) -> None:
     at = scenes.AT - 3600
-    page.set_state(scenes.pool(status_at=at, status_error="node3 is not responding", status_hint="Check its network."))
+    page.set_state(
+        scenes.pool(status_read_at=at, status_error="node3 is not responding", status_hint="Check its network.")
+    )
     assert page.banner.isVisible()
     assert page.banner.title() == "Brick status is unavailable"
     assert cell(page, "archive", 2).startswith("Last seen ")
@@ -323,7 +325,7 @@ def test_stale_brick_status_is_marked_and_explained(page: StoragePage) -> None:
 
 def test_stale_values_remain_when_volumes_cannot_be_read(page: StoragePage) -> None:
     page.set_state(scenes.pool(), DOWN)
-    assert page.volume_stack.showing() == "rows"
+    assert page.volume_stack.current_view_name() == "rows"
     assert page.banner.title() == "Cannot read the volumes"
     assert "glusterd does not run on node1. Start it there." in page.banner.accessibleName()
     assert cell(page, "archive", 2).startswith("Last seen ")
@@ -332,26 +334,26 @@ def test_stale_values_remain_when_volumes_cannot_be_read(page: StoragePage) -> N
 
 
 def test_banner_gives_the_age_of_the_oldest_values(page: StoragePage) -> None:
-    status_at = scenes.AT - 3600
-    page.set_state(scenes.pool(status_at=status_at, status_error="node3 is not responding"), DOWN)
-    assert f"Values below are from {short_time(status_at)}." in page.banner.accessibleName()
+    status_read_at = scenes.AT - 3600
+    page.set_state(scenes.pool(status_read_at=status_read_at, status_error="node3 is not responding"), DOWN)
+    assert f"Values below are from {short_time(status_read_at)}." in page.banner.accessibleName()
 
 
 def test_failed_first_reading_is_not_shown_as_empty(qtbot: QtBot) -> None:
     page = StoragePage("fra-storage")
     qtbot.addWidget(page)
     page.set_state(None, DOWN)
-    assert page.volume_stack.showing() == "failed"
+    assert page.volume_stack.current_view_name() == "failed"
     assert page.volume_stack.failed.title.text() == "Cannot read the volumes"
     assert not page.create_button.isEnabled()
     asked: list[str] = []
-    page.command.connect(asked.append)
-    page.volume_stack.failed.retry.emit()
+    page.command_requested.connect(asked.append)
+    page.volume_stack.failed.retry_requested.emit()
     assert asked == ["gluster.read"]
     page.set_loading("Reading volumes from 4 nodes…")
-    assert page.volume_stack.showing() == "loading"
+    assert page.volume_stack.current_view_name() == "loading"
     page.set_state(scenes.pool())
-    assert page.volume_stack.showing() == "rows"
+    assert page.volume_stack.current_view_name() == "rows"
 
 
 def test_empty_state_offers_to_create_volume(qtbot: QtBot) -> None:
@@ -360,7 +362,7 @@ def test_empty_state_offers_to_create_volume(qtbot: QtBot) -> None:
     page.show()
     page.set_disks(scenes.disks())
     page.set_state(replace(scenes.pool(), volumes=()))
-    assert page.volume_stack.showing() == "empty"
+    assert page.volume_stack.current_view_name() == "empty"
     QTest.mouseClick(page.volume_stack.create_button, Qt.MouseButton.LeftButton)
     assert page.proposals.create_dialog is not None
     assert page.proposals.create_dialog.isVisible()
@@ -407,9 +409,9 @@ def test_unknown_action_ids_are_not_handled(page: StoragePage, action: str) -> N
 
 def test_unavailable_action_shows_notice(page: StoragePage) -> None:
     told: list[tuple[str, str]] = []
-    page.notice.connect(lambda state, text: told.append((state, text)))
+    page.toast_requested.connect(lambda state, text: told.append((state, text)))
     assert page.run_action("gluster.rebalance:archive")
-    assert told == [("warn", "The volume has only one set, so there is nothing to rebalance.")]
+    assert told == [("warn", "The volume has only one set of bricks, so there is nothing to rebalance.")]
 
 
 def test_planning_error_is_reported(page: StoragePage) -> None:
@@ -442,8 +444,8 @@ def test_long_buttons_move_to_overflow_menu(page: StoragePage) -> None:
 
 
 def test_screen_readers_get_complete_descriptions(page: StoragePage) -> None:
-    index = page.tree.rows.find("data/node3:/bricks/sdd/data")
-    sentence = page.tree.rows.data(index, Qt.ItemDataRole.AccessibleTextRole)
+    index = page.tree.tree_model.find("data/node3:/bricks/sdd/data")
+    sentence = page.tree.tree_model.data(index, Qt.ItemDataRole.AccessibleTextRole)
     assert isinstance(sentence, str)
     assert sentence.startswith("node3 /bricks/sdd/data, stale, Offline")
     assert "Set 2: node1 Source, node2 Source, node3 Offline." in describe_sets(page, "data")

@@ -88,15 +88,15 @@ def test_rows_of_degraded_volume() -> None:
         f"8.2{NBSP}TiB",
         f"24.0{NBSP}TiB",
     ]
-    assert volume.open
+    assert volume.initially_expanded
     assert [child.key for child in volume.children] == ["data/0", "data/1"]
     assert text_of(found["data/0"], VOLUME) == "Set 1 tolerates 1 failure"
     assert text_of(found["data/0"], STATE) == "Healthy"
     assert text_of(found["data/1"], VOLUME) == "Set 2 no redundancy left"
     assert text_of(found["data/1"], STATE) == "2 of 3 replicas"
-    assert text_of(found["data/1"], WORK) == "1,284 files waiting for node3"
-    assert found["data/1"].open
-    assert not found["data/0"].open
+    assert text_of(found["data/1"], WORK) == "1,284 files to heal on node3"
+    assert found["data/1"].initially_expanded
+    assert not found["data/0"].initially_expanded
     assert text_of(found["data/node1:/bricks/sdd/data"], WORK) == "heal source, 1,284 files"
     assert text_of(found["data/node3:/bricks/sdd/data"], STATE) == "Offline"
     assert volume_of_key("data/node3:/bricks/sdd/data") == "data"
@@ -162,12 +162,12 @@ def test_inaccessible_volume_is_offline_and_arbiter_is_not_a_replica() -> None:
     assert text_of(found["media"], STATE).startswith("Offline")
     assert text_of(found["vm-images/0"], STATE) == "Arbiter offline"
     _room, tile = GLUSTER.overview_tiles(state, None)
-    assert (tile.footer, tile.state) == ("files inaccessible: media", "critical")
+    assert (tile.tooltip_detail, tile.display_state) == ("files inaccessible: media", "critical")
 
 
 def test_split_brain_outranks_healing() -> None:
     volume = scenes.vm_images()
-    split = replace(volume, bricks=(replace(volume.bricks[0], split_brain=3), *volume.bricks[1:]))
+    split = replace(volume, bricks=(replace(volume.bricks[0], split_brain_count=3), *volume.bricks[1:]))
     told = volume_badge(split, ())
     assert (told.state, told.label, told.detail) == ("critical", "Split-brain", "3 files")
 
@@ -213,19 +213,19 @@ def test_rebalance_shows_measured_percent_and_time() -> None:
     early = scenes.media(0.30)
     late = scenes.media(0.62)
     progress.note(scenes.pool(early, at=AT - 3000))
-    first = progress.bar(early)
+    first = progress.progress_value(early)
     assert first is not None
     assert first.text.endswith(" left")  # available immediately, because GlusterFS reports the run time
     progress.note(scenes.pool(late, at=AT))
-    bar = progress.bar(late)
+    bar = progress.progress_value(late)
     assert bar is not None
     assert 0.4 < bar.value < 0.7
     assert bar.text.endswith(" left")
     assert "files per minute" in bar.tip
-    done = progress.bar(late, late.bricks[0])
+    done = progress.progress_value(late, late.bricks[0])
     assert done is not None
     assert (done.value, done.text) == (1.0, "done")
-    node5 = progress.bar(late, late.bricks[3])
+    node5 = progress.progress_value(late, late.bricks[3])
     assert node5 is not None
     assert 0 < node5.value < bar.value
 
@@ -236,29 +236,29 @@ def test_progress_never_decreases_and_ends_with_task() -> None:
     for n, done in enumerate((0.2, 0.6, 0.5, 0.9)):
         volume = scenes.media(done)
         progress.note(scenes.pool(volume, at=AT + 10 * n))
-        bar = progress.bar(volume)
+        bar = progress.progress_value(volume)
         assert bar is not None
         seen.append(bar.value)
     assert seen == sorted(seen)
     quiet = replace(scenes.media(), tasks=())
     progress.note(scenes.pool(quiet, at=AT + 100))
-    assert progress.bar(quiet) is None
+    assert progress.progress_value(quiet) is None
 
 
 def test_same_reading_is_measured_once() -> None:
     progress = TrackedProgress()
     state = scenes.pool(scenes.media(0.5))
     progress.note(state)
-    before = progress.bar(state.volumes[0])
+    before = progress.progress_value(state.volumes[0])
     progress.note(replace(state, read_at=AT + 5))
-    assert progress.bar(state.volumes[0]) == before
+    assert progress.progress_value(state.volumes[0]) == before
 
 
 def test_heal_shows_cleared_fraction_of_backlog() -> None:
     progress = TrackedProgress()
     for n, pending in enumerate((1400, 700, 350)):
         progress.note(scenes.pool(scenes.vm_images(pending), at=AT + 60 * n))
-    bar = progress.bar(scenes.vm_images(350))
+    bar = progress.progress_value(scenes.vm_images(350))
     assert bar is not None
     assert bar.value == pytest.approx(0.75)
     assert bar.text.startswith(f"75{NBSP}%, ")
@@ -267,7 +267,7 @@ def test_heal_shows_cleared_fraction_of_backlog() -> None:
 def test_no_heal_progress_while_brick_is_offline() -> None:
     progress = TrackedProgress()
     progress.note(scenes.pool(scenes.data()))
-    assert progress.bar(scenes.data()) is None
+    assert progress.progress_value(scenes.data()) is None
 
 
 # ---- Actions
@@ -287,7 +287,7 @@ def test_actions_of_healthy_volume() -> None:
         == found[VolumeAction.ADD_BRICKS]
         == ""
     )
-    assert found[VolumeAction.REBALANCE] == "The volume has only one set, so there is nothing to rebalance."
+    assert found[VolumeAction.REBALANCE] == "The volume has only one set of bricks, so there is nothing to rebalance."
     assert found[VolumeAction.HEAL] == "No heals are pending."
     assert found[VolumeAction.RESTART_BRICKS] == "All bricks are online."
 
@@ -318,8 +318,8 @@ def test_disconnected_peer_disables_delete_and_heal() -> None:
 
 
 def test_all_actions_are_disabled_when_volumes_are_unreadable() -> None:
-    found = disabled_reasons(scenes.data(), scenes.pool(), "The volumes are currently unavailable.")
-    assert set(found.values()) == {"The volumes are currently unavailable."}
+    found = disabled_reasons(scenes.data(), scenes.pool(), "The status of the volumes cannot be read at the moment.")
+    assert set(found.values()) == {"The status of the volumes cannot be read at the moment."}
 
 
 # ---- Peers
@@ -362,9 +362,9 @@ def test_remaining_file_count_is_shown_only_if_known() -> None:
         failures=3,
         skipped=0,
         state=TaskState.FAILED,
-        seconds=3.0,
+        run_time_seconds=3.0,
     )
-    removal = Task(TaskKind.REMOVE_BRICK, TaskState.FAILED, nodes=(failed,))
+    removal = Task(TaskKind.REMOVE_BRICK, TaskState.FAILED, node_progress=(failed,))
     assert pending_removal_bar(removal).text == "failed"
     assert pending_removal_bar(replace(removal, state=TaskState.COMPLETED)).text == "3 files remaining"
 

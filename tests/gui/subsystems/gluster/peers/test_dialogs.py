@@ -41,22 +41,22 @@ def test_results_are_cleared_when_host_changes(qtbot: Any) -> None:
     dialog, checker = open_dialog(qtbot)
     dialog.choose("node4")
     checker.answer(PeerPreflight("node4", "node4", (PreflightFinding(Severity.OK, "Every node reaches it"),)))
-    assert dialog._findings.showing() == "content"
+    assert dialog._findings.current_view_name() == "content"
     assert dialog.review_button.isEnabled()
     dialog.host.setText("10.77.0.99")
-    assert dialog._findings.showing() == "loading"
+    assert dialog._findings.current_view_name() == "loading"
     assert dialog.validation_error() == "Querying the nodes…"
     assert not dialog.review_button.isEnabled()
     dialog.host.setText("")
-    assert dialog._findings.showing() == "empty"
+    assert dialog._findings.current_view_name() == "empty"
 
 
 def test_member_cannot_be_added_under_its_known_name(qtbot: Any) -> None:
     dialog, checker = open_dialog(qtbot)
     dialog.choose("node2")
-    checker.answer(PeerPreflight("node2", "node2", (), member=pools.peer(2)))
+    checker.answer(PeerPreflight("node2", "node2", (), existing_peer=pools.peer(2)))
     assert "already in the pool" in dialog.validation_error()
     assert not dialog.review_button.isEnabled()
     dialog.choose("storage2")
-    checker.answer(PeerPreflight("storage2", "node2", (), member=pools.peer(2)))
+    checker.answer(PeerPreflight("storage2", "node2", (), existing_peer=pools.peer(2)))
     assert dialog.review_button.isEnabled()  # adds another host name

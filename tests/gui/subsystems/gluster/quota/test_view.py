@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.quota.model import DirectoryQuota
 from nasclustergui.subsystems.gluster.quota.view import QuotaSection
-from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from tests.recorded.fake_gluster import DOWN, FakeNodes, Reply, ok, recorded, refused
 from tests.support import storage_scenes as scenes
@@ -83,7 +83,7 @@ def script() -> FakePool:
 
 @pytest.fixture
 def desk(script: FakePool) -> Iterator[StorageContext]:
-    jobs = Jobs()
+    jobs = JobRunner()
     yield StorageContext("fra-storage", None, jobs, GlusterManager(FakeNodes(script), {}, "fra-storage").pool)
     jobs.close()
 
@@ -101,9 +101,9 @@ def section(qtbot: QtBot, desk: StorageContext) -> QuotaSection:
     out = QuotaSection(desk)
     qtbot.addWidget(out)
     out.resize(1216, 480)
-    out.set_view(view(volume()))
+    out.set_section_data(view(volume()))
     out.show()
-    qtbot.waitUntil(lambda: out.stack.showing() == "content", timeout=5000)
+    qtbot.waitUntil(lambda: out.stack.current_view_name() == "content", timeout=5000)
     return out
 
 
@@ -124,7 +124,7 @@ def test_limits_are_nested_by_path(section: QuotaSection) -> None:
     assert row_texts(section, "/home/anna")[:6] == ["/home/anna", "Full", "110 %", "110.0 MiB", "100.0 MiB", "0 B"]
     assert row_texts(section, "/home/ben")[1] == "Nearly full"
     assert row_texts(section, "/vm/we <ird> & x")[1] == "Within limit"
-    rows = section.tree.rows
+    rows = section.tree.tree_model
     home = rows.find("/home")
     assert rows.key(home.parent()) == "/"
     assert rows.rowCount(home) == 2
@@ -152,7 +152,7 @@ def test_limit_is_set_through_the_dialog(section: QuotaSection, qtbot: QtBot) ->
     assert "110.0" in dialog._usage_label.text()  # type: ignore[attr-defined]
     dialog.amount.setText("0")  # type: ignore[attr-defined]
     dialog.review_button.click()
-    assert "This is not a valid size" in dialog.fields["amount"].reason
+    assert "This is not a valid size" in dialog.fields["amount"].error_text
     dialog.amount.setText("105MB")  # type: ignore[attr-defined]
     dialog.percent.setText("70")  # type: ignore[attr-defined]
     dialog.review_button.click()
@@ -195,19 +195,19 @@ def test_settings_and_disable_propose_plans(section: QuotaSection) -> None:
 
 
 def test_empty_states_for_disabled_stopped_and_no_limits(section: QuotaSection, script: FakePool, qtbot: QtBot) -> None:
-    section.set_view(view(volume(options={})))
-    assert section.stack.showing() == "empty"
+    section.set_section_data(view(volume(options={})))
+    assert section.stack.current_view_name() == "empty"
     assert section.enable_button.isVisible()
     proposed = collect_plans(section)
     section.enable_button.click()
     assert str(proposed[0].steps[0].command).endswith("volume quota dist enable")
-    section.set_view(view(volume(status=VolumeStatus.STOPPED)))
-    assert section.stack.showing() == "empty"
+    section.set_section_data(view(volume(status=VolumeStatus.STOPPED)))
+    assert section.stack.current_view_name() == "empty"
     assert not section.enable_button.isVisible()
     script.limits = ""
-    section.set_view(view(volume()))
-    qtbot.waitUntil(lambda: section.list_stack.showing() == "empty", timeout=5000)
-    assert section.stack.showing() == "content"
+    section.set_section_data(view(volume()))
+    qtbot.waitUntil(lambda: section.list_stack.current_view_name() == "empty", timeout=5000)
+    assert section.stack.current_view_name() == "content"
 
 
 def test_limits_are_marked_stale_after_a_failed_read(section: QuotaSection, script: FakePool, qtbot: QtBot) -> None:
@@ -227,7 +227,7 @@ def test_limits_are_marked_stale_after_a_failed_read(section: QuotaSection, scri
 def test_hidden_section_reads_nothing(section: QuotaSection, script: FakePool) -> None:
     section.hide()
     before = script.lists
-    section.reader.changed.emit()
+    section.reader.invalidated.emit()
     section.reading.refresh()
     QTest.qWait(150)
     assert script.lists == before
@@ -239,7 +239,7 @@ def test_limits_are_refreshed_only_on_request(section: QuotaSection, script: Fak
     assert poller is not None
     qtbot.waitUntil(lambda: poller.job is None, timeout=5000)
     before = script.lists
-    section.set_view(view(volume()))
+    section.set_section_data(view(volume()))
     QTest.qWait(150)
     assert script.lists == before
     assert "not refreshed automatically" in section.action_bar.status()
@@ -248,7 +248,7 @@ def test_limits_are_refreshed_only_on_request(section: QuotaSection, script: Fak
 
 
 def test_changes_are_disabled_while_state_is_unavailable(section: QuotaSection) -> None:
-    section.set_view(view(volume(), "The volumes are currently unavailable."))
+    section.set_section_data(view(volume(), "The status of the volumes cannot be read at the moment."))
     assert not section.limit_button.isEnabled()
     assert not section.disable_button.isEnabled()
 
@@ -270,5 +270,5 @@ def test_screenshots(section: QuotaSection, output: Path, name: str, mode: str, 
     QTest.qWait(50)
     assert settings.grab().save(str(output / f"quota-settings-{name}.png"))
     settings.reject()
-    section.set_view(view(volume(options={})))
+    section.set_section_data(view(volume(options={})))
     assert section.grab().save(str(output / f"quota-off-{name}.png"))

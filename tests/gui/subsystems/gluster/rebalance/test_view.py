@@ -55,14 +55,14 @@ class FakeReader(StorageContext):
         self,
         owner: QObject,
         work: Callable[..., object],
-        done: Callable[[object], object],
-        failed: Callable[[NasError], object],
+        on_done: Callable[[object], object],
+        on_failed: Callable[[NasError], object],
     ) -> Job:
         if isinstance(self.answer, NasError):
-            failed(self.answer)
+            on_failed(self.answer)
         elif self.answer is not None:
-            done(self.answer)
-        return Job("read", quiet=True)
+            on_done(self.answer)
+        return Job("read", unlisted=True)
 
 
 @pytest.fixture
@@ -85,7 +85,7 @@ def open_section(page: StoragePage, *readings: Volume, **more: object) -> Rebala
     for n, one in enumerate(readings):
         page.set_state(scenes.pool(one, at=now - 5 * (len(readings) - 1 - n), **more))
     page.open_volume(readings[-1].name, "rebalancing")
-    section = page.volume_page.section()
+    section = page.volume_page.current_section()
     assert isinstance(section, RebalanceSection)
     return section
 
@@ -97,7 +97,7 @@ def idle_volume() -> Volume:
 
 def node_rebalance(node: str, state: TaskState, process: int = 0, **counts: int) -> NodeRebalance:
     values = {"files": 1200, "bytes": 5 * 2**30, "lookups": 4000, "failures": 0, "skipped": 0} | counts
-    progress = NodeProgress(node, scenes.uuid_of(node), **values, state=state, seconds=754.0)
+    progress = NodeProgress(node, scenes.uuid_of(node), **values, state=state, run_time_seconds=754.0)
     return NodeRebalance(progress, TaskKind.REBALANCE, process, 600.0 if process else 0.0, time.time() - 3600)
 
 
@@ -145,7 +145,7 @@ def test_first_reading_of_running_rebalance_has_estimate(page: StoragePage) -> N
 
 def test_fix_layout_shows_no_counters(page: StoragePage) -> None:
     media = scenes.media()
-    nodes = tuple(replace(n, files=0, bytes=0, lookups=0) for n in media.tasks[0].nodes)
+    nodes = tuple(replace(n, files=0, bytes=0, lookups=0) for n in media.tasks[0].node_progress)
     section = open_section(page, replace(media, tasks=(Task(TaskKind.FIX_LAYOUT, TaskState.RUNNING, "t", nodes),)))
     assert titles(section) == ["The layout of all directories is being updated"]
     assert section.summary.percent_done.text() == "—"
@@ -180,18 +180,18 @@ def test_last_run_shows_files_not_migrated(page: StoragePage) -> None:
     assert "last run ended" in section.summary.time_left.text()
     QTest.mouseClick(section.findings_view.buttons[RebalanceAction.SHOW_FILES], Qt.MouseButton.LeftButton)
     assert section.view_selector.currentIndex() == FILES_VIEW
-    row = section.file_list.tree.rows.row(section.file_list.tree.rows.index(1, 0))
+    row = section.file_list.tree.tree_model.row(section.file_list.tree.tree_model.index(1, 0))
     assert row is not None
     assert row.cells[2].text == "the file has hard links"
     assert "\x1b" not in row.cells[0].text
-    assert section.file_list.stack.showing() == "content"
+    assert section.file_list.stack.current_view_name() == "content"
 
 
 def test_unreadable_logs_show_error(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, idle_volume())
     desk.answer = LockBusy("node1", "x", 1, "", message="unreachable")
     section.run_action(RebalanceAction.SHOW_FILES)
-    assert section.file_list.stack.showing() == "failed"
+    assert section.file_list.stack.current_view_name() == "failed"
 
 
 def test_stopped_rebalance_keeps_its_counters(page: StoragePage) -> None:
@@ -226,7 +226,7 @@ def test_orphaned_process_is_explained_with_remedies(page: StoragePage) -> None:
 
 def test_stale_task_offers_start_and_volume_restart(page: StoragePage) -> None:
     media = scenes.media()
-    stale = replace(media, tasks=(replace(media.tasks[0], state=TaskState.STALE, nodes=()),))
+    stale = replace(media, tasks=(replace(media.tasks[0], state=TaskState.STALE, node_progress=()),))
     section = open_section(page, stale)
     plans = collect_plans(page)
     section.reading._on_value(survey(node1=node_rebalance("node1", TaskState.FAILED)))
@@ -242,7 +242,7 @@ def test_single_set_volume_has_nothing_to_rebalance(page: StoragePage) -> None:
 
 def test_stale_values_are_marked(page: StoragePage) -> None:
     section = open_section(page, scenes.media(0.4), scenes.media(0.5), status_error="Gluster takes long.")
-    row = section.nodes.rows.row(section.nodes.rows.index(0, 0))
+    row = section.nodes.tree_model.row(section.nodes.tree_model.index(0, 0))
     assert row is not None
     assert row.cells[3].stale
     assert "Last seen" in section.summary.percent_done.text()

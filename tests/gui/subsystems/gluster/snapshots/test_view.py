@@ -45,7 +45,7 @@ INVENTORY = SnapshotInventory(
             uuid="u1",
             volume=THIN_VOLUME.name,
             active=False,
-            created=scenes.AT - 9000,
+            created_at=scenes.AT - 9000,
             description="before the upgrade",
         ),
         Snapshot("new", "u2", THIN_VOLUME.name, True, scenes.AT - 60),
@@ -64,7 +64,7 @@ def schedule_status(outcome: str, text: str) -> ScheduleStatus:
             period=SchedulePeriod.DAILY,
             schedule=DAILY,
             peer_uuids=("a",),
-            active=True,
+            timer_active=True,
             next_run_at=scenes.AT,
             last_run_at=scenes.AT - n,
         )
@@ -91,7 +91,7 @@ def section(qtbot: QtBot) -> SnapshotsSection:
     out = SnapshotsSection(StorageContext("fra-storage"))
     qtbot.addWidget(out)
     out.resize(1216, 700)
-    out.set_view(SectionData(POOL))
+    out.set_section_data(SectionData(POOL))
     out.reading._on_value(INVENTORY)
     out.nodes._on_value(node_info())
     return out
@@ -128,12 +128,12 @@ def test_unsupported_volume_disables_snapshot_actions(section: SnapshotsSection)
 
 def test_snapshots_of_a_deleted_volume_are_deleted_individually(section: SnapshotsSection) -> None:
     section.select(THIN_VOLUME.name)
-    assert section.card.delete_action == "delete-all"
+    assert section.card.delete_key_action == "delete-all"
     section.select("gone")
-    assert section.card.delete_action == ""
+    assert section.card.delete_key_action == ""
     assert not section.card.buttons["delete-all"].isVisibleTo(section)
     section.select("orphan")
-    assert section.card.delete_action == "delete"
+    assert section.card.delete_key_action == "delete"
 
 
 def test_dialogs_propose_plans(section: SnapshotsSection, qtbot: QtBot) -> None:
@@ -144,10 +144,10 @@ def test_dialogs_propose_plans(section: SnapshotsSection, qtbot: QtBot) -> None:
     assert isinstance(take, TakeSnapshotDialog)
     take.name.setText("a b")
     take.accept()
-    assert "is not a valid snapshot name" in take.fields["snapshot"].reason
+    assert "is not a valid snapshot name" in take.fields["snapshot"].error_text
     take.name.setText("new")
     take.accept()
-    assert "already" in take.fields["snapshot"].reason
+    assert "already" in take.fields["snapshot"].error_text
     take.name.setText("fresh")
     take.accept()
     section.run_action("schedule")
@@ -175,7 +175,7 @@ def test_dialogs_propose_plans(section: SnapshotsSection, qtbot: QtBot) -> None:
 
 def test_failed_read_keeps_values_and_disables_changes(section: SnapshotsSection) -> None:
     section.reading._on_failed(ServiceDown("glusterd is not responding"))
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     section.select(THIN_VOLUME.name)
     assert not section.take_button.isEnabled()
     assert section.take_button.toolTip() == "The snapshot list is currently unavailable."
@@ -188,9 +188,9 @@ def test_failed_read_keeps_values_and_disables_changes(section: SnapshotsSection
 def test_empty_state_without_volumes(qtbot: QtBot) -> None:
     section = SnapshotsSection(StorageContext("fra-storage"))
     qtbot.addWidget(section)
-    section.set_view(SectionData(GlusterState()))
+    section.set_section_data(SectionData(GlusterState()))
     section.reading._on_value(SnapshotInventory((), INVENTORY.config))
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
 
 
 def test_default_names_are_valid() -> None:
@@ -200,7 +200,7 @@ def test_default_names_are_valid() -> None:
 
 def test_schedule_is_not_reported_missing_on_an_unreadable_node() -> None:
     status = ScheduleStatus(
-        "data", SchedulePeriod.DAILY, installed_on=(), missing_on=("node2",), node_errors=(("node3", "timeout"),)
+        "data", SchedulePeriod.DAILY, node_schedules=(), missing_on=("node2",), node_errors=(("node3", "timeout"),)
     )
     assert rows.schedule_details(status) == "not installed on node2 · status unknown on node3"
 
@@ -208,7 +208,13 @@ def test_schedule_is_not_reported_missing_on_an_unreadable_node() -> None:
 def test_error_of_the_last_scheduled_run_is_translated(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rows, "translate_message", str.upper)
     failed = NodeSchedule(
-        "node1", "data", SchedulePeriod.DAILY, schedule=None, last_run_at=1.0, outcome=RunOutcome.FAILED, text="full"
+        "node1",
+        "data",
+        SchedulePeriod.DAILY,
+        schedule=None,
+        last_run_at=1.0,
+        outcome=RunOutcome.FAILED,
+        outcome_message="full",
     )
     assert rows.schedule_details(ScheduleStatus("data", SchedulePeriod.DAILY, (failed,))) == "node1: FULL"
 
@@ -218,5 +224,5 @@ def test_missing_lvm_is_a_hint_and_not_an_error(section: SnapshotsSection) -> No
         raise CommandFailed("node1", "gluster snapshot info", 1, "", stdout="LVM commands not found")
 
     section.reading._on_value(section._read_inventory(cast(Pool, SimpleNamespace(query=query)), Job("read")))
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     assert section.card.isHidden()

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeT
 from nasclustergui.subsystems.gluster.page import StoragePage
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.split_brain.backup import BackupSpace
-from nasclustergui.subsystems.gluster.split_brain.contents import AUTO_CHECKSUM_LIMIT, ContentDiff
+from nasclustergui.subsystems.gluster.split_brain.contents import AUTO_CHECKSUM_MAX_BYTES, ContentDiff
 from nasclustergui.subsystems.gluster.split_brain.model import (
     AfrChangelog,
     BrickCopy,
@@ -61,16 +61,16 @@ class FakeReader(StorageContext):
         self,
         owner: QObject,
         work: Callable[..., object],
-        done: Callable[[object], object],
-        failed: Callable[[NasError], object],
+        on_done: Callable[[object], object],
+        on_failed: Callable[[NasError], object],
     ) -> Job:
-        job = Job("read", quiet=True)
+        job = Job("read", unlisted=True)
         self.jobs.append(job)
         answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         if isinstance(answer, NasError):
-            failed(answer)
+            on_failed(answer)
         elif answer is not None:
-            done(answer)
+            on_done(answer)
         return job
 
 
@@ -95,13 +95,14 @@ def volume() -> Volume:
 
 def copies(**sizes: int) -> tuple[BrickCopy, ...]:
     """Return one copy per brick of the first set, each blaming all others."""
-    group = volume().sets[0]
+    group = volume().brick_sets[0]
     names = [brick.name for brick in group]
     return tuple(
         BrickCopy(
             brick.name, brick.node, gfid=GFID, path="/images/a.qcow2", type=FileType.FILE,
             size=sizes.get(brick.node, 10 + n), mode=0o644, owner="root", group="root", nlink=1,
-            mtime=1_795_435_863_000_000_000 + n, blames={name: AfrChangelog(2) for name in names if name != brick.name},
+            mtime_ns=1_795_435_863_000_000_000 + n,
+            blames={name: AfrChangelog(2) for name in names if name != brick.name},
         )
         for n, brick in enumerate(group)
     )  # fmt: skip
@@ -120,7 +121,7 @@ def open_section(page: StoragePage, desk: FakeReader, *answers: object, of: Volu
     shown = of or volume()
     page.set_state(scenes.pool(shown))
     assert page.run_action(f"gluster.split-brain:{shown.name}")
-    section = page.volume_page.section()
+    section = page.volume_page.current_section()
     assert isinstance(section, SplitBrainSection)
     return section
 
@@ -132,7 +133,7 @@ def collect_plans(page: StoragePage) -> list[Plan]:
 
 
 def resolution_cells(section: SplitBrainSection) -> list[tuple[str, str]]:
-    model = section.tree.rows
+    model = section.tree.tree_model
     rows = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
     return [(row.cells[3].text, row.cells[3].secondary_text) for row in rows if row is not None]
 
@@ -140,11 +141,11 @@ def resolution_cells(section: SplitBrainSection) -> list[tuple[str, str]]:
 def test_copies_of_first_entry_are_shown_side_by_side(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, desk, split_brains(entry(), entry("/b")))
     assert section.summary.text() == "2 entries in split-brain"
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     tree = section.copies_panel.tree
     assert tree is not None
-    assert tree.rows.columnCount() == len(volume().sets[0]) + 2
-    assert list(section.copies_panel.keep_buttons) == [brick.name for brick in volume().sets[0]]
+    assert tree.tree_model.columnCount() == len(volume().brick_sets[0]) + 2
+    assert list(section.copies_panel.keep_buttons) == [brick.name for brick in volume().brick_sets[0]]
 
 
 def test_policy_result_is_previewed_for_each_entry(page: StoragePage, desk: FakeReader) -> None:
@@ -154,12 +155,12 @@ def test_policy_result_is_previewed_for_each_entry(page: StoragePage, desk: Fake
     assert not section.policy_bar.resolve_all_button.isEnabled()
     assert "First select" in section.policy_bar.resolve_all_button.toolTip()
     select_policy(section, ResolutionPolicy.BIGGER_FILE)
-    winner = volume().sets[0][-1].node
+    winner = volume().brick_sets[0][-1].node
     assert resolution_cells(section)[0][0] == f"{winner} wins"
     assert resolution_cells(section)[1][0] == "Unresolved"
     assert "source brick" in resolution_cells(section)[1][1]
     assert section.policy_bar.resolve_all_button.text() == "Resolve all 1…"
-    select_policy(section, ResolutionPolicy.SOURCE_BRICK, volume().sets[0][0].name)
+    select_policy(section, ResolutionPolicy.SOURCE_BRICK, volume().brick_sets[0][0].name)
     assert section.policy_bar.bricks.isVisible()
     assert section.policy_bar.resolve_all_button.text() == "Resolve all 2…"
 
@@ -191,7 +192,7 @@ def test_missing_backup_space_shows_error_instead_of_plan(page: StoragePage, des
 def test_single_copy_can_be_kept(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, desk, split_brains(entry()), ENOUGH_SPACE)
     plans = collect_plans(page)
-    first = volume().sets[0][0]
+    first = volume().brick_sets[0][0]
     section.copies_panel.keep_buttons[first.name].click()
     assert f"source-brick {first.name} gfid:" in str(plans[0].steps[-2].command)
 
@@ -207,8 +208,8 @@ def test_only_selected_entries_are_planned(page: StoragePage, desk: FakeReader) 
 
 
 def test_checksums_of_large_files_need_second_click(page: StoragePage, desk: FakeReader) -> None:
-    sums = {brick.name: "a" * 64 for brick in volume().sets[0]}
-    large = entry("/large", node1=AUTO_CHECKSUM_LIMIT + 1)
+    sums = {brick.name: "a" * 64 for brick in volume().brick_sets[0]}
+    large = entry("/large", node1=AUTO_CHECKSUM_MAX_BYTES + 1)
     section = open_section(page, desk, split_brains(entry(), large), sums)
     reads = len(desk.jobs)
     section.copies_panel.checksums_button.click()
@@ -245,7 +246,7 @@ def test_difference_is_shown_in_dialog(page: StoragePage, desk: FakeReader) -> N
 
 def test_none_unknown_and_not_applicable_are_distinguished(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, desk, split_brains())
-    assert section.stack.showing() == "empty"
+    assert section.stack.current_view_name() == "empty"
     assert "No split-brain in vm-images" in texts(section)
     desk.answers = [split_brains(unreadable_bricks={"node1:/b": "The brick does not run."})]
     section.read()
@@ -263,13 +264,13 @@ def texts(section: SplitBrainSection) -> str:
 
 def test_read_error_is_shown_and_old_entries_are_marked_stale(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, desk, DOWN)
-    assert section.stack.showing() == "failed"
+    assert section.stack.current_view_name() == "failed"
     desk.answers = [split_brains(entry())]
     section.read()
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     desk.answers = [DOWN]
     section.read()
-    assert section.stack.showing() == "content"
+    assert section.stack.current_view_name() == "content"
     assert "Values below are from" in banner(section)
 
 
@@ -282,14 +283,14 @@ def banner(section: SplitBrainSection) -> str:
 def test_refreshes_after_plan_and_stops_when_hidden(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, desk, split_brains(entry()))
     reads = len(desk.jobs)
-    desk.changed.emit()
+    desk.invalidated.emit()
     assert len(desk.jobs) == reads + 1
     desk.answers = [None]
     section.read()
     page.show_table()
     assert desk.jobs[-1].cancelled
     reads = len(desk.jobs)
-    desk.changed.emit()
+    desk.invalidated.emit()
     assert len(desk.jobs) == reads
 
 

@@ -12,7 +12,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import Environment, Profile
-from nasclustergui.core.units import size
+from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.page import StoragePage
@@ -50,8 +50,8 @@ def plans_of(page: StoragePage) -> list[Plan]:
 
 def put_by_enter(dialog: CreateVolumeDialog, *keys: str) -> None:
     for key in keys:
-        assert dialog.disks.select_key(key)
-        QTest.keyClick(dialog.disks, Key.Key_Return)
+        assert dialog.disk_tree.select_key(key)
+        QTest.keyClick(dialog.disk_tree, Key.Key_Return)
 
 
 def test_replica_3_by_keyboard_produces_exact_commands(page: StoragePage, dialog: CreateVolumeDialog) -> None:
@@ -111,7 +111,7 @@ def test_two_sets_make_a_distributed_replicated_volume(page: StoragePage, dialog
     dialog.accept()
     assert "replica 2 node1:/bricks/sde/projects node2:" in str(plans[0].steps[0].command)
     assert len(plans[0].steps[0].command.argv) == 4 + 5 + 4
-    assert plans[0].prompts, "the question about two copies is shown"
+    assert plans[0].auto_confirmed_prompts, "the question about two copies is shown"
 
 
 @pytest.mark.parametrize("name", ["x y", "-x", "all", "a;b", "a'b", "ä", "x" * 200])
@@ -181,7 +181,7 @@ def test_footer_shows_next_missing_input(dialog: CreateVolumeDialog) -> None:
 def test_set_editor_supports_arrows_enter_and_delete(dialog: CreateVolumeDialog) -> None:
     editor = dialog.set_editor
     editor.setFocus()
-    dialog.disks.select_key("node5:/bricks/sdc")
+    dialog.disk_tree.select_key("node5:/bricks/sdc")
     QTest.keyClick(editor, Key.Key_Right)
     QTest.keyClick(editor, Key.Key_Return)
     assert editor.draft.disk_at(SlotPosition(0, 1)) is not None
@@ -193,24 +193,24 @@ def test_set_editor_supports_arrows_enter_and_delete(dialog: CreateVolumeDialog)
     QTest.keyClick(editor, Key.Key_Delete)
     QTest.keyClick(editor, Key.Key_Left)
     QTest.keyClick(editor, Key.Key_Delete)
-    assert not list(editor.draft.assigned())
+    assert not list(editor.draft.assignments())
     assert "slot" in editor.accessibleDescription()
 
 
 def test_delete_in_disk_list_unassigns_disk(dialog: CreateVolumeDialog) -> None:
     put_by_enter(dialog, "node1:/bricks/sde")
-    row = dialog.disks.current_row()
+    row = dialog.disk_tree.current_row()
     assert row is not None
     assert row.cells[0].secondary_text == "assigned"
-    QTest.keyClick(dialog.disks, Key.Key_Delete)
-    assert not list(dialog.draft.assigned())
+    QTest.keyClick(dialog.disk_tree, Key.Key_Delete)
+    assert not list(dialog.draft.assignments())
 
 
 def test_remove_button_clears_slot(qtbot: QtBot, dialog: CreateVolumeDialog) -> None:
     put_by_enter(dialog, "node1:/bricks/sde", "node2:/bricks/sde")
     slot = next(s for s in dialog.set_editor.slot_geometry.slots if s.position == SlotPosition(0, 0))
     QTest.mouseClick(dialog.set_editor, Qt.MouseButton.LeftButton, pos=slot.remove_rect.center().toPoint())
-    assert [d.node for _p, d in dialog.draft.assigned()] == ["node2"]
+    assert [d.node for _p, d in dialog.draft.assignments()] == ["node2"]
 
 
 def test_two_bricks_on_one_node_can_be_assigned_manually_and_use_force(
@@ -219,7 +219,7 @@ def test_two_bricks_on_one_node_can_be_assigned_manually_and_use_force(
     plans = plans_of(page)
     dialog.form.name.setText("projects")
     put_by_enter(dialog, "node1:/bricks/sde", "node2:/bricks/sde")
-    dialog.disks.select_key("node1:/bricks/sdf")
+    dialog.disk_tree.select_key("node1:/bricks/sdf")
     dialog.set_editor.current_slot = SlotPosition(0, 2)
     QTest.keyClick(dialog.set_editor, Key.Key_Return)
     assert "Set 1 has 2 bricks on node1, so one failure takes them all offline" in dialog.notes.texts()
@@ -238,29 +238,29 @@ def test_reusing_old_bricks_adds_force(page: StoragePage, dialog: CreateVolumeDi
 
 
 def test_unusable_disks_show_reason_and_cannot_be_assigned(dialog: CreateVolumeDialog) -> None:
-    dialog.disks.select_key("node6:/bricks/sdg")
-    row = dialog.disks.current_row()
+    dialog.disk_tree.select_key("node6:/bricks/sdg")
+    row = dialog.disk_tree.current_row()
     assert row is not None
     assert row.cells[0].icon == "lock"
     assert "extended attributes" in row.cells[0].tip
-    QTest.keyClick(dialog.disks, Key.Key_Return)
-    assert not list(dialog.draft.assigned())
+    QTest.keyClick(dialog.disk_tree, Key.Key_Return)
+    assert not list(dialog.draft.assignments())
 
 
 def test_disks_of_nodes_outside_pool_are_unavailable(page: StoragePage, dialog: CreateVolumeDialog) -> None:
     peers = scenes.peers()[:-1]
     page.set_state(scenes.with_peers(peers))
-    dialog.disks.select_key("node6:/bricks/sdc")
-    row = dialog.disks.current_row()
+    dialog.disk_tree.select_key("node6:/bricks/sdc")
+    row = dialog.disk_tree.current_row()
     assert row is not None
     assert row.cells[0].secondary_text == "its node is not in the pool"
 
 
 def test_filter_narrows_disk_list(dialog: CreateVolumeDialog) -> None:
     QTest.keyClicks(dialog.filter, "nvme")
-    assert dialog.disks.rows.shown_count() == 1
+    assert dialog.disk_tree.tree_model.visible_row_count() == 1
     QTest.keyClick(dialog.filter, Key.Key_Escape)
-    assert dialog.disks.rows.shown_count() == 6
+    assert dialog.disk_tree.tree_model.visible_row_count() == 6
     assert dialog.isVisible()
 
 
@@ -298,7 +298,7 @@ def test_assignment_is_kept_until_volume_exists(page: StoragePage, dialog: Creat
     page.create_new()
     assert page.proposals.create_dialog is dialog
     assert dialog.isVisible()
-    assert len(dialog.draft.complete_sets()) == 2
+    assert len(dialog.draft.complete_set_indices()) == 2
     dialog.accept()
     made = scenes.archive()
     page.set_state(scenes.pool(scenes.renamed(made, "projects")))
@@ -307,10 +307,10 @@ def test_assignment_is_kept_until_volume_exists(page: StoragePage, dialog: Creat
 
 def test_disk_refresh_keeps_slots_and_selection(page: StoragePage, dialog: CreateVolumeDialog) -> None:
     put_by_enter(dialog, "node1:/bricks/sde", "node2:/bricks/sde")
-    dialog.disks.select_key("node3:/bricks/sde")
+    dialog.disk_tree.select_key("node3:/bricks/sde")
     page.set_disks(scenes.disks())
-    assert [d.node for _p, d in dialog.draft.assigned()] == ["node1", "node2"]
-    assert dialog.disks.current_key() == "node3:/bricks/sde"
+    assert [d.node for _p, d in dialog.draft.assignments()] == ["node1", "node2"]
+    assert dialog.disk_tree.current_key() == "node3:/bricks/sde"
 
 
 def test_planning_error_is_shown_in_footer(page: StoragePage, dialog: CreateVolumeDialog) -> None:
@@ -328,7 +328,7 @@ def test_summary_tiles_follow_assignment(dialog: CreateVolumeDialog) -> None:
     assert "no set is complete" in dialog.summary.one_failure.accessibleName()
     put_by_enter(dialog, "node1:/bricks/sde", "node2:/bricks/sde", "node3:/bricks/sde")
     assert "Yes and any 1 rack reads and writes continue" in dialog.summary.one_failure.accessibleName()
-    assert "Data only no access until one is back" in dialog.summary.two_failures.accessibleName()
+    assert "Data only no access until one node is back" in dialog.summary.two_failures.accessibleName()
     assert "8.0 of 26.0\u00a0TiB raw" in dialog.summary.usable.accessibleName()
 
 
@@ -347,21 +347,21 @@ def test_dialog_and_plan_show_same_usable_size(page: StoragePage, kind: VolumeTy
     dialog.form.name.setText("projects")
     dialog.form.type.setCurrentIndex(dialog.form.type.findData(kind))
     put_by_enter(dialog, *(disk.key for disk in new[:3]))
-    assert size(dialog.draft.usable_bytes()) == told
+    assert format_size(dialog.draft.usable_bytes()) == told
     dialog.accept()
     assert f"{told} usable" in [each.title for each in plans[0].consequences]
 
 
 def test_add_bricks_adds_complete_sets_and_rebalances(page: StoragePage) -> None:
     plans = plans_of(page)
-    page.proposals.add_bricks(scenes.data(), page)
+    page.proposals.open_add_bricks_dialog(scenes.data(), page)
     adding = page.proposals.add_bricks_dialog
     assert adding is not None
     assert adding.draft.first_set_number == 3
     assert adding.hint.text() == "Set 3 needs 3 disks, each on a different node"
     for key in ("node4:/bricks/sdc", "node5:/bricks/sdc", "node6:/bricks/sdc"):
-        adding.disks.select_key(key)
-        QTest.keyClick(adding.disks, Key.Key_Return)
+        adding.disk_tree.select_key(key)
+        QTest.keyClick(adding.disk_tree, Key.Key_Return)
     adding.accept()
     assert [str(step.command).split("--xml ")[1] for step in plans[0].steps] == [
         "volume add-brick data node4:/bricks/sdc/data node5:/bricks/sdc/data node6:/bricks/sdc/data",
@@ -370,7 +370,7 @@ def test_add_bricks_adds_complete_sets_and_rebalances(page: StoragePage) -> None
 
 
 def test_add_bricks_appends_number_to_used_directory(page: StoragePage) -> None:
-    page.proposals.add_bricks(scenes.vm_images(), page)
+    page.proposals.open_add_bricks_dialog(scenes.vm_images(), page)
     adding = page.proposals.add_bricks_dialog
     assert adding is not None
     adding.auto_assign()

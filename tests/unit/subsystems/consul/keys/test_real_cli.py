@@ -105,7 +105,7 @@ def test_key_that_changed_after_planning_is_kept(cli: StoreCli, consul: ConsulCl
         consul.api().put("/kv/app/a", "theirs")
         for plan in (save, delete):
             with pytest.raises(PlanOutdated, match="/app/a"):
-                session.executor.run(plan, Job("test"), confirmed="/app/")
+                session.executor.run(plan, Job("test"), typed_confirmation="/app/")
     assert cli("consul kv get app/a").out == "theirs"
 
 

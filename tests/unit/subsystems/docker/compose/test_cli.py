@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotConfirmed, NotFound
 from nasclustergui.local.paths import data_dir
-from nasclustergui.subsystems.docker.compose.source import StackSource, remember_source, remembered_source
+from nasclustergui.subsystems.docker.compose.source import StackSource, load_stack_source, save_stack_source
 from tests.support.stack_states import one_service, read_stack, swarm_running
 from tests.unit.subsystems.docker.test_cli import FakeSession, run
 
@@ -75,18 +75,18 @@ def test_source_is_saved_only_if_deployment_ran_or_was_unneeded(session: FakeSes
     assert run(session, "stack deploy c.yml wiki --dry-run") is Exit.OK
     with pytest.raises(NotConfirmed):
         run(session, "stack deploy c.yml wiki")
-    with pytest.raises(NotFound, match="No source"):
+    with pytest.raises(NotFound, match="no record of the Compose files"):
         run(session, "stack redeploy wiki --yes")
     session.state = swarm_running(read_stack(one_service()))
     with pytest.raises(AlreadyInEffect):
         run(session, "stack deploy c.yml wiki --yes")
-    assert remembered_source(session.profile.name, "wiki") == StackSource((str(folder / "c.yml"),))
+    assert load_stack_source(session.profile.name, "wiki") == StackSource((str(folder / "c.yml"),))
 
 
 @pytest.mark.usefixtures("folder")
 @pytest.mark.parametrize("source", [StackSource(("",)), StackSource(("/opt/c.yml",), edited=True)])
 def test_text_that_is_in_no_file_cannot_be_redeployed(session: FakeSession, source: StackSource) -> None:
-    remember_source(session.profile.name, "wiki", source)
+    save_stack_source(session.profile.name, "wiki", source)
     with pytest.raises(InvalidInput, match="not saved in a file"):
         run(session, "stack redeploy wiki --yes")
 
@@ -94,7 +94,7 @@ def test_text_that_is_in_no_file_cannot_be_redeployed(session: FakeSession, sour
 @pytest.mark.usefixtures("folder")
 @pytest.mark.parametrize("content", ["", "[]", '{"files": [1], "variables": {}, "secret_variables": [], "edited": 0}'])
 def test_a_damaged_record_is_refused(session: FakeSession, content: str) -> None:
-    remember_source(session.profile.name, "wiki", StackSource(("/opt/c.yml",)))
+    save_stack_source(session.profile.name, "wiki", StackSource(("/opt/c.yml",)))
     (record,) = (data_dir() / "stacks").rglob("*.json")
     record.write_text(content)
     with pytest.raises(InvalidInput, match="damaged"):

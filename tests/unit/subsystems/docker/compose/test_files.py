@@ -165,8 +165,8 @@ def test_files_complement_each_other_and_definitions_are_replaced_whole() -> Non
     stack = read_stack(base, second, "secrets: {key: {file: real}}\nnetworks: {back: }\n", files={"real": b"x"})
     assert stack.deploy_errors == ()
     assert [spec.name for spec in stack.services] == ["wiki_app", "wiki_db"]
-    assert stack.file["secrets"]["key"]["data"] == b"x"
-    assert "internal" not in stack.file["networks"]["back"]
+    assert stack.merged_config["secrets"]["key"]["data"] == b"x"
+    assert "internal" not in stack.merged_config["networks"]["back"]
 
 
 @pytest.mark.parametrize("override", ["services:\n  app: {imgae: x}\n", "services:\n\tapp:\n"])

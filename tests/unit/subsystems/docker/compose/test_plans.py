@@ -12,12 +12,12 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.plan_json import plan_data
-from nasclustergui.core.postcondition import BY_FOLLOW
+from nasclustergui.core.postcondition import TASK_WAITER_VERIFIER
 from nasclustergui.subsystems.docker.compose.changes import compare_stack, incomparable_secrets
 from nasclustergui.subsystems.docker.compose.definitions import FINGERPRINT_LABEL, content_fingerprint
 from nasclustergui.subsystems.docker.compose.driver import VERIFIERS
 from nasclustergui.subsystems.docker.compose.plans import plan_deploy, plan_stack_remove
-from nasclustergui.subsystems.docker.compose.versions import manager_version
+from nasclustergui.subsystems.docker.compose.versions import oldest_manager_version
 from nasclustergui.subsystems.docker.model import DockerState, SwarmTask
 from tests.support.stack_states import api_object, one_service, read_stack, swarm_running
 
@@ -35,7 +35,7 @@ class FixedSwarm:
 
 def mismatches(step: Step, state: DockerState) -> str:
     """Return the mismatches that the step's postconditions report."""
-    conditions = [each for each in step.postconditions if each.verifier != BY_FOLLOW]
+    conditions = [each for each in step.postconditions if each.verifier != TASK_WAITER_VERIFIER]
     assert conditions
     return "".join(VERIFIERS[each.verifier](FixedSwarm(state), each, Job("test")) for each in conditions)
 
@@ -99,7 +99,9 @@ def test_rotated_secret_is_difference_even_if_no_service_changes() -> None:
     old = read_stack(WITH_SECRET, files={"key": b"old"})
     state = swarm_running(
         old,
-        api_object("secret", "wiki_key", labels={FINGERPRINT_LABEL: content_fingerprint(old.file["secrets"]["key"])}),
+        api_object(
+            "secret", "wiki_key", labels={FINGERPRINT_LABEL: content_fingerprint(old.merged_config["secrets"]["key"])}
+        ),
     )
     assert [change.kind for change in compare_stack(state, old)] == ["same"]
     new = read_stack(WITH_SECRET, files={"key": b"new"})
@@ -114,7 +116,7 @@ def test_secret_deployed_by_docker_is_compared_by_docker() -> None:
     assert incomparable_secrets(state, stack) == ["wiki_key"]
     (step,) = plan_deploy(state, stack, "lab").steps
     assert step.command.stdin == b"hunter2"
-    assert "hunter2" not in step.command.line()
+    assert "hunter2" not in step.command.unmasked_command_line()
     assert "not confirmed" in mismatches(step, state)
 
 
@@ -184,10 +186,12 @@ def test_replacing_tasks_warns_of_anonymous_volumes(settings: str, is_lost: bool
 
 def test_oldest_manager_version_applies_and_old_workers_are_named() -> None:
     state = swarm_running()
-    members = tuple(replace(member, version="28.1.0") if member.manager else member for member in state.members)
+    members = tuple(replace(member, version="28.1.0") if member.is_manager else member for member in state.members)
     state = replace(state, members=members, engines=tuple(replace(each, version="28.1.0") for each in state.engines))
-    assert manager_version(state) == "28.1.0"
-    assert manager_version(replace(state, members=(replace(members[0], version="9.0.0"), *members[1:]))) == "9.0.0"
+    assert oldest_manager_version(state) == "28.1.0"
+    assert (
+        oldest_manager_version(replace(state, members=(replace(members[0], version="9.0.0"), *members[1:]))) == "9.0.0"
+    )
     stack = read_stack(one_service("healthcheck: {start_interval: 1s}"), docker_version="28.1.0")
     assert "Docker on node4 ignores “start_interval”" in titles(plan_deploy(state, stack, "lab"))
 
@@ -199,8 +203,10 @@ def test_service_mode_cannot_change() -> None:
 
 def test_deployment_has_no_undo_that_would_delete_older_secrets() -> None:
     stack = read_stack(one_service())
-    assert plan_deploy(swarm_running(), stack, "lab").steps[0].undo is not None
-    assert plan_deploy(swarm_running(None, api_object("secret", "wiki_old")), stack, "lab").steps[0].undo is None
+    assert plan_deploy(swarm_running(), stack, "lab").steps[0].undo_command is not None
+    assert (
+        plan_deploy(swarm_running(None, api_object("secret", "wiki_old")), stack, "lab").steps[0].undo_command is None
+    )
 
 
 def test_removal_is_verified_and_warns_of_anonymous_volumes() -> None:

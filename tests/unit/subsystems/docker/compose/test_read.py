@@ -108,7 +108,7 @@ def test_file_based_secrets_and_configs() -> None:
     key = "source=shop_key,target="
     assert web["secret"] == (f"{key}key", f"{key}tls.key,uid=33,gid=33,mode=0400")
     assert web["config"] == ("source=site-1,target=/etc/site.conf",)
-    assert (found.file["secrets"]["key"]["data"], found.file["configs"]["site"]["data"]) == (
+    assert (found.merged_config["secrets"]["key"]["data"], found.merged_config["configs"]["site"]["data"]) == (
         b"s3cret key\n",
         b"listen 80\n",
     )
@@ -352,7 +352,7 @@ def test_new_stack_creates_its_secrets_and_configs() -> None:
     assert {"--label=com.docker.stack.namespace=shop", "--label=of=shop"} <= {*secret.command.argv}
     assert (secret.command.stdin, config.command.argv[-2]) == (b"s3cret key\n", "site-1")
     assert str(deploy.command).endswith("--with-registry-auth --resolve-image changed shop")
-    assert (deploy.follow, deploy.args["services"]) == ("service", "shop_web")
+    assert (deploy.background_task, deploy.driver_args["services"]) == ("service", "shop_web")
     assert sent_file(plan)["secrets"] == {"key": {"external": True, "name": "shop_key"}}
     assert "s3cret" not in repr(plan)
 
@@ -361,7 +361,9 @@ def test_new_stack_creates_its_secrets_and_configs() -> None:
 def test_sent_file_is_equivalent_to_source(name: str) -> None:
     """The sent file needs no variables or other files, and is parsed by the same rules."""
     found = stack(FILES[name])
-    raw = next(step for step in plans.plan_deploy(replace(busy(), services=()), found, "lab").steps if step.follow)
+    raw = next(
+        step for step in plans.plan_deploy(replace(busy(), services=()), found, "lab").steps if step.background_task
+    )
 
     def nothing(name: str) -> bytes:
         raise FileNotFoundError(name)
@@ -432,7 +434,7 @@ def test_whole_stack_is_rolled_back() -> None:
             name,
             1,
             spec(f"shop_{name}", f"web:{n}", label="com.docker.stack.namespace=shop"),
-            updated=n,
+            updated_at=n,
         )
         for n, name in enumerate(("old", "new", "never"))
     )

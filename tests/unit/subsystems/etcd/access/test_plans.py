@@ -58,7 +58,7 @@ def test_permission_text_and_command_round_trip(kind: str, scope: str, key: str,
     assert permission_text(made) == text
     assert commands.parse_permission(commands.role_grant_permission("nas", made).argv) == ("nas", made)
     role, taken = commands.parse_permission(commands.role_revoke_permission("nas", made).argv)
-    assert (role, taken.key, taken.end) == ("nas", made.key, made.end)
+    assert (role, taken.key, taken.range_end) == ("nas", made.key, made.range_end)
 
 
 def test_included_permissions_are_omitted() -> None:
@@ -103,8 +103,8 @@ def test_add_user_grants_roles_and_hides_the_password() -> None:
         "etcdctl user add --interactive=false backup",
         "etcdctl user grant-role backup nas",
     ]
-    assert plan.rollback
-    assert SECRET.reveal() not in repr(plan) + plan_id(plan) + "".join(step.line for step in plan.steps)
+    assert plan.rollback_on_failure
+    assert SECRET.reveal() not in repr(plan) + plan_id(plan) + "".join(step.command_text for step in plan.steps)
     weak = plans.plan_add_user(ACCESS, "lab", "backup", Secret("abc"))
     assert weak.consequences[0].severity is Severity.WARN
     by_certificate = plans.plan_add_user(ACCESS, "lab", "backup", None)
@@ -134,7 +134,7 @@ def test_plans_refuse_to_cause_a_lockout() -> None:
 def test_undo_restores_a_replaced_permission() -> None:
     plan = plans.plan_grant_permission(ACCESS, "lab", "nas", build_permission("read", "prefix", "/cluster/"))
     assert "replaces" in plan.consequences[0].title
-    assert plan.steps[0].undo == commands.role_grant_permission("nas", CLUSTER_PERMISSION)
+    assert plan.steps[0].undo_command == commands.role_grant_permission("nas", CLUSTER_PERMISSION)
     with pytest.raises(InvalidInput, match="already"):
         plans.plan_grant_permission(ACCESS, "lab", "nas", CLUSTER_PERMISSION)
     with pytest.raises(InvalidInput, match="no role"):
@@ -142,7 +142,7 @@ def test_undo_restores_a_replaced_permission() -> None:
 
 
 def test_enable_auth_creates_missing_users_and_roles() -> None:
-    bare = AccessState(False, profile_user="nasadmin", by_certificate=True)
+    bare = AccessState(False, profile_user="nasadmin", uses_certificate_login=True)
     assert [str(step.command) for step in plan_enable_auth(bare, "lab", AuthPasswords(SECRET)).steps] == [
         "etcdctl user add --interactive=false root",
         "etcdctl role add root",
@@ -177,7 +177,7 @@ def test_expiring_certificate_is_a_problem() -> None:
         ("https://node2:2379", -1.0),
         ("/ca.crt", 400 * SECONDS_PER_DAY),
     )
-    found = problems(EtcdState(read_at=0.0, certificates=ends))
+    found = problems(EtcdState(read_at=0.0, certificate_expiries=ends))
     mine = {p.subject: (p.severity, p.title) for p in found if p.key.startswith("etcd/certificate")}
     assert mine == {
         "https://node1:2379": (Severity.WARN, "The certificate of https://node1:2379 expires in 13 days"),

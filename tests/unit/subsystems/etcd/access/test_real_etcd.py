@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import EtcdProfile
-from nasclustergui.execution.verification import verify
+from nasclustergui.execution.verification import wait_for_postconditions
 from nasclustergui.remote.etcd.certs import common_name, endpoint_states, own_files
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.subsystems.etcd.access import commands, plans
@@ -48,9 +48,9 @@ def manager(cluster: EtcdCluster, certificate: str, user: str = "", password: Se
 def run_plan(etcd: EtcdManager, plan: Plan) -> None:
     """Run a plan's steps as the executor would."""
     for step in plan.steps:
-        etcd.check(step, Job("test"))
+        etcd.check_precondition(step, Job("test"))
         etcd.run(step.node, step.command, Job("test"))
-        verify(step.postconditions, step, {"etcd": etcd}, Job("test"))
+        wait_for_postconditions(step.postconditions, step, {"etcd": etcd}, Job("test"))
 
 
 def current_access(etcd: EtcdManager) -> AccessState:
@@ -61,7 +61,7 @@ def test_enable_auth_with_certificate_login_causes_no_lockout(cluster: EtcdClust
     etcd = manager(cluster, "nasadmin")
     try:
         access = current_access(etcd)
-        assert (access.auth_enabled, access.profile_user, access.by_certificate, access.users) == (
+        assert (access.auth_enabled, access.profile_user, access.uses_certificate_login, access.users) == (
             False,
             "nasadmin",
             True,
@@ -133,7 +133,7 @@ def test_roles_and_permissions_round_trip(cluster: EtcdCluster) -> None:
         with pytest.raises(InvalidInput, match="contains binary keys"):
             run_plan(etcd, plans.plan_revoke_permission(current_access(etcd), "lab", "nas", odd))
         run_plan(etcd, plans.plan_add_user(current_access(etcd), "lab", "certificate", None, ("nas",)))
-        assert current_access(etcd).users_of("nas") == ("certificate",)
+        assert current_access(etcd).users_with_role("nas") == ("certificate",)
         run_plan(etcd, plans.plan_revoke_role(current_access(etcd), "lab", "certificate", "nas"))
         run_plan(etcd, plans.plan_delete_user(current_access(etcd), "lab", "certificate"))
         run_plan(etcd, plans.plan_delete_role(current_access(etcd), "lab", "nas"))
@@ -148,9 +148,9 @@ def test_endpoint_tls_state(cluster: EtcdCluster) -> None:
     etcd = manager(cluster, "nasadmin")
     try:
         (state,) = endpoint_states(etcd.store.client)
-        assert (state.encrypted, state.requires_client_cert, state.fault) == (True, True, "")
+        assert (state.encrypted, state.requires_client_cert, state.read_error) == (True, True, "")
         assert state.certificate is not None
-        assert "127.0.0.1" in state.certificate.names
+        assert "127.0.0.1" in state.certificate.alt_names
         profile = etcd.store.client.profile
         assert common_name(profile) == "nasadmin"
         assert [(f.kind, bool(f.certificate)) for f in own_files(etcd.store.client)] == [("cert", True), ("ca", True)]
@@ -174,7 +174,7 @@ def test_endpoint_that_needs_no_client_certificate(tmp_path: Path) -> None:
 def test_password_is_never_a_command_argument() -> None:
     made = (
         commands.user_add("x", ROOT_PASSWORD),
-        commands.user_password("x", ROOT_PASSWORD),
+        commands.user_change_password("x", ROOT_PASSWORD),
         commands.auth_enable(ROOT_PASSWORD),
     )
     assert all(str(ROOT_PASSWORD.reveal()) not in f"{one} {one!r}" for one in made)

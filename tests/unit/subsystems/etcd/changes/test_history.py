@@ -40,7 +40,7 @@ def test_feed_classifies_changes() -> None:
     live.on_events((put("/a", 5, version=1, prev=None), put("/a", 6), put("/b", 6, prev=None)))
     gone = KeyValue(b"/a", mod_revision=7)
     live.on_events((WatchEvent(EventKind.DELETE, gone, KeyValue(b"/a", b"x")), WatchEvent(EventKind.DELETE, gone)))
-    told = [(c.kind, c.old_value, c.new_value, c.old_known, c.revision) for c in live.changes()]
+    told = [(c.kind, c.old_value, c.new_value, c.is_old_value_known, c.revision) for c in live.changes()]
     assert told == [
         (ChangeKind.CREATED, None, b"v", True, 5),
         (ChangeKind.CHANGED, b"old", b"v", True, 6),
@@ -66,7 +66,7 @@ def test_heartbeats_are_counted_and_do_not_evict_changes() -> None:
     live.on_events(tuple(put(key, n) for n in range(6, 1006)))
     assert live.heartbeat_counts() == {key.encode(): 1000}
     assert [c.kind for c in live.changes()] == [ChangeKind.CREATED]  # the initial registration is not a heartbeat
-    assert len(live.changes(heartbeats=True)) == 501
+    assert len(live.changes(include_heartbeats=True)) == 501
     live.on_events((WatchEvent(EventKind.DELETE, KeyValue(key.encode(), mod_revision=1006)),))
     assert [c.kind for c in live.changes()] == [ChangeKind.CREATED, ChangeKind.DELETED]
 
@@ -75,12 +75,12 @@ def test_feed_is_bounded_and_counts_dropped_changes() -> None:
     live = feed(capacity=10)
     live.on_events(tuple(put("/a", n) for n in range(5, 30)))
     assert [c.revision for c in live.changes()] == list(range(20, 30))
-    assert (live.last_number - live.gap_count, live.dropped_count) == (25, 15)
+    assert (live.last_sequence_number - live.gap_count, live.dropped_count) == (25, 15)
     heavy = feed(kept_bytes=50_000)
     heavy.on_events(tuple(put("/a", n, bytes(40_000), prev=None) for n in range(5, 15)))
     assert len(heavy.changes()) == 3
     last = heavy.changes()[-1]
-    assert (len(last.new_value or b""), last.full_sizes) == (MAX_VALUE_BYTES, (0, 40_000))
+    assert (len(last.new_value or b""), last.untruncated_sizes) == (MAX_VALUE_BYTES, (0, 40_000))
 
 
 def test_a_lost_connection_resumes() -> None:
@@ -100,17 +100,17 @@ def test_compaction_is_recorded_as_a_gap() -> None:
     live.on_state(WatchState(WatchKind.COMPACTED, "e", 57))
     gap = live.changes()[-1]
     assert (gap.kind, gap.gap_start_revision, gap.revision) == (ChangeKind.GAP, 10, 57)
-    assert (live.gap_count, live.last_number - live.gap_count, live.status.next_revision) == (1, 1, 58)
+    assert (live.gap_count, live.last_sequence_number - live.gap_count, live.status.next_revision) == (1, 1, 58)
 
 
 def test_restarted_feed_resumes_at_its_last_revision() -> None:
     live = feed()
     live.on_events((put("/a", 9),))
-    live.end()
+    live.mark_ended()
     assert not live.status.is_live
-    assert live.restart() == 10
+    assert live.prepare_restart() == 10
     assert live.status.kind is None
-    assert ChangeFeed().restart() == 0
+    assert ChangeFeed().prepare_restart() == 0
 
 
 # ---- Diffs
@@ -255,7 +255,7 @@ def test_restoring_a_deleted_key_requires_it_to_be_absent() -> None:
     wanted = parse_txn(plan.steps[0].command.stdin.decode())
     assert wanted.compare[0].operand == 0
     assert plan.risk is Risk.SAFE
-    assert parse_txn(plan.steps[0].undo.stdin.decode()).success == (Delete(KEY.encode()),)  # type: ignore[union-attr]
+    assert parse_txn(plan.steps[0].undo_command.stdin.decode()).success == (Delete(KEY.encode()),)  # type: ignore[union-attr]
 
 
 def test_restoring_an_invalid_value_warns() -> None:

@@ -16,18 +16,18 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.subsystems.etcd.coordination import commands as words
 from nasclustergui.subsystems.etcd.coordination import plans
-from nasclustergui.subsystems.etcd.coordination.holdings import HoldingKind, acquire
+from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeaseKind, acquire
 from nasclustergui.subsystems.etcd.coordination.model import (
     Contender,
     ContenderQueue,
     HeartbeatTracker,
     NodeHeartbeat,
+    lock_or_election_name,
     parse_timestamp,
-    queue_name,
 )
-from nasclustergui.subsystems.etcd.coordination.read import read_coordination, read_queue
+from nasclustergui.subsystems.etcd.coordination.read import read_contender_queue, read_coordination
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.store import EtcdStore
 from tests.support.etcd_memory_store import MemoryStore, StoreClient, wait_until
 
 LOCK = "/cluster/locks/backup"
@@ -39,82 +39,86 @@ def memory() -> MemoryStore:
 
 
 @pytest.fixture
-def store(memory: MemoryStore) -> Iterator[Store]:
-    made = Store(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
+def store(memory: MemoryStore) -> Iterator[EtcdStore]:
+    made = EtcdStore(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
     yield made
     memory.down = None
-    made.holdings.close()
+    made.held_leases.close()
 
 
-def run(store: Store, plan: Plan, job: Job | None = None) -> list[str]:
+def run(store: EtcdStore, plan: Plan, job: Job | None = None) -> list[str]:
     """Run a plan's preconditions and steps as the manager would, and return their output."""
     outputs = []
     for step in plan.steps:
         job = job or Job("x")
-        for name in step.check.split():
-            why = DRIVERS.checks[name](store, step, job)
+        for name in step.precondition.split():
+            why = DRIVERS.preconditions[name](store, step, job)
             if why:
                 raise PlanOutdated(why)
         count = 2 if step.command.argv[1] == "lease" else 1
-        outputs.append(DRIVERS.runs[step.command.argv[1 : 1 + count]](store, step.command, job).stdout)
+        outputs.append(DRIVERS.command_runners[step.command.argv[1 : 1 + count]](store, step.command, job).stdout)
     return outputs
 
 
 # ---- The lock protocol
 
 
-def test_lock_key_has_the_format_of_etcdctl(store: Store, memory: MemoryStore) -> None:
-    held = acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=30, job=Job("x"))
+def test_lock_key_has_the_format_of_etcdctl(store: EtcdStore, memory: MemoryStore) -> None:
+    held = acquire(
+        store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=Job("x")
+    )
     assert held.key == f"{LOCK}/{held.lease:x}".encode()
     assert memory.keys[held.key].value == b""
     assert memory.leases[held.lease] == 30
-    assert (store.holdings.all(), held.is_waiting) == ((held,), False)
-    store.holdings.close()
+    assert (store.held_leases.all(), held.is_waiting) == ((held,), False)
+    store.held_leases.close()
     assert not memory.keys
 
 
-def test_waiter_waits_for_all_earlier_contenders(store: Store, memory: MemoryStore) -> None:
-    first = memory.lease(60)
+def test_waiter_waits_for_all_earlier_contenders(store: EtcdStore, memory: MemoryStore) -> None:
+    first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
-    second = memory.lease(60)
+    second = memory.grant_lease(60)
     memory.put(f"{LOCK}/{second:x}", "", lease=second)
     memory.put(f"{LOCK}/note", "not a place in the queue")
     job = Job("x")
     got = []
     thread = threading.Thread(
         target=lambda: got.append(
-            acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=30, job=job)
+            acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=job)
         )
     )
     thread.start()
-    wait_until(lambda: "2 ahead in the queue" in job.waits_for)
+    wait_until(lambda: "2 ahead in the queue" in job.waiting_for_text)
     memory.expire(first)
-    wait_until(lambda: "1 ahead in the queue" in job.waits_for)
+    wait_until(lambda: "1 ahead in the queue" in job.waiting_for_text)
     assert not got
     memory.expire(second)
     thread.join(5)
     assert got[0].is_waiting is False
 
 
-def test_cancelled_wait_leaves_nothing_behind(store: Store, memory: MemoryStore) -> None:
-    first = memory.lease(60)
+def test_cancelled_wait_leaves_nothing_behind(store: EtcdStore, memory: MemoryStore) -> None:
+    first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
     job = Job("x")
     threading.Timer(0.1, job.cancel).start()
     with pytest.raises(Cancelled):
-        acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=30, job=job)
+        acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=job)
     assert list(memory.leases) == [first]
-    assert not store.holdings.all()
+    assert not store.held_leases.all()
 
 
-def test_queue_entry_deleted_while_waiting(store: Store, memory: MemoryStore) -> None:
-    first = memory.lease(60)
+def test_queue_entry_deleted_while_waiting(store: EtcdStore, memory: MemoryStore) -> None:
+    first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
     faults: list[BaseException] = []
 
     def wait() -> None:
         try:
-            acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=30, job=Job("x"))
+            acquire(
+                store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=Job("x")
+            )
         except StoreError as error:
             faults.append(error)
 
@@ -146,25 +150,25 @@ def test_invalid_lease_ids_ttls_and_values() -> None:
 # ---- Reading
 
 
-def test_read_coordination(store: Store, memory: MemoryStore) -> None:
-    acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=LOCK, ttl=30, job=Job("x"))
+def test_read_coordination(store: EtcdStore, memory: MemoryStore) -> None:
+    acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=Job("x"))
     acquire(
         store.client,
-        holdings=store.holdings,
-        kind=HoldingKind.ELECTION,
+        held_leases=store.held_leases,
+        kind=HeldLeaseKind.ELECTION,
         name="/cluster/elections/cron",
         ttl=60,
         job=Job("x"),
         value="desk-3",
     )
-    lease = memory.lease(15)
+    lease = memory.grant_lease(15)
     for entry, value in (("ip", "10.0.0.1"), ("role", "manager"), ("last_heartbeat", "2026-01-01T00:00:00Z")):
         memory.put(f"/cluster/nodes/node1/{entry}", value, lease=lease)
     memory.put("/cluster/nodes/node2/ip", "10.0.0.2")
     memory.put("/cluster/services/web/replicas", "3")
     memory.put("/cluster/services/web/version", "1.2")
     coordination = read_coordination(store, Job("x"))
-    assert [(q.name, q.is_election, q.owner.value if q.owner else None) for q in coordination.queues] == [
+    assert [(q.name, q.is_election, q.owner.value if q.owner else None) for q in coordination.contender_queues] == [
         ("/cluster/elections/cron", True, b"desk-3"),
         (LOCK, False, b""),
     ]
@@ -180,8 +184,8 @@ def test_read_coordination(store: Store, memory: MemoryStore) -> None:
     assert len(life.keys) == 3
 
 
-def test_unreadable_queue_does_not_hide_the_rest(store: Store, memory: MemoryStore) -> None:
-    first = memory.lease(60)
+def test_unreadable_queue_does_not_hide_the_rest(store: EtcdStore, memory: MemoryStore) -> None:
+    first = memory.grant_lease(60)
     memory.put(f"secret/{first:x}", "", lease=first)
     allowed = memory.get_prefix
 
@@ -191,7 +195,7 @@ def test_unreadable_queue_does_not_hide_the_rest(store: Store, memory: MemorySto
         return allowed(prefix, **more)
 
     memory.get_prefix = get_prefix  # type: ignore[method-assign]
-    queue = next(queue for queue in read_coordination(store, Job("x")).queues if queue.name == "secret")
+    queue = next(queue for queue in read_coordination(store, Job("x")).contender_queues if queue.name == "secret")
     assert (queue.owner, "does not have permission" in queue.error, len(queue.contenders)) == (None, True, 1)
     memory.down = StoreError("No etcd endpoint is reachable.")
     with pytest.raises(StoreError):
@@ -199,32 +203,32 @@ def test_unreadable_queue_does_not_hide_the_rest(store: Store, memory: MemorySto
 
 
 def test_queue_name() -> None:
-    assert queue_name(b"/cluster/locks/a/1f", 0x1F) == b"/cluster/locks/a"
-    assert queue_name(b"/cluster/locks/a/1f", 0x2F) == b""
-    assert queue_name(b"1f", 0x1F) == b""
+    assert lock_or_election_name(b"/cluster/locks/a/1f", 0x1F) == b"/cluster/locks/a"
+    assert lock_or_election_name(b"/cluster/locks/a/1f", 0x2F) == b""
+    assert lock_or_election_name(b"1f", 0x1F) == b""
 
 
 # ---- Plans
 
 
-def test_lease_is_granted_kept_alive_and_revoked(store: Store, memory: MemoryStore) -> None:
+def test_lease_is_granted_kept_alive_and_revoked(store: EtcdStore, memory: MemoryStore) -> None:
     plan = plans.plan_grant_lease("lab", 60)
     assert (str(plan.steps[0].command), plan.takes_cluster_lock) == ("etcdctl lease grant 60", False)
     said = run(store, plan)[0]
     lease = next(iter(memory.leases))
     assert said == f"lease {lease:x} granted with TTL(60s)\n"
-    assert not store.holdings.all()
+    assert not store.held_leases.all()
     run(store, plans.plan_keep_alive("lab", LeaseInfo(lease, 60, 59)))
-    assert [held.lease for held in store.holdings.all()] == [lease]
-    run(store, plans.plan_revoke_lease("lab", LeaseInfo(lease, 60, 59), ours=True))
+    assert [held.lease for held in store.held_leases.all()] == [lease]
+    run(store, plans.plan_revoke_lease("lab", LeaseInfo(lease, 60, 59), held_by_this_app=True))
     assert not memory.leases
-    assert not store.holdings.all()
+    assert not store.held_leases.all()
     with pytest.raises(StoreError, match="has expired"):
         run(store, plans.plan_keep_alive("lab", LeaseInfo(lease, 60, 59)))
 
 
-def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: Store, memory: MemoryStore) -> None:
-    lease = memory.lease(15)
+def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: EtcdStore, memory: MemoryStore) -> None:
+    lease = memory.grant_lease(15)
     memory.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=lease)
     plan = plans.plan_revoke_lease("lab", store.client.time_to_live(lease))
     assert (plan.risk, plan.confirmation_name, plan.takes_cluster_lock) == (Risk.DESTRUCTIVE, f"{lease:x}", True)
@@ -238,43 +242,43 @@ def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: S
         run(store, plan)
 
 
-def test_lock_is_released_normally_or_by_force(store: Store, memory: MemoryStore) -> None:
+def test_lock_is_released_normally_or_by_force(store: EtcdStore, memory: MemoryStore) -> None:
     run(store, plans.plan_lock("lab", LOCK, 30))
-    queue = read_queue(store, LOCK, Job("x"))
-    ours = plans.plan_release("lab", queue, plans.require_owner(queue), ours=True)
+    queue = read_contender_queue(store, LOCK, Job("x"))
+    ours = plans.plan_release("lab", queue, plans.require_owner(queue), held_by_this_app=True)
     assert (ours.risk, ours.confirmation_name, ours.title) == (Risk.SAFE, "", f"Release lock {LOCK}")
     run(store, ours)
     assert not memory.keys
-    other = memory.lease(60)
+    other = memory.grant_lease(60)
     memory.put(f"{LOCK}/{other:x}", "", lease=other)
     memory.put("/other", "x", lease=other)
-    queue = read_queue(store, LOCK, Job("x"))
-    forced = plans.plan_release("lab", queue, plans.require_owner(queue), ours=False)
+    queue = read_contender_queue(store, LOCK, Job("x"))
+    forced = plans.plan_release("lab", queue, plans.require_owner(queue), held_by_this_app=False)
     assert (forced.risk, forced.confirmation_name, forced.takes_cluster_lock) == (Risk.DESTRUCTIVE, LOCK, True)
     assert forced.consequences[0].title == "The owner is not notified and keeps running"
     run(store, forced)
     assert list(memory.keys) == [b"/other"]
     with pytest.raises(InvalidInput, match="is not held by any client"):
-        plans.require_owner(read_queue(store, LOCK, Job("x")))
+        plans.require_owner(read_contender_queue(store, LOCK, Job("x")))
 
 
-def test_campaign_and_resign(store: Store, memory: MemoryStore) -> None:
+def test_campaign_and_resign(store: EtcdStore, memory: MemoryStore) -> None:
     plan = plans.plan_elect("lab", "/cluster/elections/cron", "desk-3")
     assert str(plan.steps[0].command) == "etcdctl elect /cluster/elections/cron desk-3"
     run(store, plan)
-    held = store.holdings.all()[0]
-    assert (held.kind, held.value, memory.leases[held.lease]) == (HoldingKind.ELECTION, "desk-3", 60)
-    queue = read_queue(store, "/cluster/elections/cron", Job("x"))
-    resign = plans.plan_release("lab", queue, plans.require_owner(queue), ours=True)
+    held = store.held_leases.all()[0]
+    assert (held.kind, held.value, memory.leases[held.lease]) == (HeldLeaseKind.ELECTION, "desk-3", 60)
+    queue = read_contender_queue(store, "/cluster/elections/cron", Job("x"))
+    resign = plans.plan_release("lab", queue, plans.require_owner(queue), held_by_this_app=True)
     assert resign.title == "Resign from /cluster/elections/cron"
     run(store, resign)
     assert not memory.keys
 
 
-def test_malformed_commands_are_rejected(store: Store) -> None:
+def test_malformed_commands_are_rejected(store: EtcdStore) -> None:
     for argv in (("etcdctl", "lock"), ("etcdctl", "lock", "a", "b"), ("etcdctl", "elect", "a")):
         with pytest.raises(InvalidInput):
-            DRIVERS.runs[argv[1:2]](store, Command(argv), Job("x"))
+            DRIVERS.command_runners[argv[1:2]](store, Command(argv), Job("x"))
 
 
 def test_queue_with_unknown_order_has_no_owner() -> None:
@@ -295,23 +299,28 @@ def test_heartbeat_age_ignores_a_slow_node_clock() -> None:
     clock = HeartbeatTracker()
     clock.update([beat(1)], 100.0, NEW_YEAR + 3600)  # the node's clock is an hour behind
     first = clock.age(beat(1), 101.0, NEW_YEAR + 3601)
-    assert (first.seconds, first.unchanged_for, first.timestamp_age, first.clock_offset) == (None, 1.0, 3601.0, None)
-    assert first.estimate is None  # the TTL is 15 s, so it cannot be an hour old
+    assert (first.seconds_since_change, first.min_age_seconds, first.timestamp_age, first.clock_offset) == (
+        None,
+        1.0,
+        3601.0,
+        None,
+    )
+    assert first.estimated_seconds is None  # the TTL is 15 s, so it cannot be an hour old
     clock.update([beat(2)], 104.0, NEW_YEAR + 3604)
     then = clock.age(beat(2), 106.0, NEW_YEAR + 3606)
-    assert (then.seconds, then.estimate, then.clock_offset) == (2.0, 2.0, -3604.0)
+    assert (then.seconds_since_change, then.estimated_seconds, then.clock_offset) == (2.0, 2.0, -3604.0)
 
 
 def test_fast_node_clock_does_not_hide_an_old_heartbeat() -> None:
     clock = HeartbeatTracker()
     clock.update([beat(1)], 100.0, NEW_YEAR - 50)
-    assert clock.age(beat(1), 101.0, NEW_YEAR - 49).estimate is None
+    assert clock.age(beat(1), 101.0, NEW_YEAR - 49).estimated_seconds is None
     clock.update([beat(1)], 130.0, NEW_YEAR - 20)
     # observed unchanged for that long, whatever its timestamp says
-    assert clock.age(beat(1), 140.0, NEW_YEAR + 5).estimate == 40.0
-    assert clock.age(beat(1), 140.0, NEW_YEAR + 3600).estimate == 40.0
+    assert clock.age(beat(1), 140.0, NEW_YEAR + 5).estimated_seconds == 40.0
+    assert clock.age(beat(1), 140.0, NEW_YEAR + 3600).estimated_seconds == 40.0
     clock.update([], 141.0, NEW_YEAR + 6)
-    assert clock.age(beat(1), 142.0, NEW_YEAR + 7).estimate == 7.0
+    assert clock.age(beat(1), 142.0, NEW_YEAR + 7).estimated_seconds == 7.0
 
 
 @pytest.mark.parametrize(

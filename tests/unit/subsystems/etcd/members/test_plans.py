@@ -22,20 +22,20 @@ from nasclustergui.subsystems.etcd.members.plans import (
     plan_add_member,
     plan_compact,
     plan_defragment,
-    plan_disarm,
+    plan_disarm_alarms,
     plan_remove_member,
     plan_snapshot,
 )
 from nasclustergui.subsystems.etcd.members.read import EtcdNodeSettings, parse_settings, read_settings
 from nasclustergui.subsystems.etcd.members.recovery import (
-    most_recent_member,
+    most_up_to_date_member,
     plan_force_new_cluster,
     plan_free_space,
     plan_recover_member,
 )
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
-from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_QUOTA_BYTES, quota_of
-from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_QUOTA_BYTES, backend_quota_bytes
+from nasclustergui.subsystems.etcd.store import EtcdStore
 
 MIB = 1 << 20
 NOW = 1_700_000_000.0
@@ -53,8 +53,8 @@ SETTINGS = parse_settings("node3", SETTINGS_OUTPUT)
 
 def member(n: int, **change: Any) -> Member:
     urls = ((f"https://10.0.0.{n}:2379",), (f"https://10.0.0.{n}:2380",))
-    made = Member(n, f"node{n}", f"node{n}", *urls, healthy=True, leader=n == 1, endpoint=urls[0][0])
-    size = {"db_size": 20 * MIB, "db_in_use": 5 * MIB, "raft_term": 3, "raft_index": 100 + n, "revision": 5000}
+    made = Member(n, f"node{n}", f"node{n}", *urls, healthy=True, is_leader=n == 1, endpoint=urls[0][0])
+    size = {"db_size": 20 * MIB, "db_size_in_use": 5 * MIB, "raft_term": 3, "raft_index": 100 + n, "revision": 5000}
     return replace(made, **{**size, **change})
 
 
@@ -63,7 +63,7 @@ def state(*members: Member, alarms: tuple[MemberAlarm, ...] = ()) -> EtcdState:
 
 
 ONE_OFFLINE = state(member(1), member(2), member(3, healthy=False, error="timed out"))
-NO_QUORUM = state(member(1, leader=False), member(2, healthy=False), member(3, healthy=False))
+NO_QUORUM = state(member(1, is_leader=False), member(2, healthy=False), member(3, healthy=False))
 
 
 def command_lines(plan: Plan) -> list[str]:
@@ -71,14 +71,18 @@ def command_lines(plan: Plan) -> list[str]:
 
 
 def test_parse_node_settings() -> None:
-    assert (SETTINGS.name, SETTINGS.data_dir, quota_of(SETTINGS.variables)) == ("node3", "/srv/etcd data", 8 * MIB)
+    assert (SETTINGS.name, SETTINGS.data_dir, backend_quota_bytes(SETTINGS.variables)) == (
+        "node3",
+        "/srv/etcd data",
+        8 * MIB,
+    )
     assert (SETTINGS.peer_urls, SETTINGS.service_user, SETTINGS.active_state) == (
         ("https://10.0.0.3:2380",),
         "etcd",
         "failed",
     )
     bare = parse_settings("node3", "\n==  inactive\n")
-    assert (bare.name, bare.data_dir, quota_of(bare.variables), bare.service_user) == (
+    assert (bare.name, bare.data_dir, backend_quota_bytes(bare.variables), bare.service_user) == (
         "",
         "/var/lib/etcd/default",
         DEFAULT_QUOTA_BYTES,
@@ -100,7 +104,7 @@ class FakeNode:
 def test_node_without_usable_settings_is_rejected() -> None:
     nodes: Any = {"node3": FakeNode("\n== etcd inactive\n")}
     client: Any = None
-    store = Store(client, nodes, lambda _job: state())
+    store = EtcdStore(client, nodes, lambda _job: state())
     with pytest.raises(NasError, match="is not configured in /etc/default/etcd"):
         read_settings(store, "node3", Job("test"))
     with pytest.raises(NasError, match="is not in the cluster's profile"):
@@ -132,7 +136,7 @@ def test_former_member_rejoins() -> None:
 def test_member_recovery_needs_quorum_and_no_other_learner() -> None:
     with pytest.raises(InvalidInput, match="etcd has lost quorum"):
         plan_recover_member(NO_QUORUM, "lab", SETTINGS, NO_QUORUM.members[2])
-    learner = state(*ONE_OFFLINE.members, member(4, learner=True, name="", node=""))
+    learner = state(*ONE_OFFLINE.members, member(4, is_learner=True, name="", node=""))
     with pytest.raises(InvalidInput, match="one new member at a time"):
         plan_recover_member(learner, "lab", SETTINGS, learner.members[2])
 
@@ -144,7 +148,7 @@ def test_force_new_cluster_warns_of_data_loss_and_unreachable_members() -> None:
     )
     assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "node1")
     assert [m.severity for m in plan.consequences[:2]] == [Severity.CRITICAL, Severity.CRITICAL]
-    assert plan.consequences[1].title == "Cannot be stopped from this workstation: node2"
+    assert plan.consequences[1].title == "etcd cannot be stopped on these members from this workstation: node2"
     order = [line.split()[0] for line in command_lines(plan)]
     assert order == ["systemctl", "systemctl", "cp", "sed", "systemctl", "mv", "systemctl"]
     with pytest.raises(InvalidInput, match="etcd has a leader"):
@@ -152,9 +156,9 @@ def test_force_new_cluster_warns_of_data_loss_and_unreachable_members() -> None:
 
 
 def test_most_recent_member_is_recommended() -> None:
-    two = state(member(1, leader=False), member(2, raft_index=999), *NO_QUORUM.members[1:])
-    assert most_recent_member(two) is two.members[1]
-    assert most_recent_member(state(member(1, healthy=False))) is None
+    two = state(member(1, is_leader=False), member(2, raft_index=999), *NO_QUORUM.members[1:])
+    assert most_up_to_date_member(two) is two.members[1]
+    assert most_up_to_date_member(state(member(1, healthy=False))) is None
     one = EtcdNodeSettings("node1", {"ETCD_NAME": "node1", "ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.1:2380"})
     plan = plan_force_new_cluster(state=two, cluster="lab", settings=one, member=two.members[0], others=[], now=NOW)
     assert plan.consequences[0].text == "node2 has newer data: force the new cluster from that member."
@@ -166,7 +170,7 @@ def test_free_space_steps_are_in_order() -> None:
     assert [line.split()[-1] for line in command_lines(plan)] == [
         *("--physical=true", "defrag", "defrag", "defrag", "disarm", "txn", "txn"),
     ]
-    assert plan.steps[3].args["label"] == "node1"  # the leader goes last
+    assert plan.steps[3].driver_args["label"] == "node1"  # the leader goes last
     assert "quota unknown" in plan.consequences[0].text
     assert plan.consequences[0].severity is Severity.CRITICAL
     assert plan_free_space(state(), "lab", 8 * MIB).consequences[0].severity is Severity.INFO
@@ -176,9 +180,9 @@ def test_free_space_steps_are_in_order() -> None:
 
 def test_corrupt_alarm_is_never_disarmed() -> None:
     with pytest.raises(InvalidInput, match="must not be disarmed"):
-        plan_disarm(state(alarms=(MemberAlarm("CORRUPT", "node2"),)), "lab")
+        plan_disarm_alarms(state(alarms=(MemberAlarm("CORRUPT", "node2"),)), "lab")
     with pytest.raises(InvalidInput, match="No alarm"):
-        plan_disarm(state(), "lab")
+        plan_disarm_alarms(state(), "lab")
 
 
 class FakeClient:
@@ -189,15 +193,15 @@ class FakeClient:
         return self.found
 
 
-def store(now: EtcdState, *alarms: Alarm) -> Store:
+def store(now: EtcdState, *alarms: Alarm) -> EtcdStore:
     client: Any = FakeClient(*alarms)
     nodes: Any = {}
-    return Store(client, nodes, lambda _job: now)
+    return EtcdStore(client, nodes, lambda _job: now)
 
 
 def test_preconditions_use_the_current_state() -> None:
     job = Job("test")
-    alarm = plan_disarm(state(alarms=(MemberAlarm("NOSPACE", "node2"),)), "lab").steps[0]
+    alarm = plan_disarm_alarms(state(alarms=(MemberAlarm("NOSPACE", "node2"),)), "lab").steps[0]
     assert check_alarms(store(state(), Alarm(2, "NOSPACE")), alarm, job) == ""
     assert "CORRUPT" in check_alarms(store(state(), Alarm(2, "CORRUPT")), alarm, job)
     with pytest.raises(StoreError, match="raised again"):
@@ -216,8 +220,8 @@ def test_preconditions_use_the_current_state() -> None:
 
 def test_small_gain_is_not_worth_defragmenting() -> None:
     assert is_worth_defragmenting(member(1))
-    assert not is_worth_defragmenting(member(1, db_in_use=19 * MIB))
-    assert not is_worth_defragmenting(member(1, db_size=100_000, db_in_use=0))
+    assert not is_worth_defragmenting(member(1, db_size_in_use=19 * MIB))
+    assert not is_worth_defragmenting(member(1, db_size=100_000, db_size_in_use=0))
     assert not is_worth_defragmenting(member(1, db_size=None))
     alone = plan_defragment(state(member(1)), "lab").consequences[0].text
     assert alone == "1 voting member tolerates no failure: etcd has no quorum in the meantime."
@@ -233,7 +237,7 @@ def test_snapshot_needs_an_online_voting_member() -> None:
     with pytest.raises(InvalidInput, match="is offline"):
         plan_snapshot(ONE_OFFLINE, "lab", ONE_OFFLINE.members[2], "/tmp/x")
     with pytest.raises(InvalidInput, match="learner"):
-        plan_snapshot(state(), "lab", member(4, learner=True), "/tmp/x")
+        plan_snapshot(state(), "lab", member(4, is_learner=True), "/tmp/x")
     assert (
         plan_snapshot(NO_QUORUM, "lab", NO_QUORUM.members[0], "/tmp/x")
         .consequences[0]
@@ -272,4 +276,4 @@ def test_members_are_found_by_any_of_their_names() -> None:
 
 def test_removal_records_the_planned_member_list() -> None:
     step = plan_remove_member(state(), "lab", member(2)).steps[0]
-    assert step.args["members"] == "1,2,3"
+    assert step.driver_args["members"] == "1,2,3"

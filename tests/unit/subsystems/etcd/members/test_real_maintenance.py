@@ -15,7 +15,7 @@ from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, PlanOut
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import EtcdProfile
-from nasclustergui.execution.verification import verify
+from nasclustergui.execution.verification import wait_for_postconditions
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.snapshot import verify_snapshot, write_snapshot
 from nasclustergui.subsystems.etcd.commands import on_node
@@ -24,7 +24,7 @@ from nasclustergui.subsystems.etcd.members.plans import (
     is_worth_defragmenting,
     plan_compact,
     plan_defragment,
-    plan_disarm,
+    plan_disarm_alarms,
     plan_snapshot,
 )
 from nasclustergui.subsystems.etcd.members.recovery import plan_free_space
@@ -52,11 +52,11 @@ class EtcdHarness:
         job = job or Job("test")
         out = ""
         for step in plan.steps:
-            self.manager.check(step, job)
+            self.manager.check_precondition(step, job)
             out += self.manager.run(step.node, step.command, job).stdout
-            if step.follow:
-                self.manager.follow(step, job)
-            verify(step.postconditions, step, {"etcd": self.manager}, job)
+            if step.background_task:
+                self.manager.wait_for_task(step, job)
+            wait_for_postconditions(step.postconditions, step, {"etcd": self.manager}, job)
         return out
 
     def fill(self) -> None:
@@ -89,8 +89,8 @@ def test_member_reports_revision_and_latency(etcd: EtcdHarness) -> None:
     revision = etcd.client.put("/a", "1")
     member = etcd.state().members[0]
     assert member.revision == revision
-    assert member.seconds is not None
-    assert 0 < member.seconds < 10
+    assert member.response_seconds is not None
+    assert 0 < member.response_seconds < 10
 
 
 def test_full_database_accepts_writes_after_recovery(etcd: EtcdHarness) -> None:
@@ -112,13 +112,13 @@ def test_full_database_accepts_writes_after_recovery(etcd: EtcdHarness) -> None:
 
 def _disarmed_only(etcd: EtcdHarness, state: EtcdState) -> Plan:
     """Disarm without freeing space. Whether etcd accepts the next write or not, it raises the alarm again."""
-    etcd.run_plan(plan_disarm(state, "lab"))
+    etcd.run_plan(plan_disarm_alarms(state, "lab"))
     with contextlib.suppress(StoreError):
         etcd.client.put("/big", os.urandom(200_000))
     assert etcd.client.alarms()
     plan = plan_free_space(state, "lab")
-    follow = [step for step in plan.steps if step.follow == "members.no_alarm"]
-    etcd.manager.follow(follow[0], Job("test"))
+    follow = [step for step in plan.steps if step.background_task == "members.no_alarm"]
+    etcd.manager.wait_for_task(follow[0], Job("test"))
     return plan
 
 

@@ -35,8 +35,15 @@ class EtcdHarness:
         return self.manager.run("", command, Job("test")).stdout
 
     def follow(self, i: int) -> None:
-        step = Step("", "", Command(()), "etcd", follow="members.caught_up", args={"peer_url": self.cluster.peer(i)})
-        self.manager.follow(step, Job("test"))
+        step = Step(
+            "",
+            "",
+            Command(()),
+            "etcd",
+            background_task="members.caught_up",
+            driver_args={"peer_url": self.cluster.peer(i)},
+        )
+        self.manager.wait_for_task(step, Job("test"))
 
     def state(self) -> EtcdState:
         return self.manager.read()
@@ -83,7 +90,7 @@ def test_member_is_added_promoted_made_leader_and_removed(etcd: EtcdHarness, mon
     out = etcd.run(commands.member_add("m1", [url], learner=True))
     assert f'ETCD_INITIAL_CLUSTER="m0={etcd.cluster.peer(0)},m1={url}"' in out
     added = etcd.member(1)
-    assert (added.learner, added.name, added.healthy) == (True, "", False)
+    assert (added.is_learner, added.name, added.healthy) == (True, "", False)
 
     monkeypatch.setattr("nasclustergui.subsystems.etcd.members.driver._PROMOTE_TIMEOUT", 0.0)
     with pytest.raises(StoreError, match="has not caught up with the leader"):
@@ -96,7 +103,7 @@ def test_member_is_added_promoted_made_leader_and_removed(etcd: EtcdHarness, mon
     etcd.cluster.join(1, 0)
     etcd.follow(1)
     assert etcd.run(commands.member_promote_by_url(url)) == f"Member {added.id:x} promoted\n"
-    assert not etcd.member(1).learner
+    assert not etcd.member(1).is_learner
     with pytest.raises(StoreError, match="is already a voting member"):
         etcd.run(commands.member_promote(added.id))
 
@@ -128,7 +135,7 @@ def test_commands_work_with_real_etcdctl(etcd: EtcdHarness) -> None:
     url = "https://127.0.0.1:9"
     assert "added to cluster" in etcdctl(etcd.cluster, commands.member_add("m9", [url], learner=True))
     added = next(m for m in etcd.state().members if url in m.peer_urls)
-    assert added.learner
+    assert added.is_learner
     assert f"Member {added.id:>16x} removed" in etcdctl(etcd.cluster, commands.member_remove_by_url(url))
     assert len(etcd.state().members) == 1
 
@@ -158,14 +165,14 @@ def test_unanswered_change_is_applied_exactly_once(
             unanswered.append(name)
             if done:
                 real(client, *words, **more)
-            raise StoreError("No answer.", ambiguous=True)
+            raise StoreError("No answer.", outcome_unknown=True)
 
         monkeypatch.setattr(EtcdClient, name, call)
 
     silent_once("member_add")
     silent_once("member_remove")
     etcd.run(commands.member_add("m2", [url], learner=True))
-    assert etcd.member(2).learner
+    assert etcd.member(2).is_learner
     etcd.run(commands.member_remove_by_url(url))
     assert len(etcd.state().members) == 1
     assert unanswered == ["member_add", "member_remove"]

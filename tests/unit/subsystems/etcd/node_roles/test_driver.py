@@ -16,7 +16,7 @@ from nasclustergui.subsystems.etcd.drivers import DRIVERS
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 
 KEY = "/cluster/nodes/node4/role"
-PUT = Command(("etcdctl", "put", "--ignore-lease", "--", KEY, "manager"), root=False)
+PUT = Command(("etcdctl", "put", "--ignore-lease", "--", KEY, "manager"), needs_root=False)
 
 
 class FakeClient:
@@ -42,7 +42,7 @@ class FakeClient:
 
 def put(client: FakeClient) -> str:
     store: Any = SimpleNamespace(client=client)
-    return DRIVERS.runs[("put", "--ignore-lease")](store, PUT, Job("x")).stdout
+    return DRIVERS.command_runners[("put", "--ignore-lease")](store, PUT, Job("x")).stdout
 
 
 def test_role_key_keeps_its_lease_despite_concurrent_writes() -> None:
@@ -67,30 +67,30 @@ def member(n: int, **more: Any) -> Member:
 
 
 def check(name: str, state: EtcdState, **args: str) -> str:
-    store: Any = SimpleNamespace(read=lambda _job: state)
-    step = Step("x", "", Command(("etcdctl",)), "etcd", check=name, args=args)
-    return DRIVERS.checks[name](store, step, Job("x"))
+    store: Any = SimpleNamespace(read_state=lambda _job: state)
+    step = Step("x", "", Command(("etcdctl",)), "etcd", precondition=name, driver_args=args)
+    return DRIVERS.preconditions[name](store, step, Job("x"))
 
 
 def test_quorum_is_checked_again_before_removal() -> None:
-    fine = EtcdState((member(1, leader=True, raft_index=5), member(2), member(3)))
+    fine = EtcdState((member(1, is_leader=True, raft_index=5), member(2), member(3)))
     assert check("roles.majority_stays", fine, member="2") == ""
     assert "is the etcd leader again" in check("roles.majority_stays", fine, member="1")
     assert "no longer an etcd member" in check("roles.majority_stays", fine, member="9")
-    bad = EtcdState((member(1, leader=True), member(2), member(3, healthy=False)))
+    bad = EtcdState((member(1, is_leader=True), member(2), member(3, healthy=False)))
     assert "all changes would be blocked" in check("roles.majority_stays", bad, member="2")
 
 
 def test_data_of_a_voting_member_is_never_moved_aside() -> None:
-    state = EtcdState((member(1), member(2, learner=True)))
+    state = EtcdState((member(1), member(2, is_learner=True)))
     assert "is a voting member of etcd" in check("roles.no_voter", state, node="node1")
     assert check("roles.no_voter", state, node="node2") == ""
     assert check("roles.no_voter", state, node="node3") == ""
 
 
 def test_wait_for_join_ends_when_the_member_has_caught_up() -> None:
-    state = EtcdState((member(1, leader=True, raft_index=50), member(4, learner=True, raft_index=48)))
-    store: Any = SimpleNamespace(read=lambda _job: state)
+    state = EtcdState((member(1, is_leader=True, raft_index=50), member(4, is_learner=True, raft_index=48)))
+    store: Any = SimpleNamespace(read_state=lambda _job: state)
     args = {"node": "node4", "peer_url": "https://10.0.0.4:2380"}
-    step = Step("x", "node4", Command(("systemctl",)), "etcd", follow="roles.joined", args=args)
-    DRIVERS.follows["roles.joined"](store, step, Job("x"))
+    step = Step("x", "node4", Command(("systemctl",)), "etcd", background_task="roles.joined", driver_args=args)
+    DRIVERS.task_waiters["roles.joined"](store, step, Job("x"))

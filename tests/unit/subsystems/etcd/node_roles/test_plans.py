@@ -25,14 +25,14 @@ from nasclustergui.subsystems.etcd.node_roles.model import (
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote, quorum_rows
 from nasclustergui.subsystems.etcd.node_roles.preflight import minor_version, run_preflight_checks
 from nasclustergui.subsystems.etcd.node_roles.probe import connect_command
-from nasclustergui.subsystems.etcd.node_roles.read import assess_promotion, read_candidate, stage_of
+from nasclustergui.subsystems.etcd.node_roles.read import assess_promotion, read_promotion_candidate, stage_of
 from nasclustergui.subsystems.etcd.node_roles.settings import (
     choose_listen_host,
     derive_settings,
     effective_settings,
     format_environment_file,
+    jwt_and_crl_files,
     key_pairs,
-    other_files,
     parse_environment_file,
 )
 from tests.recorded.plan_text import to_json
@@ -106,7 +106,7 @@ def test_separate_server_and_peer_certificates() -> None:
     ]
     assert key_pairs({}) == ()
     token = {"ETCD_AUTH_TOKEN": "jwt,pub-key=/k/a.pub,priv-key=/k/a.key,sign-method=RS256"}
-    assert other_files(token) == ("/k/a.pub", "/k/a.key")
+    assert jwt_and_crl_files(token) == ("/k/a.pub", "/k/a.key")
 
 
 @pytest.mark.parametrize(
@@ -130,7 +130,7 @@ def test_listen_host_of_a_new_member(example: str, addresses: tuple[str, ...], k
 
 def member(n: int, name: str | None = None, **more: object) -> Member:
     urls = {"client_urls": (f"https://10.0.0.{n}:2379",), "peer_urls": (f"https://10.0.0.{n}:2380",)}
-    known = {"healthy": True, "version": "3.4.23", "leader": n == 1, "db_size": 20 << 20, "raft_index": 10}
+    known = {"healthy": True, "version": "3.4.23", "is_leader": n == 1, "db_size": 20 << 20, "raft_index": 10}
     return Member(n, f"node{n}" if name is None else name, f"node{n}", **(urls | known | more))  # type: ignore[arg-type]
 
 
@@ -144,14 +144,14 @@ NEW_SETTINGS = derive_settings(TEMPLATE, "node4", "10.0.0.4", ())
 SUITABLE = PromotionCandidate(
     "node4",
     STATE,
-    installations={"node4": INSTALLATION, "node1": INSTALLATION},
+    installation_or_error_by_node={"node4": INSTALLATION, "node1": INSTALLATION},
     template_node="node1",
-    host="10.0.0.4",
+    listen_host="10.0.0.4",
     settings=NEW_SETTINGS,
     peer_url="https://10.0.0.4:2380",
-    assessment=assess_promotion(STATE, "node4", None),
+    quorum_assessment=assess_promotion(STATE, "node4", None),
     port_errors={2380: "", 2379: ""},
-    reachability={"node1": {"10.0.0.4:2380": "", "10.0.0.4:2379": ""}},
+    connect_errors_by_node={"node1": {"10.0.0.4:2380": "", "10.0.0.4:2379": ""}},
 )
 
 
@@ -160,7 +160,9 @@ def blockers(seen: PromotionCandidate) -> list[PreflightFinding]:
 
 
 def with_installation(**more: object) -> PromotionCandidate:
-    return replace(SUITABLE, installations={"node4": replace(INSTALLATION, **more), "node1": INSTALLATION})  # type: ignore[arg-type]
+    return replace(
+        SUITABLE, installation_or_error_by_node={"node4": replace(INSTALLATION, **more), "node1": INSTALLATION}
+    )  # type: ignore[arg-type]
 
 
 def test_suitable_node_passes() -> None:
@@ -171,11 +173,14 @@ def test_suitable_node_passes() -> None:
 @pytest.mark.parametrize(
     ("seen", "said"),
     [
-        (replace(SUITABLE, installations={"node4": "unreachable", "node1": INSTALLATION}), "node4 is not responding."),
-        (replace(SUITABLE, template_node=""), "No member could be inspected, so there are no settings to copy."),
-        (replace(SUITABLE, host=""), "The listen address for node4 cannot be determined."),
         (
-            replace(SUITABLE, reachability={"node1": {"10.0.0.4:2380": "timeout"}}),
+            replace(SUITABLE, installation_or_error_by_node={"node4": "unreachable", "node1": INSTALLATION}),
+            "node4 is not responding.",
+        ),
+        (replace(SUITABLE, template_node=""), "No member could be inspected, so there are no settings to copy."),
+        (replace(SUITABLE, listen_host=""), "The listen address for node4 cannot be determined."),
+        (
+            replace(SUITABLE, connect_errors_by_node={"node1": {"10.0.0.4:2380": "timeout"}}),
             "node1 cannot reach 10.0.0.4:2380.",
         ),
         (
@@ -217,7 +222,9 @@ def test_firewall_blocks_the_promotion_while_the_default_etcd_runs(
         return Result(0, f"no {command.argv[-1]} timeout" if is_blocked else "")
 
     nodes = {f"node{n}": Mock(run=partial(run, f"node{n}")) for n in (1, 2, 3, 4)}
-    candidate = read_candidate(Mock(nodes=nodes, read=lambda _job: STATE), "node4", Job("read"), host="10.0.0.4")
+    candidate = read_promotion_candidate(
+        Mock(nodes=nodes, read_state=lambda _job: STATE), "node4", Job("read"), host="10.0.0.4"
+    )
     (finding,) = blockers(candidate)
     assert finding.text.startswith(f"{source} cannot reach")
     assert "firewall" in finding.details
@@ -230,26 +237,29 @@ def test_wrong_version_suggests_the_install_command() -> None:
 
 def test_member_with_a_configuration_file_cannot_be_the_template() -> None:
     there = replace(INSTALLATION, settings={"ETCD_CONFIG_FILE": "/etc/etcd.yml"})
-    assert "/etc/etcd.yml" in blockers(replace(SUITABLE, installations={"node4": INSTALLATION, "node1": there}))[0].text
+    assert (
+        "/etc/etcd.yml"
+        in blockers(replace(SUITABLE, installation_or_error_by_node={"node4": INSTALLATION, "node1": there}))[0].text
+    )
 
 
 def test_only_one_new_member_at_a_time() -> None:
     announced = replace(STATE, members=(*STATE.members, Member(9, "", peer_urls=("https://10.0.0.9:2380",))))
     assert "was added but never started" in blockers(replace(SUITABLE, state=announced))[0].text
-    learner = replace(STATE, members=(*STATE.members, member(9, learner=True)))
+    learner = replace(STATE, members=(*STATE.members, member(9, is_learner=True)))
     assert blockers(replace(SUITABLE, state=learner))[0].text == "node9 is still a learner."
 
 
 def test_promotion_needs_quorum() -> None:
     alone = EtcdState((member(1), member(2, healthy=False), member(3, healthy=False)))
-    seen = replace(SUITABLE, state=alone, assessment=assess_promotion(alone, "node4", None))
+    seen = replace(SUITABLE, state=alone, quorum_assessment=assess_promotion(alone, "node4", None))
     assert "etcd has no quorum" in blockers(seen)[0].text
 
 
 def test_old_data_and_a_stray_etcd_are_only_warnings() -> None:
     texts = [
         f.text
-        for f in run_preflight_checks(with_installation(active_state="active", data_entries=("member",)))
+        for f in run_preflight_checks(with_installation(active_state="active", data_dir_entries=("member",)))
         if f.severity is Severity.WARN
     ]
     assert "etcd is running on node4 but is not a member of this cluster." in texts
@@ -267,11 +277,11 @@ CANDIDATE = PromotionCandidate(
     "node4",
     STATE,
     installation=INSTALLATION,
-    host="10.0.0.4",
+    listen_host="10.0.0.4",
     settings=NEW_SETTINGS,
     peer_url="https://10.0.0.4:2380",
     client_url="https://10.0.0.4:2379",
-    assessment=assess_promotion(STATE, "node4", None),
+    quorum_assessment=assess_promotion(STATE, "node4", None),
 )
 WORKER = "worker"
 
@@ -293,16 +303,16 @@ def test_full_promotion() -> None:
         "nasclustergui",
     ]
     assert "--learner" in plan.steps[2].command.argv
-    assert plan.steps[2].undo is not None
-    assert plan.steps[3].follow == "roles.joined"
+    assert plan.steps[2].undo_command is not None
+    assert plan.steps[3].background_task == "roles.joined"
     assert plan.consequences[0].severity is Severity.WARN  # four voting members tolerate no more failures than three
     assert plan.risk is Risk.CAUTION
-    assert not plan.rollback
+    assert not plan.rollback_on_failure
 
 
 def test_installation_and_certificates_come_first() -> None:
     key = FileUpload("/etc/etcd/node4.key", b"-----BEGIN PRIVATE KEY-----", True, "Lay its key")
-    installation = replace(INSTALLATION, version="", installable_version="3.4.23-4", data_entries=())
+    installation = replace(INSTALLATION, version="", installable_version="3.4.23-4", data_dir_entries=())
     plan = plan_promote(
         replace(CANDIDATE, installation=installation, uploads=(key,), inaccessible_paths=("/etc/etcd",)),
         WORKER,
@@ -321,12 +331,12 @@ def test_installation_and_certificates_come_first() -> None:
     ("own", "running", "expected"),
     [
         (
-            member(4, name="", learner=True, healthy=False),
+            member(4, name="", is_learner=True, healthy=False),
             False,
             ["install", "sh", "systemctl", "etcdctl member promote"],
         ),
-        (member(4, learner=True), True, ["etcdctl member promote"]),
-        (member(4, learner=True, healthy=False), False, ["systemctl", "etcdctl member promote"]),
+        (member(4, is_learner=True), True, ["etcdctl member promote"]),
+        (member(4, is_learner=True, healthy=False), False, ["systemctl", "etcdctl member promote"]),
         (member(4), True, []),
     ],
 )
@@ -339,7 +349,7 @@ def test_promotion_resumes_where_it_stopped(own: Member, running: bool, expected
         member=own,
         stage=stage_of(own),
         installation=installation,
-        assessment=assess_promotion(state, "node4", own),
+        quorum_assessment=assess_promotion(state, "node4", own),
     )
     plan = plan_promote(found, WORKER, PROFILE)
     assert command_names(plan) == [*expected, "etcdctl put --ignore-lease", "nasclustergui"]
@@ -352,7 +362,12 @@ def test_existing_manager_and_blockers_are_refused() -> None:
     profile = replace(PROFILE, etcd=EtcdProfile((*PROFILE.etcd.endpoints, "https://10.0.0.4:2379")))
     installation = replace(INSTALLATION, active_state="active")
     found = replace(
-        CANDIDATE, state=state, member=own, stage=PromotionStage.VOTER, installation=installation, assessment=None
+        CANDIDATE,
+        state=state,
+        member=own,
+        stage=PromotionStage.VOTER,
+        installation=installation,
+        quorum_assessment=None,
     )
     with pytest.raises(InvalidInput, match="already a manager"):
         plan_promote(found, "manager", profile)
@@ -381,7 +396,7 @@ def demotion_candidate(
 
 def test_demoting_the_leader_transfers_leadership_and_needs_confirmation() -> None:
     installation = replace(
-        INSTALLATION, active_state="active", data_entries=("member",), file_settings={"ETCD_NAME": "node1"}
+        INSTALLATION, active_state="active", data_dir_entries=("member",), file_settings={"ETCD_NAME": "node1"}
     )
     plan = plan_demote(demotion_candidate(1, installation=installation), PROFILE)
     assert command_names(plan) == [
@@ -416,9 +431,9 @@ def test_unreachable_node_is_only_removed_from_etcd() -> None:
 
 def test_leftovers_are_cleaned_up() -> None:
     back = DemotionCandidate(
-        "node4", STATE, None, replace(INSTALLATION, unit_file_state="enabled", data_entries=("member",))
+        "node4", STATE, None, replace(INSTALLATION, unit_file_state="enabled", data_dir_entries=("member",))
     )
-    assert back.has_leftovers
+    assert back.has_leftover_etcd
     assert [step.title for step in plan_demote(back, PROFILE).steps] == [
         "Stop and disable etcd",
         "Rename the etcd data directory",
@@ -428,7 +443,7 @@ def test_leftovers_are_cleaned_up() -> None:
 
 
 def test_unfinished_promotion_is_undone() -> None:
-    own = replace(member(4, learner=True, healthy=False), name="")
+    own = replace(member(4, is_learner=True, healthy=False), name="")
     state = replace(STATE, members=(*STATE.members, own))
     plan = plan_demote(DemotionCandidate("node4", state, own, INSTALLATION, registered_role=WORKER), PROFILE)
     assert plan.title == "Undo the promotion of node4"
@@ -436,11 +451,11 @@ def test_unfinished_promotion_is_undone() -> None:
 
 
 def test_quorum_rows() -> None:
-    verdict = CANDIDATE.assessment
+    verdict = CANDIDATE.quorum_assessment
     assert verdict is not None
     assert [row[1:] for row in quorum_rows(verdict.before, verdict.after)] == [(3, 4), (2, 3), (1, 1), (3, 4)]
 
 
 def test_outgoing_connections_alone_do_not_prove_reachability() -> None:
-    findings = run_preflight_checks(replace(SUITABLE, reachability={"node4": {"10.0.0.1:2380": ""}}))
+    findings = run_preflight_checks(replace(SUITABLE, connect_errors_by_node={"node4": {"10.0.0.1:2380": ""}}))
     assert any("was not tested" in finding.text for finding in findings)

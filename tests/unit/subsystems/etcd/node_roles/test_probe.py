@@ -74,7 +74,7 @@ def test_node_with_etcd() -> None:
     assert installation.settings == {"ETCD_NAME": "n4", "ETCD_DATA_DIR": "/d"}
     assert installation.file_settings == {"ETCD_NAME": "old"}
     assert installation.listening_ports == {2379: "etcd", 22: ""}
-    assert (installation.data_entries, installation.free_bytes, installation.clock_skew) == (
+    assert (installation.data_dir_entries, installation.free_bytes, installation.clock_skew) == (
         ("member",),
         900000000,
         0.5,
@@ -120,9 +120,9 @@ def test_file_contents_ownership_and_access() -> None:
         + base64.b64encode(b"CA").decode()
         + "\n"
     )
-    files = probe.parse_files(Result(0, text))
+    files = probe.parse_certificate_files(Result(0, text))
     assert (files.contents, files.public_keys) == ({"/etc/etcd/ca.crt": b"CA"}, {"/etc/etcd/node.key": b"PUB"})
-    assert files.unreadable == ("/etc/etcd/node.key",)
+    assert files.unreadable_paths == ("/etc/etcd/node.key",)
     assert paths_needing_access(files, (), "etcd") == (("/etc/etcd", "/etc/etcd/node.key"), ())
     assert paths_needing_access(files, ("/etc/etcd/node.key",), "etcd") == (("/etc/etcd",), ())
     assert paths_needing_access(files, (), "root") == ((), ())
@@ -133,7 +133,7 @@ def test_directory_of_another_group_is_not_opened() -> None:
         "/etc/ssl/private": FileOwnership("root", "ssl-cert", 0o710, True),
         "/etc/ssl": FileOwnership("root", "root", 0o755, True),
     }
-    files = CertificateFiles(unreadable=("/etc/ssl/private/a.key",), owners=owners)
+    files = CertificateFiles(unreadable_paths=("/etc/ssl/private/a.key",), owners=owners)
     opened, said = paths_needing_access(files, (), "etcd")
     assert opened == ()
     assert [finding.severity for finding in said] == [Severity.CRITICAL]

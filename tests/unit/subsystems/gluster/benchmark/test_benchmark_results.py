@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.local.paths import data_dir
-from nasclustergui.subsystems.gluster.benchmark.analysis import changed_options, findings, previous_run
+from nasclustergui.subsystems.gluster.benchmark.analysis import changed_options, previous_run, workload_results
 from nasclustergui.subsystems.gluster.benchmark.history import load_history, save_run
 from nasclustergui.subsystems.gluster.benchmark.model import (
     BenchmarkRun,
     BenchmarkSettings,
-    Link,
+    LinkMeasurement,
     Measurement,
     Workload,
 )
@@ -21,9 +21,13 @@ def replica_3_run(rate, disks=(1000, 1000, 1000), links=(1e9, 1e9), round_trip=1
         finished_at=100.0,
         settings=BenchmarkSettings(),
         options={},
-        clients=(Measurement("node1", dict.fromkeys(Workload, rate)),),
-        disks=tuple(Measurement(f"node{n}", dict.fromkeys(Workload, disk), "/b") for n, disk in enumerate(disks, 1)),
-        links=tuple(Link("node1", f"node{n}", link, round_trip, error) for n, link in enumerate(links, 2)),
+        client_measurements=(Measurement("node1", dict.fromkeys(Workload, rate)),),
+        disk_measurements=tuple(
+            Measurement(f"node{n}", dict.fromkeys(Workload, disk), "/b") for n, disk in enumerate(disks, 1)
+        ),
+        link_measurements=tuple(
+            LinkMeasurement("node1", f"node{n}", link, round_trip, error) for n, link in enumerate(links, 2)
+        ),
     )
 
 
@@ -36,24 +40,24 @@ def replica_3_run(rate, disks=(1000, 1000, 1000), links=(1e9, 1e9), round_trip=1
         (replica_3_run(350, links=(2e6, 1e9)), "random-write", ("network-throughput", "node1 → node2")),
         (replica_3_run(8, round_trip=0.01), "small-files", ("network-latency", "node1 → node2")),
         (replica_3_run(900, disks=(1000, 10, 10), links=(1, 1)), "sequential-read", ("disk", "node1")),
-        (replace(replica_3_run(1800), fragments=2), "sequential-write", ("disk", "node1")),
+        (replace(replica_3_run(1800), data_fragment_count=2), "sequential-write", ("disk", "node1")),
         (replica_3_run(100), "random-write", ("glusterfs", "")),
         (replica_3_run(5000), "random-read", ("cached", "")),
         (replica_3_run(100, links=(0, 0), error="timed out"), "sequential-write", ("unknown", "")),
     ],
 )
 def test_bottleneck(run, workload, expected):
-    (finding,) = (finding for finding in findings(run) if finding.workload == workload)
-    assert (finding.bottleneck, finding.location) == expected
+    (finding,) = (finding for finding in workload_results(run) if finding.workload == workload)
+    assert (finding.bottleneck, finding.bottleneck_location) == expected
 
 
 def test_a_run_is_compared_with_the_latest_one_that_had_the_same_settings():
     first = replica_3_run(100)
-    longer = replace(first, finished_at=200.0, settings=BenchmarkSettings(seconds=60))
+    longer = replace(first, finished_at=200.0, settings=BenchmarkSettings(workload_seconds=60))
     tuned = replace(replica_3_run(150), finished_at=300.0, options={"client.event-threads": "4"})
     assert previous_run(tuned, [first, longer, tuned]) == first
     assert changed_options(first, tuned) == {"client.event-threads": (None, "4")}
-    assert findings(tuned, first)[0].earlier_rate == 100
+    assert workload_results(tuned, first)[0].earlier_rate == 100
 
 
 def test_a_damaged_file_is_named_and_hides_no_other_run():

@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Risk
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.subsystems.gluster.bitrot import cli, plans, read
 from nasclustergui.subsystems.gluster.bitrot.heal import (
-    heal_blocker,
+    heal_blocking_reason,
     parse_copy,
     parse_signature,
     plan_heal_corrupted,
@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.bitrot.heal import (
 )
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.drivers import checks
+from nasclustergui.subsystems.gluster.drivers import preconditions_by_name
 from nasclustergui.subsystems.gluster.model import Volume, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool
 from tests.recorded.fake_gluster import FakeNodes, make_response, recorded
@@ -86,11 +86,11 @@ def test_scrub_status_is_parsed() -> None:
     scrub = read.parse_scrub(make_response(STATUS_COMMAND, STATUS))
     assert (scrub.running, scrub.paused, scrub.throttle, scrub.frequency) == (False, False, "aggressive", "daily")
     first, second = scrub.nodes
-    assert (first.scrubbed, first.skipped, first.errors, first.seconds) == (3, 1, 1, 62.0)
+    assert (first.scrubbed_count, first.skipped_count, first.error_count, first.last_run_seconds) == (3, 1, 1, 62.0)
     assert first.last_run_at == 1_795_438_204.0
     assert second.last_run_at is None
     # Gluster joins the hard links of a file with a colon, so its path is ignored.
-    assert scrub.corrupted == (CorruptedFile(GFID, "/bricks/d1/b"),)
+    assert scrub.corrupted_files == (CorruptedFile(GFID, "/bricks/d1/b"),)
     assert read.parse_scrub(make_response(STATUS_COMMAND, STATUS.replace("Active (Idle)", "pause (Idle)"))).paused
     assert read.parse_scrub(make_response(STATUS_COMMAND, STATUS.replace("(Idle)", "(In Progress)"))).running
 
@@ -160,21 +160,21 @@ def copies(*integrities: tuple[CopyIntegrity, str]) -> tuple[FileCopy, ...]:
     ],
 )
 def test_only_good_copy_is_never_removed(others: tuple[tuple[CopyIntegrity, str], ...], why: str) -> None:
-    reason = heal_blocker(ENABLED_VOLUME, ENABLED_VOLUME.bricks[0].name, copies(*others))
+    reason = heal_blocking_reason(ENABLED_VOLUME, ENABLED_VOLUME.bricks[0].name, copies(*others))
     assert reason == "" if not why else why in reason
 
 
 def test_distributed_and_dispersed_volumes() -> None:
     spread = volume(VolumeType.DISTRIBUTE)
     bad = FileCopy(spread.bricks[0].name, CopyIntegrity.CORRUPT, 1, OTHER_CHECKSUM)
-    assert "only copy" in heal_blocker(spread, bad.brick, [bad])
+    assert "only copy" in heal_blocking_reason(spread, bad.brick, [bad])
     parts = volume(VolumeType.DISPERSE, (1, 2, 3, 4, 5, 6), redundancy=2)
     names = [brick.name for brick in parts.bricks]
     good = [FileCopy(name, CopyIntegrity.VERIFIED, 1, str(i)) for i, name in enumerate(names[1:])]
     bad = FileCopy(names[0], CopyIntegrity.CORRUPT, 1, OTHER_CHECKSUM)
-    assert heal_blocker(parts, bad.brick, [bad, *good]) == ""
-    assert "Only 3 other fragments" in heal_blocker(parts, bad.brick, [bad, *good[:3]])
-    assert "not marked" in heal_blocker(ENABLED_VOLUME, ENABLED_VOLUME.bricks[0].name, ())
+    assert heal_blocking_reason(parts, bad.brick, [bad, *good]) == ""
+    assert "Only 3 other fragments" in heal_blocking_reason(parts, bad.brick, [bad, *good[:3]])
+    assert "not marked" in heal_blocking_reason(ENABLED_VOLUME, ENABLED_VOLUME.bricks[0].name, ())
 
 
 def test_heal_plan() -> None:
@@ -186,9 +186,9 @@ def test_heal_plan() -> None:
     remove, look, heal = plan.steps
     assert remove.node == "node1"
     assert remove.command.argv[4:] == (ENABLED_VOLUME.bricks[0].path, GFID, "/dir/a b")
-    assert "bitrot_good_copies" in remove.check
+    assert "bitrot_good_copies" in remove.precondition
     assert look.node == "node2"  # a good copy has all the hard links
-    assert heal.follow == "bitrot_healed"
+    assert heal.background_task == "bitrot_healed"
     for found, known, text in (
         ([], good, "No file"),
         ([replace(file, path="")], good, "path"),
@@ -234,13 +234,13 @@ def test_enable_disable_and_settings() -> None:
 
 def test_scrub_requires_all_scrubbers_to_run() -> None:
     step = plans.plan_scrub(ENABLED_VOLUME, "ondemand", state(ENABLED_VOLUME), "lab").steps[0]
-    assert "bitrot_scrubbers_run" in step.check
+    assert "bitrot_scrubbers_run" in step.precondition
     assert (
         "bitrot_scrubbers_run"
-        not in plans.plan_scrub(ENABLED_VOLUME, "pause", state(ENABLED_VOLUME), "lab").steps[0].check
+        not in plans.plan_scrub(ENABLED_VOLUME, "pause", state(ENABLED_VOLUME), "lab").steps[0].precondition
     )
-    check = checks()["bitrot_scrubbers_run"]
-    job = Job("scrub", quiet=True)
+    check = preconditions_by_name()["bitrot_scrubbers_run"]
+    job = Job("scrub", unlisted=True)
 
     def said_by(text: str) -> Pool:
         client = GlusterClient(FakeNodes(lambda _node, _words: Result(0, text)))

@@ -116,7 +116,7 @@ def test_source_of_a_bind_mount_is_checked_too():
         Harm.OUTAGE,
         "Brick node2:/bricks/d1/data0 would stay offline after the reboot",
     )
-    assert effect.remedy().title == "Mount /srv/a at boot on node2"
+    assert effect.remedy_plan_factory().title == "Mount /srv/a at boot on node2"
 
 
 @pytest.mark.parametrize("result", [Result(4, "", "findmnt is not installed"), Result(0, f"@\n{IN_FSTAB}")])
@@ -128,5 +128,5 @@ def test_unreadable_mounts_are_unknown(result):
 def test_undo_restores_the_previous_canmount(previous: str) -> None:
     (obstacle,) = obstacles_in(f"{ZFS}zfs canmount={previous}\nzfs service=enabled\n")
     (step,) = plan_mount_at_boot(obstacle, "node1", "lab").steps
-    assert step.undo is not None
-    assert step.undo.argv == ("zfs", "set", f"canmount={previous}", "tank")
+    assert step.undo_command is not None
+    assert step.undo_command.argv == ("zfs", "set", f"canmount={previous}", "tank")

@@ -41,8 +41,8 @@ def test_all_path_states_are_distinguished(tmp_path: Path) -> None:
     names = ("absent", "empty", "files", "brick", "file", "none/deep")
     found = inspect(*(tmp_path / name for name in names))
     assert [site.state.value for site in found] == ["absent", "empty", "files", "leftover", "no-directory", "no-parent"]
-    assert [site.entries for site in found] == [0, 0, 1, 0, 0, 0]
-    assert [site.occupied for site in found] == [False, False, True, True, False, False]
+    assert [site.entry_count for site in found] == [0, 0, 1, 0, 0, 0]
+    assert [site.has_old_content for site in found] == [False, False, True, True, False, False]
 
 
 def test_directory_on_failing_disk_is_not_reported_empty(tmp_path: Path) -> None:
@@ -67,7 +67,7 @@ def test_volume_id_is_read_on_brick_and_its_parents(tmp_path: Path) -> None:
     except OSError:
         pytest.skip("this file system has no trusted attributes")
     marked, inside = inspect(brick, brick / "inner")
-    assert (marked.state, marked.volume_id, marked.entries) == (BrickPathState.LEFTOVER, OLD_VOLUME_ID, 1)
+    assert (marked.state, marked.volume_id, marked.entry_count) == (BrickPathState.LEFTOVER, OLD_VOLUME_ID, 1)
     assert (inside.state, inside.volume_id) == (BrickPathState.INSIDE, OLD_VOLUME_ID)
 
 
@@ -116,7 +116,7 @@ def test_former_brick_names_its_volume_if_it_exists() -> None:
 
 
 def test_rename_steps_come_first_and_can_be_undone() -> None:
-    plan = Plan("Create volume data", "lab", (), undo="Delete it.")
+    plan = Plan("Create volume data", "lab", (), undo_text="Delete it.")
     site = BrickPath("node2", "/bricks/d1/data", BrickPathState.LEFTOVER, OLD_VOLUME_ID, 2)
     assert with_rename_steps(plan, ()) == plan
     made = with_rename_steps(plan, (site, replace(site, node="node3")))
@@ -125,9 +125,9 @@ def test_rename_steps_come_first_and_can_be_undone() -> None:
     assert first.command.argv[:3] == ("sh", "-c", RENAME_SCRIPT)
     aside = first.command.argv[-1]
     assert aside.startswith("/bricks/d1/data.before-20")
-    assert first.undo is not None
-    assert first.undo.argv[-2:] == ("/bricks/d1/data", aside)
-    assert first.args["volume_id"] == OLD_VOLUME_ID
+    assert first.undo_command is not None
+    assert first.undo_command.argv[-2:] == ("/bricks/d1/data", aside)
+    assert first.driver_args["volume_id"] == OLD_VOLUME_ID
     assert "2 old directories are renamed" in made.consequences[-1].title
 
 

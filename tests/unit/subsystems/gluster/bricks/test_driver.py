@@ -26,10 +26,10 @@ from nasclustergui.subsystems.gluster.bricks.driver import (
     read_remaining_files,
     remaining_files_command,
 )
-from nasclustergui.subsystems.gluster.bricks.only_copy import read_pending
+from nasclustergui.subsystems.gluster.bricks.only_copy import read_pending_heals
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
-from nasclustergui.subsystems.gluster.drivers import Pool, checks, follows
+from nasclustergui.subsystems.gluster.drivers import Pool, preconditions_by_name, task_waiters_by_name
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, ok, recorded, refused
 from tests.recorded.pools import state, volume, with_bricks
@@ -53,7 +53,7 @@ BRICK = "node4:/bricks/d2/dist"
 DISTRIBUTED = volume(VolumeType.DISTRIBUTE, (1, 2, 3, 4), name="dist")
 DISTRIBUTED = with_bricks(DISTRIBUTED, None, None, None, {"path": "/bricks/d2/dist"})
 NODES = ("node1", "node2", "node3", "node4")
-STEP = Step("", "node1", Command(("true",)), "gluster", args={"volume": "dist", "bricks": BRICK})
+STEP = Step("", "node1", Command(("true",)), "gluster", driver_args={"volume": "dist", "bricks": BRICK})
 
 
 @pytest.fixture(autouse=True)
@@ -91,12 +91,13 @@ def test_following_ends_when_all_files_are_migrated() -> None:
     job = follow_removal_with(RUNNING, RUNNING, COMPLETED)
     assert "node4: completed, 1,870 files migrated" in job_output(job)
     assert job.progress == 1.0
-    assert "Migrating files from node4:/bricks/d2/dist: 1870 files migrated" in job.step
+    assert "Migrating files from node4:/bricks/d2/dist: 1870 files migrated" in job.activity_text
 
 
 def test_each_node_is_reported_separately() -> None:
     assert (
-        "node3: completed, 242 files migrated; node4: completed, 259 files migrated" in follow_removal_with(PAIR).step
+        "node3: completed, 242 files migrated; node4: completed, 259 files migrated"
+        in follow_removal_with(PAIR).activity_text
     )
 
 
@@ -155,7 +156,7 @@ def test_cancel_ends_following() -> None:
 
 
 def run_check(name: str, script: Callable[[str, tuple[str, ...]], Reply], found: GlusterState | None = None) -> str:
-    return checks()[name](pool_of(script, found), STEP, Job("check"))
+    return preconditions_by_name()[name](pool_of(script, found), STEP, Job("check"))
 
 
 def answers(status: Reply, left: str = "0\n", tasks: Reply = TASKS) -> Callable[[str, tuple[str, ...]], Reply]:
@@ -195,11 +196,11 @@ def test_removal_must_match_plan() -> None:
 
 
 def test_changed_bricks_invalidate_plan() -> None:
-    step = replace(STEP, args={"volume": "dist", "shape": "\n".join(b.name for b in DISTRIBUTED.bricks)})
+    step = replace(STEP, driver_args={"volume": "dist", "shape": "\n".join(b.name for b in DISTRIBUTED.bricks)})
     pool = pool_of(lambda _node, _words: ok())
-    assert checks()["same_shape"](pool, step, Job("check")) == ""
+    assert preconditions_by_name()["same_shape"](pool, step, Job("check")) == ""
     fewer = pool_of(lambda _node, _words: ok(), state(replace(DISTRIBUTED, bricks=DISTRIBUTED.bricks[:3])))
-    assert "have changed since the plan was made" in checks()["same_shape"](fewer, step, Job("check"))
+    assert "have changed since the plan was made" in preconditions_by_name()["same_shape"](fewer, step, Job("check"))
 
 
 @pytest.mark.parametrize(
@@ -213,19 +214,19 @@ def test_changed_bricks_invalidate_plan() -> None:
     ],
 )
 def test_new_replicas_require_empty_directories(told: str, said: str) -> None:
-    step = replace(STEP, args={"sites": "node3:/bricks/d4/data"})
-    why = checks()["dirs_empty"](pool_of(lambda _node, _words: Result(0, told)), step, Job("check"))
+    step = replace(STEP, driver_args={"sites": "node3:/bricks/d4/data"})
+    why = preconditions_by_name()["dirs_empty"](pool_of(lambda _node, _words: Result(0, told)), step, Job("check"))
     assert said in why
     assert bool(why) is bool(said)
 
 
 def test_uninspectable_brick_raises() -> None:
-    step = replace(STEP, args={"sites": "node3:/bricks/d4/data"})
+    step = replace(STEP, driver_args={"sites": "node3:/bricks/d4/data"})
     with pytest.raises(Unreachable):
-        checks()["dirs_empty"](pool_of(lambda _node, _words: Unreachable("node3")), step, Job("check"))
+        preconditions_by_name()["dirs_empty"](pool_of(lambda _node, _words: Unreachable("node3")), step, Job("check"))
     with pytest.raises(UnexpectedOutput, match="its node is not in the profile"):
         read_remaining_files(pool_of(lambda _n, _w: ok()), [replace(DISTRIBUTED.bricks[0], node="")], Job("check"))
-    assert "removal" in follows()
+    assert "removal" in task_waiters_by_name()
 
 
 # ---- Remaining files
@@ -289,7 +290,7 @@ def rep3() -> Volume:
 
 
 def test_offline_brick_is_counted_on_its_disk() -> None:
-    pending = read_pending(pool_of(heal_script(recorded("heal-info-node4-off"))), rep3(), Job("read"))
+    pending = read_pending_heals(pool_of(heal_script(recorded("heal-info-node4-off"))), rep3(), Job("read"))
     assert dict(pending) == {"node1:/bricks/d1/rep3": 0, "node2:/bricks/d1/rep3": 0, "node4:/bricks/d1/rep3n": 4}
     assert pending.entries_by_brick["node1:/bricks/d1/rep3"] == frozenset()
 
@@ -298,26 +299,26 @@ def test_offline_node_leaves_its_brick_unknown() -> None:
     def script(node: str, words: tuple[str, ...]) -> Reply:
         return Unreachable(node) if node == "node4" else heal_script(recorded("heal-info-node4-off"))(node, words)
 
-    assert read_pending(pool_of(script), rep3(), Job("read"))["node4:/bricks/d1/rep3n"] is None
+    assert read_pending_heals(pool_of(script), rep3(), Job("read"))["node4:/bricks/d1/rep3n"] is None
 
 
 def test_refused_heal_info_falls_back_to_counting_on_disks() -> None:
     script = heal_script(refused("rep3: Not able to fetch volfile from glusterd"))
-    assert set(read_pending(pool_of(script), rep3(), Job("read")).values()) == {4}
-    assert dict(read_pending(pool_of(script), DISTRIBUTED, Job("read"))) == {}
+    assert set(read_pending_heals(pool_of(script), rep3(), Job("read")).values()) == {4}
+    assert dict(read_pending_heals(pool_of(script), DISTRIBUTED, Job("read"))) == {}
 
 
 def test_only_copy_check_is_repeated_before_step() -> None:
     two = volume(VolumeType.REPLICATE, (1, 2), name="dist")
-    step = replace(STEP, args={"volume": "dist", "bricks": two.bricks[0].name})
+    step = replace(STEP, driver_args={"volume": "dist", "bricks": two.bricks[0].name})
     script = heal_script(refused("dist: Not able to fetch volfile from glusterd"))
-    why = checks()["not_only_copy"](pool_of(script, state(two)), step, Job("check"))
+    why = preconditions_by_name()["not_only_copy"](pool_of(script, state(two)), step, Job("check"))
     assert "4 entries are pending heal" in why
     nothing = heal_script(refused("dist: Not able to fetch volfile from glusterd"), "0\n")
-    assert checks()["not_only_copy"](pool_of(nothing, state(two)), step, Job("check")) == ""
+    assert preconditions_by_name()["not_only_copy"](pool_of(nothing, state(two)), step, Job("check")) == ""
     late = pool_of(nothing, state(two, status_error="glusterd hung."))
-    assert "also exists elsewhere: glusterd hung." in checks()["not_only_copy"](late, step, Job("check"))
-    assert "no longer exists" in checks()["not_only_copy"](pool_of(nothing, state()), step, Job("check"))
+    assert "also exists elsewhere: glusterd hung." in preconditions_by_name()["not_only_copy"](late, step, Job("check"))
+    assert "no longer exists" in preconditions_by_name()["not_only_copy"](pool_of(nothing, state()), step, Job("check"))
 
 
 def test_remove_brick_command_with_replica_count() -> None:

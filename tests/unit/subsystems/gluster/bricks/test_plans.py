@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.bricks.plans import (
     plan_retry_removal,
     plan_stop_removal,
 )
-from nasclustergui.subsystems.gluster.bricks.removal import RemovalMeter, check_space, estimate_files_on
+from nasclustergui.subsystems.gluster.bricks.removal import RemovalMeter, assess_space, estimate_files_on
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec, suggest_bricks_to_remove
 from nasclustergui.subsystems.gluster.bricks.replica_plans import plan_increase_replicas, plan_reduce_replicas
 from nasclustergui.subsystems.gluster.layout import BrickSpec
@@ -53,9 +53,9 @@ def healed(found: Volume) -> Volume:
 
 def with_removal(found: Volume, status: TaskState = TaskState.RUNNING, moved: int = 0, failures: int = 0) -> Volume:
     """Return the volume with a removal of its last set in progress."""
-    bricks = tuple(b.name for b in found.sets[-1])
+    bricks = tuple(b.name for b in found.brick_sets[-1])
     done = task(TaskKind.REMOVE_BRICK, status, moved, moved)
-    nodes = tuple(replace(n, failures=failures, state=status) for n in done.nodes)
+    nodes = tuple(replace(n, failures=failures, state=status) for n in done.node_progress)
     return replace(found, tasks=(Task(TaskKind.REMOVE_BRICK, status, "t1", nodes, bricks),))
 
 
@@ -75,10 +75,10 @@ def test_set_is_drained_before_it_is_removed() -> None:
         f"volume remove-brick data {bricks} commit",
     ]
     start, commit = plan.steps
-    assert (start.follow, str(start.undo).rsplit(" ", 1)[1]) == ("removal", "stop")
-    assert commit.check == "same_removal bricks_emptied"
+    assert (start.background_task, str(start.undo_command).rsplit(" ", 1)[1]) == ("removal", "stop")
+    assert commit.precondition == "same_removal bricks_emptied"
     assert plan.risk is Risk.CAUTION
-    assert "force-migration" in plan.prompts[0]
+    assert "force-migration" in plan.auto_confirmed_prompts[0]
     assert "Usable capacity afterwards: 100.0\u00a0GiB" in consequence_titles(plan)
     assert plan_removal_start(REPLICA_2, names(REPLICA_2, 3, 4), state(REPLICA_2), "lab").steps == (start,)
 
@@ -128,16 +128,16 @@ def test_brick_on_offline_node_suggests_bringing_node_back() -> None:
 
 
 def test_space_check_respects_min_free_disk() -> None:
-    room = check_space(DISTRIBUTED, [3])
-    assert (room.needed, room.free, room.fits) == (50 * GIB, 3 * 40 * GIB, True)  # 10 % must remain free
+    room = assess_space(DISTRIBUTED, [3])
+    assert (room.needed_bytes, room.free_bytes, room.fits) == (50 * GIB, 3 * 40 * GIB, True)  # 10 % must remain free
     percent = replace(DISTRIBUTED, options={"cluster.min-free-disk": "40%"})
-    assert check_space(percent, [3]).free == 3 * 10 * GIB
+    assert assess_space(percent, [3]).free_bytes == 3 * 10 * GIB
     bytes_ = replace(DISTRIBUTED, options={"cluster.min-free-disk": "20GB"})
-    assert check_space(bytes_, [3]).free == 3 * 30 * GIB
-    assert check_space(replace(DISTRIBUTED, options={"cluster.min-free-disk": "some"}), [3]).free == 3 * 40 * GIB
-    assert check_space(with_bricks(DISTRIBUTED, {"free": None}), [3]).fits is None
-    parity = check_space(DISPERSED, [1])
-    assert (parity.needed, parity.free) == (2 * 50 * GIB, 2 * 40 * GIB)
+    assert assess_space(bytes_, [3]).free_bytes == 3 * 30 * GIB
+    assert assess_space(replace(DISTRIBUTED, options={"cluster.min-free-disk": "some"}), [3]).free_bytes == 3 * 40 * GIB
+    assert assess_space(with_bricks(DISTRIBUTED, {"free": None}), [3]).fits is None
+    parity = assess_space(DISPERSED, [1])
+    assert (parity.needed_bytes, parity.free_bytes) == (2 * 50 * GIB, 2 * 40 * GIB)
 
 
 def test_shared_disks_turn_space_refusal_into_warning() -> None:
@@ -165,7 +165,7 @@ def test_removal_in_progress_is_followed_and_committed() -> None:
         f"volume remove-brick data {bricks} status",
         f"volume remove-brick data {bricks} commit",
     ]
-    assert plan.steps[0].follow == "removal"
+    assert plan.steps[0].background_task == "removal"
     assert "40 files migrated" in consequence_titles(plan)[0]
     commit = plan_removal_commit(with_removal(REPLICA_2, TaskState.COMPLETED), state(found), "lab")
     assert command_lines(commit) == [f"volume remove-brick data {bricks} commit"]
@@ -216,7 +216,7 @@ def test_forced_removal_is_destructive_and_warns_of_loss() -> None:
     assert command_lines(plan) == ["volume remove-brick data node4:/bricks/d1/data3 force"]
     assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert plan.consequences[0].severity is Severity.CRITICAL
-    assert "will not migrate files" in plan.prompts[0]
+    assert "will not migrate files" in plan.auto_confirmed_prompts[0]
     found = with_removal(DISTRIBUTED, TaskState.FAILED)
     assert plan_force_removal(found, names(DISTRIBUTED, 4), state(found), "lab").steps
     with pytest.raises(InvalidInput, match="being removed"):
@@ -228,8 +228,8 @@ def test_progress_counts_migrated_files() -> None:
     for second in range(6):
         estimate = meter.add(second, task(TaskKind.REMOVE_BRICK, TaskState.RUNNING, 300, 100 * second))
     assert estimate.progress == pytest.approx(0.5)
-    assert estimate.seconds_left is not None
-    assert estimate.seconds_left[0] < 5 < estimate.seconds_left[2]
+    assert estimate.seconds_left_range is not None
+    assert estimate.seconds_left_range[0] < 5 < estimate.seconds_left_range[2]
     assert meter.add(7, task(TaskKind.REMOVE_BRICK, TaskState.RUNNING, 300, 2000)).progress == 0.99
     assert meter.add(8, task(TaskKind.REMOVE_BRICK, TaskState.COMPLETED, 300, 2000)).progress == 1.0
     assert RemovalMeter(None).add(1, task(TaskKind.REMOVE_BRICK)).progress is None
@@ -246,7 +246,7 @@ def test_reducing_replicas_needs_force_and_typed_name() -> None:
     plan = plan_reduce_replicas(found, names(REPLICA_3, 3), state(found), "lab")
     assert command_lines(plan) == ["volume remove-brick data replica 2 node3:/bricks/d1/data0 force"]
     assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
-    assert "not_only_copy" in plan.steps[0].check
+    assert "not_only_copy" in plan.steps[0].precondition
     assert "Every file will have 2 replicas instead of 3 replicas" in consequence_titles(plan)
     assert "Two replicas without an arbiter are prone to split-brain" in consequence_titles(plan)
 
@@ -276,7 +276,7 @@ def test_insisting_reports_what_is_lost() -> None:
     plan = plan_reduce_replicas(found, names(found, 1, 3), state(found), "lab", allow_data_loss=True)
     assert plan.consequences[0].severity is Severity.CRITICAL
     assert "4 entries are pending heal" in plan.consequences[0].title
-    assert "not_only_copy" not in plan.steps[0].check
+    assert "not_only_copy" not in plan.steps[0].precondition
 
 
 def test_arbiter_can_be_removed_and_one_replica_may_remain() -> None:
@@ -302,7 +302,7 @@ def spec(node: int, free: int = 90 * GIB, mount: str = "/bricks/d2") -> BrickSpe
         path=f"{mount.rstrip('/')}/data",
         node=f"node{node}",
         rack="",
-        mount=mount,
+        mount_point=mount,
         size=100 * GIB,
         free=free,
     )
@@ -315,10 +315,10 @@ def test_new_replicas_are_added_and_healed() -> None:
         "volume add-brick data replica 3 node3:/bricks/d2/data",
         "volume heal data full",
     ]
-    assert plan.steps[1].follow == "heal"
-    assert plan.steps[0].args["sites"] == "node3:/bricks/d2/data"
-    assert "dirs_empty" in plan.steps[0].check
-    assert plan.prompts == ()
+    assert plan.steps[1].background_task == "heal"
+    assert plan.steps[0].driver_args["sites"] == "node3:/bricks/d2/data"
+    assert "dirs_empty" in plan.steps[0].precondition
+    assert plan.auto_confirmed_prompts == ()
     stopped = replace(found, status=VolumeStatus.STOPPED)
     assert len(plan_increase_replicas(stopped, ReplicaSpec(3), [spec(3)], state(stopped), "lab").steps) == 1
 
@@ -336,7 +336,7 @@ def test_adding_arbiter_and_second_replica() -> None:
     assert command_lines(plan)[0] == "volume add-brick data replica 3 arbiter 1 node3:/bricks/d2/data"
     one = volume(VolumeType.DISTRIBUTE, (1,))
     plan = plan_increase_replicas(one, ReplicaSpec(2), [spec(2)], state(one), "lab")
-    assert "split-brain" in plan.prompts[0]
+    assert "split-brain" in plan.auto_confirmed_prompts[0]
 
 
 @pytest.mark.parametrize(
@@ -366,4 +366,4 @@ def test_invalid_replica_increase_is_refused(
 )
 def test_min_free_disk_is_a_percentage_below_100_and_otherwise_a_size(setting: str, free_gib: int) -> None:
     configured = replace(DISTRIBUTED, options={"cluster.min-free-disk": setting})
-    assert check_space(configured, [3]).free == 3 * free_gib * GIB
+    assert assess_space(configured, [3]).free_bytes == 3 * free_gib * GIB

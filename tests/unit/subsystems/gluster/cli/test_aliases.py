@@ -36,7 +36,7 @@ def test_rebalance_accepts_both_names_of_repair(action: str, monkeypatch: pytest
     def read_survey(*_arguments: object) -> None:
         raise InvalidInput("surveyed")
 
-    monkeypatch.setattr(rebalance_cli, "read_volume", lambda _session, _options: (None, None))
+    monkeypatch.setattr(rebalance_cli, "read_pool_and_volume", lambda _session, _options: (None, None))
     monkeypatch.setattr(rebalance_cli, "_read_survey", read_survey)
     session = argparse.Namespace(profile=argparse.Namespace(name="lab"))
     with pytest.raises(InvalidInput, match="surveyed"):

@@ -31,7 +31,7 @@ def test_commands_wait_for_brick_status(module: str, function: str, words: dict[
     def hasty(_job: Job) -> GlusterState:
         raise AssertionError("brick states would be missing after a moment")
 
-    gluster = SimpleNamespace(pool=SimpleNamespace(read=patient), read=hasty)
+    gluster = SimpleNamespace(pool=SimpleNamespace(read_full_state=patient), read=hasty)
     session = SimpleNamespace(nodes=SimpleNamespace(connect_all=lambda: None), require_manager=lambda _service: gluster)
     run = getattr(import_module(f"nasclustergui.subsystems.gluster.{module}.cli"), function)
     with pytest.raises(InvalidInput, match="Volume “nosuch” does not exist"):

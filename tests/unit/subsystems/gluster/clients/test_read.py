@@ -91,7 +91,7 @@ def test_processes_are_classified_by_command_line() -> None:
     assert {p.pid: (p.kind, p.mount_point) for p in found} == {
         512: (ClientKind.DAEMON, ""),
         600: (ClientKind.MOUNT, "/mnt/data"),
-        70: (ClientKind.PROGRAM, ""),
+        70: (ClientKind.GFAPI_PROGRAM, ""),
     }
     assert ("10.241.0.11", "49133", "57507") in next(p.endpoints for p in found if p.pid == 600)
     with pytest.raises(UnexpectedOutput, match="ss is not installed"):
@@ -104,13 +104,13 @@ def test_clients_are_grouped_by_process_and_host() -> None:
     mount = known["node1", ClientKind.MOUNT, "/mnt/data"]
     assert mount.bricks == ("node1:/bricks/d1/rep3", "node2:/bricks/d1/rep3")
     assert mount.pid == 600
-    assert known["web4.example.org", ClientKind.OUTSIDE, ""].processes == 1
+    assert known["web4.example.org", ClientKind.EXTERNAL_HOST, ""].min_process_count == 1
     assert found.node_errors == {"node2": "ss is not installed", "node3": "ss is not installed"}
     assert found.connected_clients().hosts[0] == "10.241.0.11"
     assert "not connected to node3:/bricks/d1/rep3" in " ".join(warnings(found))
-    rows = client_rows(found, daemons=False)
+    rows = client_rows(found, include_daemons=False)
     assert all(child.data.kind is not ClientKind.DAEMON for row in rows for child in row.children)  # type: ignore[attr-defined]
-    assert len(client_rows(found, daemons=True)) >= len(rows)
+    assert len(client_rows(found, include_daemons=True)) >= len(rows)
     assert "daemon" in summary(found)
 
 
@@ -148,11 +148,11 @@ def test_clients_are_unknown_if_gluster_cannot_list_them() -> None:
         == ConnectedClients()
     )
     silent = read_connected_clients(pool_of(ClientNodes(recorded("volume-status-rep3-client-list"))), REP3, Job("t"))
-    assert silent.unknown_reason == "None of its bricks reported their clients."
+    assert silent.unknown_reason == "No brick of the volume reported its clients."
 
 
 def test_reading_clients_times_out() -> None:
     pool = pool_of(ClientNodes())
-    with pool.client._locking_slot.held(Job("first")):  # another of the application's commands is running
+    with pool.client._locking_slot.hold_slot(Job("first")):  # another of the application's commands is running
         found = read_connected_clients(pool, REP3, Job("t"), timeout=0.15)
     assert "did not respond within" in found.unknown_reason

@@ -33,8 +33,8 @@ def test_volume_info_of_arbiter_volume() -> None:
 def test_volume_info_groups_bricks_into_sets(name: str, kind: VolumeType, sets: int, size: int) -> None:
     (volume,) = volumes.parse_volumes(answer(name))
     assert volume.type is kind
-    assert len(volume.sets) == sets
-    assert {len(group) for group in volume.sets} == {size}
+    assert len(volume.brick_sets) == sets
+    assert {len(group) for group in volume.brick_sets} == {size}
 
 
 def test_volume_info_reports_status_and_snapshot_count() -> None:
@@ -77,7 +77,7 @@ Brick3: node3:/b/disp
 Brick4: node4:/b/disp
 """
     arbiter, disperse = volumes.parse_volumes_plain(make_response("gluster volume info", plain))
-    assert (arbiter.type, arbiter.replica, arbiter.arbiter, len(arbiter.sets)) == (VolumeType.ARBITER, 3, 1, 2)
+    assert (arbiter.type, arbiter.replica, arbiter.arbiter, len(arbiter.brick_sets)) == (VolumeType.ARBITER, 3, 1, 2)
     assert arbiter.bricks[2].path == "/bricks/d2/lat\udce9n"
     assert arbiter.bricks[2].arbiter
     assert arbiter.options == {"nfs.disable": "on"}
@@ -134,7 +134,7 @@ def test_status_with_offline_brick() -> None:
         ("node2", False, None, None),
         ("node4", True, 60575, 894),
     ]
-    assert {daemon.kind for daemon in report.daemons} == {status.SELF_HEAL}
+    assert {daemon.kind for daemon in report.daemons} == {status.SELF_HEAL_DAEMON}
     assert len(report.daemons) == 4
 
 
@@ -168,15 +168,15 @@ def test_status_separates_daemons_from_bricks() -> None:
 def test_rebalance_status_per_node() -> None:
     task = tasks.parse_rebalance(answer("rebalance-status-inprogress-2s"))
     assert (task.kind, task.state) == (TaskKind.REBALANCE, TaskState.RUNNING)
-    assert sum(node.lookups for node in task.nodes) == 1016
-    assert [node.state for node in task.nodes] == [
+    assert sum(node.lookups for node in task.node_progress) == 1016
+    assert [node.state for node in task.node_progress] == [
         TaskState.RUNNING,
         TaskState.COMPLETED,
         TaskState.COMPLETED,
         TaskState.RUNNING,
     ]
-    assert task.nodes[3].node == "localhost"
-    assert task.nodes[3].seconds == 5.0
+    assert task.node_progress[3].node == "localhost"
+    assert task.node_progress[3].run_time_seconds == 5.0
 
 
 def test_rebalance_status_reports_fix_layout_and_stop() -> None:
@@ -184,7 +184,7 @@ def test_rebalance_status_reports_fix_layout_and_stop() -> None:
     stopped = tasks.parse_rebalance(answer("rebalance-stop-ok"))
     assert (fix_layout.kind, fix_layout.state) == (TaskKind.FIX_LAYOUT, TaskState.RUNNING)
     assert stopped.state is TaskState.STOPPED
-    assert sum(node.files for node in stopped.nodes) == 181
+    assert sum(node.files for node in stopped.node_progress) == 181
 
 
 def test_rebalance_that_failed_on_one_node_is_failed() -> None:
@@ -221,7 +221,7 @@ def test_peer_can_have_several_host_names() -> None:
 
 def test_heal_info_with_disconnected_brick() -> None:
     bricks = heal.parse_heal_info(answer("heal-info-node4-off"))
-    assert [(b.brick, b.connected, b.entries) for b in bricks] == [
+    assert [(b.brick, b.connected, b.entry_count) for b in bricks] == [
         ("node1:/bricks/d1/rep3", True, 0),
         ("node2:/bricks/d1/rep3", True, 0),
         ("node4:/bricks/d1/rep3n", False, None),
@@ -230,7 +230,7 @@ def test_heal_info_with_disconnected_brick() -> None:
 
 def test_heal_summary_with_concatenated_status() -> None:
     bricks = heal.parse_heal_info(answer("heal-info-summary-brick-down"))
-    assert [(b.entries, b.pending, b.split_brain) for b in bricks] == [
+    assert [(b.entry_count, b.pending_count, b.split_brain_count) for b in bricks] == [
         (3025, 3025, 0),
         (None, None, None),
         (3025, 3025, 0),
@@ -247,7 +247,7 @@ def test_plain_heal_info_keeps_names_that_are_not_utf8() -> None:
     text = (FOLDER / "heal-info-with-split-brain.plain").read_bytes().decode("utf-8", "surrogateescape")
     body = text.partition("--- stdout\n")[2].partition("\n--- stderr")[0]
     bricks = heal.parse_heal_info_plain(make_response("gluster volume heal sb info", body))
-    assert [(b.entries, b.split_brain) for b in bricks] == [(9, 7), (9, 7)]
+    assert [(b.entry_count, b.split_brain_count) for b in bricks] == [(9, 7), (9, 7)]
     assert ("", "/d/latin\udce9") in bricks[0].files
     assert ("", '/d/we <ird> & na"me é') in bricks[0].files
     assert bricks[0].brick == "node1:/bricks/d3/sb"
@@ -284,8 +284,10 @@ def test_crawl_statistics() -> None:
 
 
 def test_partly_successful_split_brain_resolution_is_accepted() -> None:
-    heal.check_resolution(answer("split-brain-resolve-source-brick-all"))  # five files were resolved and one failed
-    heal.check_resolution(answer("split-brain-resolve-gfid-mismatch"))
+    heal.require_split_brain_resolved(
+        answer("split-brain-resolve-source-brick-all")
+    )  # five files were resolved and one failed
+    heal.require_split_brain_resolved(answer("split-brain-resolve-gfid-mismatch"))
 
 
 def test_version() -> None:

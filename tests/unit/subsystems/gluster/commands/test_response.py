@@ -289,7 +289,7 @@ def test_builders_use_cli_argument_order() -> None:
     ],
 )
 def test_locking_commands_are_marked(command: Command, locked: bool) -> None:
-    assert (command.lock == "gluster") is locked
+    assert (command.lock_name == "gluster") is locked
 
 
 def test_own_timeout_slightly_exceeds_cli_timeout() -> None:

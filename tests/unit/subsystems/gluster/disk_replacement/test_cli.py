@@ -25,7 +25,7 @@ def failed_disk() -> VolumeDiagnosis:
         storage=BrickStorage("node1", brick.path),
         online=False,
     )
-    return VolumeDiagnosis(state(volume()), volume(), bricks=(diagnosis,), only_copies={})
+    return VolumeDiagnosis(state(volume()), volume(), bricks=(diagnosis,), only_good_copy_by_brick={})
 
 
 def test_table_shows_the_label_of_the_fault(capsys: pytest.CaptureFixture[str]) -> None:

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import DirectorySta
 from nasclustergui.subsystems.gluster.disk_replacement.plans import plan_reset
 from nasclustergui.subsystems.gluster.disk_replacement.read import inspect_destination
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
-from nasclustergui.subsystems.gluster.drivers import Pool, checks
+from nasclustergui.subsystems.gluster.drivers import Pool, preconditions_by_name
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.pool import shell_command
 from tests.recorded.pools import GIB, state, with_bricks
@@ -65,7 +65,7 @@ EMPTY_LINE = "present\t-\t-\t0\t4096\t10\t5\t10\t5"
 
 
 def check(name: str, step: Step, result: Result) -> str:
-    return checks()[name](fake_pool(state(DOWN), {"node3": result}), step, Job(""))
+    return preconditions_by_name()[name](fake_pool(state(DOWN), {"node3": result}), step, Job(""))
 
 
 def test_disk_is_inspected_again_before_each_step() -> None:
@@ -89,15 +89,15 @@ def test_disk_is_inspected_again_before_each_step() -> None:
 def test_unreachable_nodes_are_reported() -> None:
     pool = fake_pool(state(DATA), {"node1": on_disk(LINE), "node3": CommandTimeout("node3", "it hangs")})
     found = inspect_paths(pool, {"node1": ["/a"], "node3": ["/b"], "other": ["/c"]}, Job(""))
-    assert found["node1", "/a"].unknown_reason == ""
-    assert "node3" in found["node3", "/b"].unknown_reason
-    assert found["other", "/c"].unknown_reason
+    assert found["node1", "/a"].inspection_error == ""
+    assert "node3" in found["node3", "/b"].inspection_error
+    assert found["other", "/c"].inspection_error
 
 
 def test_destination_must_be_valid_brick_on_known_node() -> None:
     pool = fake_pool(state(DATA), {"node3": on_disk(EMPTY_LINE)})
     spec, ground = inspect_destination(pool, state(DATA), "node3:/bricks/d1/new", Job(""))
-    assert (spec.node, spec.mount, ground.directory) == ("node3", "/bricks/d1", DirectoryState.PRESENT)
+    assert (spec.node, spec.mount_point, ground.directory_state) == ("node3", "/bricks/d1", DirectoryState.PRESENT)
     for bad in ("nonsense", "node9:/a", "node3:/a b"):
         with pytest.raises(InvalidInput):
             inspect_destination(pool, state(DATA), bad, Job(""))
@@ -110,10 +110,12 @@ def quick(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def newer_state(found: Volume) -> GlusterState:
-    return state(found, status_at=1e12)
+    return state(found, status_read_at=1e12)
 
 
-STEP = Step("", "node1", Command(("true",)), "gluster", args={"volume": "data", "brick": BRICK.name, "full": "yes"})
+STEP = Step(
+    "", "node1", Command(("true",)), "gluster", driver_args={"volume": "data", "brick": BRICK.name, "full": "yes"}
+)
 
 
 @pytest.mark.usefixtures("quick")
@@ -134,7 +136,7 @@ def test_a_brick_that_dies_ends_the_heal(monkeypatch: pytest.MonkeyPatch) -> Non
 
 @pytest.mark.usefixtures("quick")
 def test_a_brick_that_was_replaced_by_somebody_else_ends_the_watching() -> None:
-    step = replace(STEP, args={**STEP.args, "brick": "node9:/x"})
+    step = replace(STEP, driver_args={**STEP.driver_args, "brick": "node9:/x"})
     with pytest.raises(NasError, match="no longer a brick"):
         driver.follow_disk_heal(fake_pool(newer_state(DATA), {}), step, Job(""))
     with pytest.raises(NasError, match="no longer a brick"):
@@ -146,7 +148,7 @@ def count_results(*numbers: str) -> dict[str, Result | NasError]:
 
 
 def heal_summary(entries: int = 0, connected: bool = True) -> tuple[Any, ...]:
-    return tuple(SimpleNamespace(brick=b.name, connected=connected, entries=entries) for b in DATA.bricks)
+    return tuple(SimpleNamespace(brick=b.name, connected=connected, entry_count=entries) for b in DATA.bricks)
 
 
 @pytest.mark.usefixtures("quick")

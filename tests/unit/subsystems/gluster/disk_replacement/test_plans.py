@@ -15,10 +15,10 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, UnexpectedOut
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.commands import volume_heal_info
-from nasclustergui.subsystems.gluster.commands.changes import check_change
+from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault, BrickStorage, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.plans import (
@@ -32,10 +32,10 @@ from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnos
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy, plan_remedy, recommend_remedy
 from nasclustergui.subsystems.gluster.disk_replacement.storage import INSPECT_SCRIPT, parse_storage
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
-from nasclustergui.subsystems.gluster.drivers import checks, follows
+from nasclustergui.subsystems.gluster.drivers import preconditions_by_name, task_waiters_by_name
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import PeerState, TaskKind, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.pool import change_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.volumes import plans
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
@@ -88,9 +88,9 @@ def test_node_output_is_parsed() -> None:
         "node2", ["/bricks/d1/data"], script_output(LINE, fstab="# disks\nUUID=1 /bricks/d1 xfs defaults 0 0\n")
     )
     assert ground.mount == MountEntry("/dev/sdd", "/bricks/d1", "xfs", frozenset({"rw", "noatime"}))
-    assert (ground.directory, ground.volume_id, ground.entries) == (DirectoryState.PRESENT, ID, 255)
+    assert (ground.directory_state, ground.volume_id, ground.entry_count) == (DirectoryState.PRESENT, ID, 255)
     assert (ground.size, ground.free) == (137216 * 4096, 128008 * 4096)
-    assert (ground.inodes, ground.inodes_free, ground.fstab_mount) == (307200, 305635, "/bricks/d1")
+    assert (ground.inodes, ground.inodes_free, ground.fstab_mount_point) == (307200, 305635, "/bricks/d1")
     assert ground.kernel_messages == tuple(KERNEL_LOG.splitlines()[1:])  # sdd1 is a different device
 
 
@@ -98,9 +98,13 @@ def test_dead_disk_has_no_sizes_and_mount_with_space_is_found() -> None:
     dead = "unreadable\tInput/output error\t-\t0\t-\t-\t-\t-\t-"
     absent = "absent\t-\t-\t0\t4096\t10\t5\t10\t5"
     broken, read_only = parse_storage("node2", ["/bricks/d1/data", "/bricks/my disk/data"], script_output(dead, absent))
-    assert (broken.directory, broken.error, broken.size) == (DirectoryState.UNREADABLE, "Input/output error", None)
+    assert (broken.directory_state, broken.error, broken.size) == (
+        DirectoryState.UNREADABLE,
+        "Input/output error",
+        None,
+    )
     assert read_only.mount is not None
-    assert (read_only.mount.point, read_only.read_only) == ("/bricks/my disk", True)
+    assert (read_only.mount.mount_point, read_only.read_only) == ("/bricks/my disk", True)
 
 
 @pytest.mark.parametrize(
@@ -137,9 +141,9 @@ def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
         DirectoryState.ABSENT,
         DirectoryState.ABSENT,
     ]
-    assert [g.directory for g in grounds] == kinds
-    assert [g.entries for g in grounds] == [1, 0, 0, 0, 0]
-    assert [g.occupied for g in grounds] == [True, False, True, False, False]
+    assert [g.directory_state for g in grounds] == kinds
+    assert [g.entry_count for g in grounds] == [1, 0, 0, 0, 0]
+    assert [g.has_old_content for g in grounds] == [True, False, True, False, False]
     assert all(g.size for g in grounds)
     assert sorted(tmp_path.rglob("*")) == before
 
@@ -155,30 +159,30 @@ def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
         (replace(HEALTHY, free=0), False, BrickFault.FULL, False),
         (replace(HEALTHY, inodes=1000, inodes_free=0), True, BrickFault.FULL, False),
         (replace(HEALTHY, free=10 * GIB), True, BrickFault.NONE, True),  # nearly full, but not failed
-        (EMPTY, False, BrickFault.PREPARED, True),
+        (EMPTY, False, BrickFault.EMPTY_DIRECTORY, True),
         (GONE, False, BrickFault.DIRECTORY_MISSING, True),
         (replace(HEALTHY, volume_id=OTHER_ID), False, BrickFault.FOREIGN_CONTENT, True),
         (replace(HEALTHY, volume_id=""), False, BrickFault.FOREIGN_CONTENT, True),
-        (replace(HEALTHY, directory=DirectoryState.FILE, volume_id=""), False, BrickFault.FOREIGN_CONTENT, True),
+        (replace(HEALTHY, directory_state=DirectoryState.FILE, volume_id=""), False, BrickFault.FOREIGN_CONTENT, True),
         (replace(HEALTHY, mount=replace(DISK, options=frozenset({"ro"}))), True, BrickFault.READ_ONLY, False),
         (replace(GONE, mount=ROOT), False, BrickFault.NOT_MOUNTED, False),
         (replace(EMPTY, mount=ROOT), False, BrickFault.NOT_MOUNTED, False),
         (replace(HEALTHY, mount=ROOT), True, BrickFault.NONE, True),  # deliberately placed on the system disk
-        (replace(GONE, fstab_mount="/bricks/d1/data0"), False, BrickFault.NOT_MOUNTED, False),
+        (replace(GONE, fstab_mount_point="/bricks/d1/data0"), False, BrickFault.NOT_MOUNTED, False),
         (
-            replace(GONE, directory=DirectoryState.UNREADABLE, error="Input/output error"),
+            replace(GONE, directory_state=DirectoryState.UNREADABLE, error="Input/output error"),
             True,
             BrickFault.DISK_ERRORS,
             False,
         ),
-        (BrickStorage("node3", BRICK.path, unknown_reason="node3: no answer"), None, BrickFault.UNKNOWN, False),
+        (BrickStorage("node3", BRICK.path, inspection_error="node3: no answer"), None, BrickFault.UNKNOWN, False),
     ],
 )
 def test_brick_fault_is_diagnosed(ground: BrickStorage, up: bool | None, fault: BrickFault, same_place: bool) -> None:
     found = with_bricks(DATA, None, None, {"online": up})
     one = diagnosis_of(ground, found)
     assert one.fault is fault
-    assert bool(one.same_path_blocker) is not same_place
+    assert bool(one.reset_blocking_reason) is not same_place
     assert one.description.endswith((".", "answer"))
     assert "{" not in one.description + one.advice
     assert one.may_be_failing is (up is True and fault in (BrickFault.READ_ONLY, BrickFault.DISK_ERRORS))
@@ -187,7 +191,7 @@ def test_brick_fault_is_diagnosed(ground: BrickStorage, up: bool | None, fault: 
 def test_brick_of_disconnected_peer_is_not_a_failed_disk() -> None:
     pool = state(DOWN, peers=[peer(1), peer(2), peer(3, PeerState.DISCONNECTED)])
     assert (
-        diagnosis_of(BrickStorage("node3", BRICK.path, unknown_reason="connection timeout"), pool=pool).fault
+        diagnosis_of(BrickStorage("node3", BRICK.path, inspection_error="connection timeout"), pool=pool).fault
         is BrickFault.NODE_OFFLINE
     )
 
@@ -199,8 +203,8 @@ def test_recommended_remedy() -> None:
 
     assert way(HEALTHY) is BrickRemedy.RESTART
     assert way(replace(HEALTHY, free=0)) is BrickRemedy.RESTART
-    assert way(GONE) is BrickRemedy.SAME_PATH
-    assert way(replace(GONE, mount=ROOT)) is BrickRemedy.ELSEWHERE
+    assert way(GONE) is BrickRemedy.RESET_BRICK
+    assert way(replace(GONE, mount=ROOT)) is BrickRemedy.REPLACE_BRICK
     assert way(HEALTHY, DATA) is BrickRemedy.NOTHING
     assert way(HEALTHY, with_bricks(DATA, {"heal_pending": 3})) is BrickRemedy.HEAL_AND_VERIFY
 
@@ -211,14 +215,14 @@ def test_recommended_remedy() -> None:
 def command_lines(plan: Plan) -> list[str]:
     """Return the commands without options and scripts, after checking the invariants of every plan."""
     assert from_json(to_json(plan)) == plan
-    known = set(checks()) | {"volume_started", "same_volume", "no_task", "bricks_unused"}
+    known = set(preconditions_by_name()) | {"volume_started", "same_volume", "no_task", "bricks_unused"}
     for step in plan.steps:
-        assert set(step.check.split()) <= known
-        assert step.follow in ("", *follows())
+        assert set(step.precondition.split()) <= known
+        assert step.background_task in ("", *task_waiters_by_name())
         assert step.undo_text
     assert plan.confirmation_name == "data"
-    assert plan.undo
-    assert plan.cancel_effect
+    assert plan.undo_text
+    assert plan.cancel_effect_text
     return [str(s.command).removeprefix(OPTIONS) if s.command.argv[0] == "gluster" else "sh" for s in plan.steps]
 
 
@@ -235,9 +239,9 @@ def test_reset_stops_prepares_commits_heals_and_verifies() -> None:
     ]
     prepare = plan.steps[1]
     assert (prepare.node, prepare.command.argv[3:]) == ("node3", ("sh", BRICK.path, "/bricks/d1", ""))
-    assert [s.follow for s in plan.steps[3:]] == ["disk_up", "disk_heal", "disk_verify"]
-    assert "disk_not_only_copy" in plan.steps[0].check
-    assert "disk_ready" in plan.steps[2].check
+    assert [s.background_task for s in plan.steps[3:]] == ["disk_up", "disk_heal", "disk_verify"]
+    assert "disk_not_only_copy" in plan.steps[0].precondition
+    assert "disk_ready" in plan.steps[2].precondition
     assert plan.risk is Risk.CAUTION
     assert "force" not in plan.steps[2].command.argv  # GlusterFS's own safety checks stay active
 
@@ -249,11 +253,11 @@ def test_existing_directory_is_renamed_not_deleted() -> None:
         diagnosis_of(replace(HEALTHY, volume_id=OTHER_ID)),
         state(DOWN),
         "lab",
-        accepted=AcceptedRisks(rename_existing=True),
+        accepted_risks=AcceptedRisks(rename_existing=True),
     )
     aside = plan.steps[1].command.argv[-1]
     assert aside.startswith(f"{BRICK.path}.before-")
-    assert aside in plan.undo
+    assert aside in plan.undo_text
     assert any(aside in meaning.text for meaning in plan.consequences)
 
 
@@ -277,9 +281,9 @@ def test_replace_prepares_destination_first() -> None:
         "volume start data force",
     ]
     assert plan.steps[0].node == "node4"
-    assert plan.steps[1].args["old"] == old
-    assert plan.steps[1].args["bricks"] == new
-    assert {"bricks_unused", "disk_ready", "disk_not_only_copy", "no_task"} <= set(plan.steps[1].check.split())
+    assert plan.steps[1].driver_args["old"] == old
+    assert plan.steps[1].driver_args["bricks"] == new
+    assert {"bricks_unused", "disk_ready", "disk_not_only_copy", "no_task"} <= set(plan.steps[1].precondition.split())
     assert any("is left in place" in meaning.title for meaning in plan.consequences)
 
 
@@ -289,13 +293,13 @@ def test_replace_prepares_destination_first() -> None:
         (destination(2, "/bricks/d2/x"), "two bricks on node2"),
         (destination(1), "overlaps with a brick"),
         (destination(mount=ROOT), "system disk"),
-        (destination(fstab_mount="/bricks"), "system disk"),
+        (destination(fstab_mount_point="/bricks"), "system disk"),
         (destination(path="/bricks/d1"), "mount point"),
         (destination(mount=replace(DISK, options=frozenset({"ro"}))), "read-only"),
-        (destination(directory=DirectoryState.UNREADABLE, error="Input/output error"), "returns errors"),
-        (destination(unknown_reason="node4: no answer"), "unknown"),
+        (destination(directory_state=DirectoryState.UNREADABLE, error="Input/output error"), "returns errors"),
+        (destination(inspection_error="node4: no answer"), "unknown"),
         (destination(free=10 * GIB), "10.0.GiB free"),
-        (destination(directory=DirectoryState.PRESENT, entries=1), "not empty"),
+        (destination(directory_state=DirectoryState.PRESENT, entry_count=1), "not empty"),
         (destination(9), "not a member"),
     ],
 )
@@ -309,27 +313,32 @@ def test_plan_conflicts_with_stopping_volume_or_reusing_destination() -> None:
     plan = replace_plan(destination())
     taken = VolumeSpec("new", VolumeType.DISTRIBUTE, (destination()[0],))
     for plan_of in (plans.plan_stop, plans.plan_delete):
-        assert overlap(plan.touches, plan_of(DOWN, state(DOWN), "lab").touches)
-    assert overlap(plan.touches, plans.plan_create_volume(taken, state(DOWN), "lab").touches)
-    assert not overlap(plan.touches, plans.plan_start(DOWN, state(DOWN), "lab", force=True).touches)
+        assert resources_overlap(plan.affected_resources, plan_of(DOWN, state(DOWN), "lab").affected_resources)
+    assert resources_overlap(
+        plan.affected_resources, plans.plan_create_volume(taken, state(DOWN), "lab").affected_resources
+    )
+    assert not resources_overlap(
+        plan.affected_resources, plans.plan_start(DOWN, state(DOWN), "lab", force=True).affected_resources
+    )
 
 
 def test_risky_placement_can_be_accepted() -> None:
-    assert replace_plan(destination(2, "/bricks/d2/x"), accepted=AcceptedRisks(risky_placement=True)).steps
-    assert replace_plan(destination(free=10 * GIB), accepted=AcceptedRisks(risky_placement=True)).steps
+    assert replace_plan(destination(2, "/bricks/d2/x"), accepted_risks=AcceptedRisks(risky_placement=True)).steps
+    assert replace_plan(destination(free=10 * GIB), accepted_risks=AcceptedRisks(risky_placement=True)).steps
     with pytest.raises(InvalidInput, match="system disk"):
         replace_plan(
-            destination(mount=ROOT), accepted=AcceptedRisks(rename_existing=True, risky_placement=True, data_loss=True)
+            destination(mount=ROOT),
+            accepted_risks=AcceptedRisks(rename_existing=True, risky_placement=True, data_loss=True),
         )
 
 
 def test_losing_only_good_copy_is_destructive() -> None:
-    only = OnlyCopy("data", BRICK.name, 1, 3, "3 entries have no other good copy.")
+    only = OnlyGoodCopy("data", BRICK.name, 1, 3, "3 entries have no other good copy.")
     with pytest.raises(InvalidInput, match="no other good copy"):
-        replace_plan(destination(), only_copy=only)
-    plan = replace_plan(destination(), only_copy=only, accepted=AcceptedRisks(data_loss=True))
+        replace_plan(destination(), only_good_copy=only)
+    plan = replace_plan(destination(), only_good_copy=only, accepted_risks=AcceptedRisks(data_loss=True))
     assert plan.risk is Risk.DESTRUCTIVE
-    assert "disk_not_only_copy" not in plan.steps[1].check
+    assert "disk_not_only_copy" not in plan.steps[1].precondition
     assert "3 entries" in plan.consequences[0].text
 
 
@@ -357,7 +366,7 @@ def test_stopped_or_busy_volume_is_refused(change: Mapping[str, Any], words: str
 
 
 def test_reset_can_be_split_into_start_and_commit() -> None:
-    broken = diagnosis_of(replace(GONE, directory=DirectoryState.UNREADABLE, error="x"), DATA)
+    broken = diagnosis_of(replace(GONE, directory_state=DirectoryState.UNREADABLE, error="x"), DATA)
     # regardless of the disk's state
     assert len(plan_reset(broken, state(DATA), "lab", phase=ResetPhase.START).steps) == 1
     with pytest.raises(InvalidInput, match="is still running"):
@@ -366,10 +375,10 @@ def test_reset_can_be_split_into_start_and_commit() -> None:
             state(DATA),
             "lab",
             phase=ResetPhase.COMMIT,
-            accepted=AcceptedRisks(rename_existing=True),
+            accepted_risks=AcceptedRisks(rename_existing=True),
         )
     commit = plan_reset(diagnosis_of(), state(DOWN), "lab", phase=ResetPhase.COMMIT)
-    assert [step.follow for step in commit.steps][-2:] == ["disk_heal", "disk_verify"]
+    assert [step.background_task for step in commit.steps][-2:] == ["disk_heal", "disk_verify"]
     assert "start" not in commit.steps[1].command.argv
 
 
@@ -410,8 +419,8 @@ def test_prepare_script_refuses_anything_but_expected_disk(tmp_path: Path) -> No
 
 # ---- GlusterFS responses
 
-RESET = change_command("volume", "reset-brick", "rep3", "node4:/bricks/d1/rep3n", "start")
-REPLACE = change_command("volume", "replace-brick", "rep3", "a:/b", "c:/d", "commit", "force")
+RESET = gluster_change_command("volume", "reset-brick", "rep3", "node4:/bricks/d1/rep3n", "start")
+REPLACE = gluster_change_command("volume", "replace-brick", "rep3", "a:/b", "c:/d", "commit", "force")
 
 
 @pytest.mark.parametrize(
@@ -427,17 +436,17 @@ REPLACE = change_command("volume", "replace-brick", "rep3", "a:/b", "c:/d", "com
 )
 def test_recorded_refusals(name: str, command: Command, words: str) -> None:
     with pytest.raises(CommandFailed, match=words):
-        check_change(GlusterResponse(command, Result(0, (RECORDED / f"{name}.xml").read_text())))
+        require_change_succeeded(GlusterResponse(command, Result(0, (RECORDED / f"{name}.xml").read_text())))
 
 
 def test_recorded_reset_is_accepted() -> None:
     text = (RECORDED / "reset-brick-start.xml").read_text()
-    assert check_change(GlusterResponse(RESET, Result(0, text)))
+    assert require_change_succeeded(GlusterResponse(RESET, Result(0, text)))
 
 
 def test_final_heal_summary_is_accepted() -> None:
     text = (RECORDED / "heal-info-summary-clean.xml").read_text()
-    assert check_change(GlusterResponse(volume_heal_info("data", "summary"), Result(0, text))) == ""
+    assert require_change_succeeded(GlusterResponse(volume_heal_info("data", "summary"), Result(0, text))) == ""
 
 
 @pytest.mark.parametrize(
@@ -462,7 +471,7 @@ def test_final_heal_summary_is_accepted() -> None:
 def test_refusals_seen_in_the_lab(said: str, words: str) -> None:
     xml = f"<cliOutput><opRet>-1</opRet><opErrno>0</opErrno><opErrstr>{said}</opErrstr></cliOutput>"
     with pytest.raises(CommandFailed, match=words) as caught:
-        check_change(GlusterResponse(REPLACE, Result(0, xml)))
+        require_change_succeeded(GlusterResponse(REPLACE, Result(0, xml)))
     assert caught.value.hint
 
 
@@ -480,7 +489,7 @@ def test_taking_a_brick_offline_warns_if_its_set_loses_quorum() -> None:
 def test_trailing_slash_in_fstab_does_not_make_a_disk_unmounted() -> None:
     output = script_output("absent\t-\t-\t0\t-\t-\t-\t-\t-", fstab="/dev/sdb /bricks/d1/ xfs defaults 0 0")
     (storage,) = parse_storage("node3", ["/bricks/d1/data"], output)
-    assert storage.fstab_mount == "/bricks/d1"
+    assert storage.fstab_mount_point == "/bricks/d1"
     assert not storage.mount_missing
 
 

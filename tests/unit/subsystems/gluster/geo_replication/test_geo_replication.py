@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.geo_replication.model import (
     WorkerStatus,
     parse_target,
 )
-from nasclustergui.subsystems.gluster.geo_replication.read import NotInstalled
+from nasclustergui.subsystems.gluster.geo_replication.read import GsyncdNotInstalled
 from tests.recorded.fake_gluster import answer, make_response
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import state, volume
@@ -83,7 +83,7 @@ def test_no_sessions_is_confirmed_by_plain_text() -> None:
 
 
 def test_missing_gsyncd_raises_not_installed() -> None:
-    with pytest.raises(NotInstalled, match="not installed"):
+    with pytest.raises(GsyncdNotInstalled, match="not installed"):
         read.parse_sessions(answer("georep-create-not-installed"))
 
 
@@ -109,8 +109,8 @@ def test_create_uses_the_node_that_can_log_in() -> None:
     plan = plans.plan_create(volume(), TARGET, PREREQUISITES, (), state(volume()), "lab")
     assert {step.node for step in plan.steps} == {"node2"}
     assert subcommands(plan)[1:] == ["create push-pem", "start"]
-    assert plan.rollback
-    assert str(plan.steps[1].undo).endswith("delete")
+    assert plan.rollback_on_failure
+    assert str(plan.steps[1].undo_command).endswith("delete")
     without = (GeoPrerequisites("node1", True, False, True),)
     assert "config sync-method tarssh" in subcommands(
         plans.plan_create(volume(), TARGET, without, (), state(volume()), "lab")
@@ -156,7 +156,7 @@ def test_start_stop_pause_resume_delete() -> None:
         with pytest.raises(InvalidInput):
             call()
     without_undo = plans.plan_config(RUNNING, "log_level", "DEBUG", "", pool, "lab")
-    assert without_undo.cancel_effect == "The option may already have been set."
+    assert without_undo.cancel_effect_text == "The option may already have been set."
     assert subcommands(plans.plan_config(RUNNING, "log_level", "DEBUG", "INFO", pool, "lab")) == [
         "config log_level DEBUG"
     ]

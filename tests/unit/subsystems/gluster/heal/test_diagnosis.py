@@ -29,7 +29,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
 )
 from nasclustergui.subsystems.gluster.heal.plans import plan_enable_self_heal
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.pool import change_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from tests.support.heal_states import GIB, volume
 
 RECORDED = Path(__file__).parents[4] / "recorded" / "gluster"
@@ -66,7 +66,7 @@ def state(one: Volume, away: tuple[int, ...] = (), at: float = NOW, **more: obje
         )
         for n in (1, 2, 3)
     )
-    return GlusterState((one,), peers, queried_node="node1", read_at=at, status_at=at, **more)  # type: ignore[arg-type]
+    return GlusterState((one,), peers, queried_node="node1", read_at=at, status_read_at=at, **more)  # type: ignore[arg-type]
 
 
 def history_after(base: Volume, *pending: int, every: float = 5.0) -> VolumeHealHistory:
@@ -102,9 +102,9 @@ def test_history_keeps_series_per_brick_with_gaps() -> None:
     unread = replace(state(one, at=NOW + 2), read_at=NOW + 9, status_error="Locked.")
     history.record(unread)
     history.record(replace(unread, read_at=NOW + 11))
-    mine = history.for_volume(one).bricks
+    mine = history.for_volume(one).backlog_by_brick
     assert list(mine["node1:/b/data"].values[:2]) == [5, 5]
-    assert math.isnan(mine["node1:/b/data"].last)
+    assert math.isnan(mine["node1:/b/data"].last_value)
     assert len(mine["node1:/b/data"]) == 3  # repeated failures add only one gap
     assert [math.isnan(v) for v in mine["node2:/b/data"].values] == [False, True]
 
@@ -119,9 +119,9 @@ def test_peak_and_rate_follow_backlog_and_reset_with_it() -> None:
     found = falling.for_volume(one)
     assert found.peak == 900
     assert found.estimate.rate == pytest.approx(20.0)
-    assert found.stalled_for(NOW + 15) == 0
+    assert found.seconds_stalled(NOW + 15) == 0
     falling.record(state(volume(0, 0, 0), at=NOW + 20))
-    assert (found.peak, found.estimate.rate, found.stalled_for(NOW + 999)) == (0, None, 0)
+    assert (found.peak, found.estimate.rate, found.seconds_stalled(NOW + 999)) == (0, None, 0)
 
 
 def test_history_drops_deleted_and_distributed_volumes() -> None:
@@ -129,10 +129,10 @@ def test_history_drops_deleted_and_distributed_volumes() -> None:
     one = volume(1, 1, 1)
     history.record(state(one))
     history.record(state(replace(one, uuid="other"), at=NOW + 1))
-    assert not history.for_volume(one).bricks
+    assert not history.for_volume(one).backlog_by_brick
     spread = volume(type=VolumeType.DISTRIBUTE, replica=1, uuid="spread")
     history.record(state(spread, at=NOW + 2))
-    assert not history.for_volume(spread).bricks
+    assert not history.for_volume(spread).backlog_by_brick
 
 
 # ---- Brick roles
@@ -153,7 +153,7 @@ def test_afr_attributes_identify_outdated_bricks() -> None:
         names[1]: BrickHealFacts(blames={names[0]: 2}),
     }
     found = heal_roles(volume(3, 2, 0), facts)
-    assert [role.role for role in found] == [HealRole.BOTH, HealRole.BOTH, HealRole.BEHIND]
+    assert [role.role for role in found] == [HealRole.SOURCE_AND_BEHIND, HealRole.SOURCE_AND_BEHIND, HealRole.BEHIND]
     assert found[1].blamed_by == (names[0],)
 
 
@@ -179,7 +179,7 @@ def test_progressing_heal_has_rate_and_remaining_time() -> None:
 def test_offline_brick() -> None:
     found = findings_for(with_brick(volume(9, None, 9), 2, online=False))
     assert top_finding(found) == (HealCause.BRICK_DOWN, Severity.WARN, "Brick node2:/b/data is offline")
-    assert found[0].offers == (HealAction.START_BRICKS,)
+    assert found[0].offered_actions == (HealAction.START_BRICKS,)
     assert len(found) == 1
     assert is_converging(found) is False
 
@@ -192,7 +192,7 @@ def test_disconnected_peer() -> None:
         Severity.WARN,
         "node2 is disconnected and its brick is offline",
     )
-    assert found[0].offers == ()
+    assert found[0].offered_actions == ()
 
 
 def test_set_without_quorum() -> None:
@@ -211,7 +211,7 @@ def test_missing_or_empty_brick_directory() -> None:
     found = findings_for(down, probe=probe_of(2, directory_exists=False, has_heal_index=False))
     assert top_finding(found)[::2] == (HealCause.DIRECTORY_MISSING, "The directory of brick node2:/b/data is missing")
     assert HealAction.START_BRICKS not in {
-        offer for finding in found for offer in finding.offers
+        offer for finding in found for offer in finding.offered_actions
     }  # a start would report success without effect
     found = findings_for(
         volume(9, None, 9), probe=probe_of(2, directory_exists=True, has_volume_id=False, has_heal_index=False)
@@ -253,7 +253,7 @@ def test_failing_disk() -> None:
 def test_disabled_daemon(value: str) -> None:
     found = findings_for(volume(9, 0, 9, options={"cluster.self-heal-daemon": value}, shd_online={}))
     assert top_finding(found) == (HealCause.DAEMON_DISABLED, Severity.WARN, "The self-heal daemon is disabled for data")
-    assert found[0].offers == (HealAction.ENABLE,)
+    assert found[0].offered_actions == (HealAction.ENABLE_SELF_HEAL,)
     assert len(found) == 1
 
 
@@ -270,7 +270,7 @@ def test_daemon_not_running() -> None:
     found = findings_for(one)
     assert [finding.cause for finding in found] == [HealCause.DAEMON_DOWN, HealCause.HEALING]
     assert found[0].title == "The self-heal daemon is not running on node1"
-    assert found[0].offers == (HealAction.START_BRICKS,)
+    assert found[0].offered_actions == (HealAction.START_BRICKS,)
     gone = HealProbe(NOW, {}, {"node2": HealDaemonFacts(running=False)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=gone))[0] is HealCause.HEALING  # it may just be restarting
     assert top_finding(findings_for(volume(9, 0, 9), probe=gone, previous_probe=gone))[0] is HealCause.DAEMON_DOWN
@@ -298,7 +298,7 @@ def test_daemon_not_connected_to_brick() -> None:
         HealCause.NO_NETWORK,
         "The self-heal daemon on node1 has no connection to brick node2:/b/data",
     )
-    assert "port 49002" in found[0].todo[0].replace("49,002", "49002")
+    assert "port 49002" in found[0].advice[0].replace("49,002", "49002")
     unknown = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=unknown, previous_probe=unknown))[0] is HealCause.HEALING
 
@@ -320,12 +320,12 @@ def test_unreadable_status_is_unknown() -> None:
 
 
 def test_remaining_entries_are_in_split_brain() -> None:
-    one = with_brick(volume(2, 2, 0), 1, split_brain=2)
+    one = with_brick(volume(2, 2, 0), 1, split_brain_count=2)
     found = findings_for(one)
     assert top_finding(found) == (HealCause.SPLIT_BRAIN, Severity.CRITICAL, "2 entries are in split-brain")
     assert "No other heals are pending." in found[0].text
-    assert found[0].offers == (HealAction.SPLIT_BRAIN,)
-    partly = findings_for(with_brick(volume(5, 2, 0), 1, split_brain=2))
+    assert found[0].offered_actions == (HealAction.SPLIT_BRAIN,)
+    partly = findings_for(with_brick(volume(5, 2, 0), 1, split_brain_count=2))
     assert "3 other entries are pending." in partly[0].text
 
 
@@ -335,12 +335,12 @@ def test_backlog_waiting_for_next_crawl() -> None:
         history.record(state(volume(9, 0, 9), at=at))
     found = findings_for(volume(9, 0, 9), history=history.for_volume(volume()))
     assert top_finding(found) == (HealCause.WAITING_FOR_CRAWL, Severity.INFO, "Waiting for the next self-heal crawl")
-    assert found[0].offers == (HealAction.HEAL,)
+    assert found[0].offered_actions == (HealAction.HEAL,)
     assert "every 10 min" in found[0].text.replace("\u00a0", " ")
     often = volume(9, 0, 9, options={"cluster.heal-timeout": "60"})
     found = findings_for(often, history=history.for_volume(volume()))
     assert top_finding(found)[:2] == (HealCause.STALLED, Severity.WARN)
-    assert found[0].offers == (HealAction.LIST,)
+    assert found[0].offered_actions == (HealAction.LIST_ENTRIES,)
 
 
 def test_backlog_growing_with_all_bricks_online() -> None:
@@ -388,8 +388,12 @@ def test_enabling_self_heal_can_be_undone() -> None:
     plan = plan_enable_self_heal(one, state(one), "lab")
     step = plan.steps[0]
     assert str(step.command).endswith("volume heal data enable")
-    assert step.undo == change_command("volume", "heal", "data", "disable")
-    assert (step.expect, step.check, step.args["id"]) == ("successful", "volume_started same_volume", one.uuid)
+    assert step.undo_command == gluster_change_command("volume", "heal", "data", "disable")
+    assert (step.expected_output, step.precondition, step.driver_args["id"]) == (
+        "successful",
+        "volume_started same_volume",
+        one.uuid,
+    )
     assert "from “off” to “enable”" in plan.consequences[1].title
 
 

@@ -158,4 +158,4 @@ def test_truncated_probe_output_raises(told: str) -> None:
 def test_probe_passes_values_as_arguments() -> None:
     command = probe_command(volume(), "node2")
     assert command.argv[3:] == ("sh", "data", "node1", "node2", "node3", "--", "/b/data")
-    assert not command.lock
+    assert not command.lock_name

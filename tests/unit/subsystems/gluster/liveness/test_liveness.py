@@ -25,7 +25,7 @@ from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.liveness import reboot, watch
 from nasclustergui.subsystems.gluster.liveness.probe import PingResult, parse_probe, probe_command
 from nasclustergui.subsystems.gluster.liveness.read import BrickSurvey
-from nasclustergui.subsystems.gluster.model import MissingChanges, PartialClient, VolumeType
+from nasclustergui.subsystems.gluster.model import MissingChanges, PartlyConnectedClient, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
 from tests.recorded.fake_gluster import FakeNodes, make_response, ok
@@ -35,7 +35,7 @@ from tests.support.impact_states import cluster, reboot_answer, with_backlogs
 DATA = with_backlogs(volume())
 FIRST, SECOND, THIRD = (item.name for item in DATA.bricks)
 CLIENT_ADDRESS = "192.0.2.7"
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 class FakeBricks:
@@ -77,7 +77,7 @@ class FakeBricks:
         return f"<node>{place}<clientsStatus>{clients}</clientsStatus></node>"
 
     def check_reboot(self, node="node2"):
-        return list(reboot.check_liveness(self.pool, state(DATA), frozenset({node}), JOB))
+        return list(reboot.probe_liveness_effects(self.pool, state(DATA), frozenset({node}), JOB))
 
 
 @pytest.fixture(autouse=True)
@@ -128,7 +128,7 @@ def test_hung_brick_counts_as_offline_until_its_process_changes():
     seen = findings.apply(DATA)
     (problem,) = health.find_problems(state(seen))
     assert problem.severity is Severity.CRITICAL
-    assert f"{THIRD} is hung" in problem.todo[0]
+    assert f"{THIRD} is hung" in problem.advice[0]
     assert [reboot_answer(cluster(gluster=state(seen)), n) for n in (2, 3)] == [RebootAnswer.NO, RebootAnswer.GO]
     assert [step.node for step in plan_start(seen, state(seen), "lab", force=True).steps] == ["node3", "node1"]
     restarted = with_bricks(DATA, None, None, {"pid": 999})
@@ -159,7 +159,7 @@ def test_thin_arbiter_must_respond_too(status, objections):
         Result(0, f"ping 0 {status}") if "witness" in words else bricks.reply(node, words)
     )
     pair = with_backlogs(volume(nodes=(1, 2), thin_arbiter="witness:/ta", thin_arbiter_online=True))
-    effects = list(reboot.check_liveness(bricks.pool, state(pair), frozenset({"node1"}), JOB))
+    effects = list(reboot.probe_liveness_effects(bricks.pool, state(pair), frozenset({"node1"}), JOB))
     assert ["thin arbiter is not responding" in effect.text for effect in effects] == [True] * objections
 
 
@@ -173,7 +173,7 @@ def test_lost_connection_is_confirmed_by_gluster_once():
     bricks = FakeBricks(without_client={"node1"})
     first = watch.probe_liveness(bricks.pool, [DATA], watch.LivenessFindings(), JOB)
     second = watch.probe_liveness(bricks.pool, [DATA], first, JOB)
-    assert second.apply(DATA).partial_clients == (PartialClient(CLIENT_ADDRESS, "", (FIRST,)),)
+    assert second.apply(DATA).partly_connected_clients == (PartlyConnectedClient(CLIENT_ADDRESS, "", (FIRST,)),)
     assert len(bricks.nodes.commands("volume", "status")) == 1
     bricks.without_client = ()
     assert not watch.probe_liveness(bricks.pool, [DATA], second, JOB).failing
@@ -195,7 +195,7 @@ def test_reboot_check_names_client_and_brick():
 
 def test_maintenance_waits_only_for_previously_connected_clients():
     pool = FakeBricks(without_client={"node1"}).pool
-    lacking = state(replace(DATA, partial_clients=(PartialClient(CLIENT_ADDRESS, "", (FIRST,)),)))
+    lacking = state(replace(DATA, partly_connected_clients=(PartlyConnectedClient(CLIENT_ADDRESS, "", (FIRST,)),)))
     waits = [list(reboot.clients_not_reconnected(pool, was, lacking, "node1", JOB)) for was in (state(DATA), lacking)]
     assert waits == [[f"the connection of client {CLIENT_ADDRESS} to {FIRST}"], []]
 
@@ -218,7 +218,7 @@ def test_shared_ports_make_counts_irregular():
     ],
 )
 def test_quorum_is_evaluated_per_client(found, host, answer):
-    lacking = replace(found, partial_clients=(PartialClient(host, "", (found.bricks[0].name,)),))
+    lacking = replace(found, partly_connected_clients=(PartlyConnectedClient(host, "", (found.bricks[0].name,)),))
     assert reboot_answer(cluster(6, gluster=state(lacking)), 2) is answer
     assert [problem.severity for problem in health.find_problems(state(lacking))] == [Severity.WARN]
 
@@ -246,11 +246,11 @@ def test_pending_entry_heals_cause_wait_regardless_of_quorum(options):
 def test_backlog_without_self_heal_daemon_is_not_waited_for(more, advice):
     pool = state(with_stale_names(**more))
     assert reboot_answer(cluster(gluster=pool), 1) is RebootAnswer.NO
-    assert advice in next(failure_effects(pool, FailureScenario(frozenset({"node1"})))).todo
+    assert advice in next(failure_effects(pool, FailureScenario(frozenset({"node1"})))).advice
     assert [problem.severity for problem in health.find_problems(pool)] == [Severity.WARN]
 
 
 def test_nodes_in_separate_pools_are_reported():
     (problem,) = health.find_problems(state(peers=[peer(1)], standalone_nodes=("node1", "node2")))
-    assert problem.todo == ("Join them one at a time: nasclustergui node join node2",)
+    assert problem.advice == ("Join them one at a time: nasclustergui node join node2",)
     assert not health.find_problems(state(peers=[peer(1)], standalone_nodes=("node1",)))

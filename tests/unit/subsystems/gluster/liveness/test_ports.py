@@ -32,7 +32,7 @@ class FakeNetwork:
         self.watch = BrickPortWatch(pool)
 
     def update(self, data=DATA, responding=DATA.bricks):
-        self.watch.update([data], {brick.name for brick in responding}, Job("test", quiet=True))
+        self.watch.test_due_ports([data], {brick.name for brick in responding}, Job("test", unlisted=True))
         return self.watch.blocked_ports([data])
 
 
@@ -63,7 +63,7 @@ def test_blocked_port_is_a_warning_while_its_brick_is_online():
     network = FakeNetwork(BLOCKED)
     (problem,) = find_problems(state(DATA, blocked_ports=network.update()))
     assert (problem.severity, problem.title) == (Severity.WARN, "Brick port 49152 on node3 is blocked")
-    assert "firewall on node3" in problem.todo[0]
+    assert "firewall on node3" in problem.advice[0]
     assert not network.watch.blocked_ports([with_bricks(DATA, None, None, {"online": False})])
 
 
@@ -72,7 +72,7 @@ def test_warning_remains_until_the_port_is_seen_open(result, remains):
     network = FakeNetwork(BLOCKED)
     network.update()
     network.port_test = result
-    network.watch.expire()
+    network.watch.mark_due()
     assert bool(network.update()) is remains
 
 

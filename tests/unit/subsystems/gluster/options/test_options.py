@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.options import driver, read
-from nasclustergui.subsystems.gluster.options.model import POOL, OptionSet, VolumeOption
+from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE, OptionSet, VolumeOption
 from nasclustergui.subsystems.gluster.options.plans import (
     plan_op_version,
     plan_options,
@@ -82,7 +82,7 @@ def options(*explicit: str) -> OptionSet:
 
 def command_lines(plan: Plan) -> list[str]:
     assert from_json(to_json(plan)) == plan
-    assert all(step.expect and step.check.endswith("option_unchanged") for step in plan.steps)
+    assert all(step.expected_output and step.precondition.endswith("option_unchanged") for step in plan.steps)
     return [str(step.command).removeprefix(COMMAND_PREFIX) for step in plan.steps]
 
 
@@ -124,7 +124,7 @@ def test_volume_options_combine_values_help_and_explicit_settings(manager: Glust
 
 
 def test_pool_options(manager: GlusterManager) -> None:
-    found = read.read_options(manager.pool, POOL, {}, Job("read"))
+    found = read.read_options(manager.pool, POOL_SCOPE, {}, Job("read"))
     version = found.get("cluster.op-version")
     ratio = found.get("cluster.server-quorum-ratio")
     assert version is not None
@@ -224,14 +224,14 @@ def test_each_option_is_a_step_with_an_undo() -> None:
         "volume set data network.ping-timeout 30",
         "volume set data performance.read-ahead off",
     ]
-    assert [str(step.undo).removeprefix(COMMAND_PREFIX) for step in plan.steps] == [
+    assert [str(step.undo_command).removeprefix(COMMAND_PREFIX) for step in plan.steps] == [
         "volume set data performance.cache-size 64MB",
         "volume reset data network.ping-timeout",
         "volume reset data performance.read-ahead",
     ]
     assert plan.steps[0].title == "performance.cache-size: 64MB → 128MB"
     assert plan.steps[1].title == "network.ping-timeout: 42 (default) → 30"
-    assert plan.rollback
+    assert plan.rollback_on_failure
     assert plan.risk is Risk.SAFE
     assert plan.title == "Change 3 options of data"
 
@@ -240,7 +240,7 @@ def test_undo_of_a_reset_restores_the_old_value() -> None:
     configured = with_options(performance__cache_size="64MB")
     plan = plan_options(configured, {"performance.cache-size": None}, options(), state(), "lab")
     assert command_lines(plan) == ["volume reset data performance.cache-size"]
-    assert str(plan.steps[0].undo).endswith("volume set data performance.cache-size 64MB")
+    assert str(plan.steps[0].undo_command).endswith("volume set data performance.cache-size 64MB")
     assert plan.steps[0].title == "performance.cache-size: 64MB → 32MB (default)"
 
 
@@ -327,7 +327,7 @@ def test_harmless_values_get_no_warning(name: str, value: str) -> None:
 
 def test_prompts_hidden_by_script_mode_are_shown() -> None:
     plan = plan_options(volume(), {"nfs.disable": "off"}, options(), state(), "lab")
-    assert plan.prompts[0].startswith("Gluster NFS is being deprecated")
+    assert plan.auto_confirmed_prompts[0].startswith("Gluster NFS is being deprecated")
 
 
 def test_disabling_sharding_needs_typed_confirmation() -> None:
@@ -397,18 +397,18 @@ def test_reset_all_keeps_creation_defaults() -> None:
 
 def test_pool_options_are_planned_like_volume_options() -> None:
     ratio = "cluster.server-quorum-ratio"
-    current = OptionSet(POOL, {ratio: VolumeOption(ratio, "60%", "51", True)}, 1.0)
+    current = OptionSet(POOL_SCOPE, {ratio: VolumeOption(ratio, "60%", "51", True)}, 1.0)
     plan = plan_options(None, {ratio: "50"}, current, state(), "lab")
     assert command_lines(plan) == [f"volume set all {ratio} 50"]
-    assert str(plan.steps[0].undo).endswith(f"volume set all {ratio} 60%")
-    assert "same_volume" not in plan.steps[0].check
+    assert str(plan.steps[0].undo_command).endswith(f"volume set all {ratio} 60%")
+    assert "same_volume" not in plan.steps[0].precondition
     assert plan.consequences[0].title == "Half of the pool is not a majority"
     assert plan.title == f"Set pool option {ratio}"
 
 
 def test_ratio_that_stops_bricks_needs_typed_confirmation() -> None:
     ratio = "cluster.server-quorum-ratio"
-    current = OptionSet(POOL, {ratio: VolumeOption(ratio, "51", "51")}, 1.0)
+    current = OptionSet(POOL_SCOPE, {ratio: VolumeOption(ratio, "51", "51")}, 1.0)
     enforced = state(with_options(cluster__server_quorum_type="server"))
     low = replace(enforced, peers=tuple(replace(p, connected=n == 0) for n, p in enumerate(enforced.peers)))
     plan = plan_options(None, {ratio: "90"}, current, low, "lab")
@@ -418,14 +418,14 @@ def test_ratio_that_stops_bricks_needs_typed_confirmation() -> None:
 
 def test_op_version_can_only_be_raised() -> None:
     current = OptionSet(
-        POOL,
+        POOL_SCOPE,
         {n: VolumeOption(n, v) for n, v in (("cluster.op-version", "90000"), ("cluster.max-op-version", "100000"))},
         1.0,
     )
     plan = plan_op_version("100000", current, state(), "lab")
     assert command_lines(plan) == ["volume set all cluster.op-version 100000"]
     assert plan.risk is Risk.DESTRUCTIVE
-    assert "peers_connected" in plan.steps[0].check
+    assert "peers_connected" in plan.steps[0].precondition
     for wrong in ("90000", "80000", "110000", "ten"):
         with pytest.raises(InvalidInput):
             plan_op_version(wrong, current, state(), "lab")
@@ -436,24 +436,34 @@ def test_op_version_can_only_be_raised() -> None:
 
 def test_check_detects_concurrent_changes(manager: GlusterManager) -> None:
     (plan_step,) = plan_options(volume(), {"network.ping-timeout": "30"}, options(), state(), "lab").steps
-    args = {**plan_step.args, "volume": "rep3"}
-    assert driver.option_unchanged(manager.pool, replace(plan_step, args=args), Job("check")) == ""
+    args = {**plan_step.driver_args, "volume": "rep3"}
+    assert driver.option_unchanged(manager.pool, replace(plan_step, driver_args=args), Job("check")) == ""
     args["option"] = "performance.cache-size"
-    found = driver.option_unchanged(manager.pool, replace(plan_step, args=args), Job("check"))
+    found = driver.option_unchanged(manager.pool, replace(plan_step, driver_args=args), Job("check"))
     assert "has changed performance.cache-size to" in found
     args |= {"was_set": "yes", "old": "1", "option": "auth.allow"}
-    assert "has reset auth.allow" in driver.option_unchanged(manager.pool, replace(plan_step, args=args), Job("check"))
-    pool_args = {"volume": POOL, "option": "cluster.server-quorum-ratio", "was_set": "yes", "old": "60%", "new": ""}
-    assert driver.option_unchanged(manager.pool, replace(plan_step, args=pool_args), Job("check")) == ""
+    assert "has reset auth.allow" in driver.option_unchanged(
+        manager.pool, replace(plan_step, driver_args=args), Job("check")
+    )
+    pool_args = {
+        "volume": POOL_SCOPE,
+        "option": "cluster.server-quorum-ratio",
+        "was_set": "yes",
+        "old": "60%",
+        "new": "",
+    }
+    assert driver.option_unchanged(manager.pool, replace(plan_step, driver_args=pool_args), Job("check")) == ""
 
 
 def test_reported_success_without_effect_fails(manager: GlusterManager) -> None:
     (step,) = plan_options(volume(), {"network.ping-timeout": "30"}, options(), state(), "lab").steps
     with pytest.raises(NasError, match="but it is set to"):
-        driver.follow_option_applied(manager.pool, replace(step, args={**step.args, "volume": "rep3"}), Job("follow"))
-    good = {**step.args, "volume": "rep3", "option": "performance.cache-size"}
-    good["new"] = manager.pool.read_info(Job("x")).volume("rep3").options["performance.cache-size"]  # type: ignore[union-attr]
-    driver.follow_option_applied(manager.pool, replace(step, args=good), Job("follow"))
+        driver.follow_option_applied(
+            manager.pool, replace(step, driver_args={**step.driver_args, "volume": "rep3"}), Job("follow")
+        )
+    good = {**step.driver_args, "volume": "rep3", "option": "performance.cache-size"}
+    good["new"] = manager.pool.read_volumes_and_peers(Job("x")).volume("rep3").options["performance.cache-size"]  # type: ignore[union-attr]
+    driver.follow_option_applied(manager.pool, replace(step, driver_args=good), Job("follow"))
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.drivers import Pool, checks, follows
+from nasclustergui.subsystems.gluster.drivers import Pool, preconditions_by_name, task_waiters_by_name
 from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
 from nasclustergui.subsystems.gluster.peers import driver
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
@@ -92,18 +92,18 @@ def test_unresolvable_profile_name_falls_back_to_host_name(pool: Pool, nodes: Fa
 
 def _follow(pool: Pool, name: str, **args: str) -> None:
     plan = plan_detach(pools.peer(4), pools.state(), "lab")
-    follows()[name](pool, replace(plan.steps[0], args=args), Job("t"))
+    task_waiters_by_name()[name](pool, replace(plan.steps[0], driver_args=args), Job("t"))
 
 
 def test_glusterd_restart_requires_hang_and_waits_for_response(pool: Pool, nodes: FakePeers) -> None:
     steps = plan_restart_glusterd("node2", state(pools.volume()), "lab").steps
-    check = checks()["glusterd_hangs"]
+    check = preconditions_by_name()["glusterd_hangs"]
     assert check(pool, steps[0], Job("t")) == "glusterd on node2 is responding again."
-    follows()["glusterd_answers"](pool, steps[1], Job("t"))
+    task_waiters_by_name()["glusterd_answers"](pool, steps[1], Job("t"))
     nodes.views[2] = TIMED_OUT
     assert check(pool, steps[0], Job("t")) == ""
     with pytest.raises(NasError, match="node2"):
-        follows()["glusterd_answers"](pool, steps[1], Job("t"))
+        task_waiters_by_name()["glusterd_answers"](pool, steps[1], Job("t"))
 
 
 def test_join_ends_only_when_all_members_see_new_peer(pool: Pool, nodes: FakePeers) -> None:
@@ -128,7 +128,7 @@ def test_detach_and_repair_are_followed(pool: Pool, nodes: FakePeers) -> None:
 def test_checks_use_current_pool_state(pool: Pool, nodes: FakePeers) -> None:
     def check(name: str, **args: str) -> str:
         plan = plan_detach(pools.peer(4), pools.state(), "lab")
-        return checks()[name](pool, replace(plan.steps[0], args=args), Job("t"))
+        return preconditions_by_name()[name](pool, replace(plan.steps[0], driver_args=args), Job("t"))
 
     assert "already joined" in check("peer_absent", host="node2")
     assert check("peer_absent", host="node9") == ""

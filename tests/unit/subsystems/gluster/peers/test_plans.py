@@ -84,7 +84,7 @@ def survey_with_node3_rejected() -> PoolSurvey:
 
 
 def test_stored_configuration_is_parsed() -> None:
-    found = commands.parse_survey("node1", Result(0, SURVEY_OUTPUT))
+    found = commands.parse_node_config("node1", Result(0, SURVEY_OUTPUT))
     assert (found.uuid, found.op_version, found.version, found.peers) == ("uuid1", "100000", "10.3", ("node2", "node3"))
     assert found.volumes["data"].signature == ("data", "3", "info=334012546", "")  # zeros mean no quota limits
     assert found.volumes["data"].settings["performance.cache-size"] == "64MB"
@@ -93,7 +93,7 @@ def test_stored_configuration_is_parsed() -> None:
 @pytest.mark.parametrize("answer", [Result(0, SURVEY_OUTPUT[:120]), Result(1, "", "sh: not found"), Result(0, "")])
 def test_truncated_configuration_raises(answer: Result) -> None:
     with pytest.raises(UnexpectedOutput):
-        commands.parse_survey("node1", answer)
+        commands.parse_node_config("node1", answer)
 
 
 def test_survey_script_filters_out_volume_password() -> None:
@@ -101,7 +101,7 @@ def test_survey_script_filters_out_volume_password() -> None:
 
 
 def test_fresh_host_without_configuration_is_parsed() -> None:
-    found = commands.parse_survey(
+    found = commands.parse_node_config(
         "node4", Result(0, "@hostname node4\n@version glusterfs 10.3\n@active active\n@end\n")
     )
     assert (found.uuid, found.volumes, found.version) == ("", {}, "10.3")
@@ -127,8 +127,8 @@ def test_clean_host_has_no_blockers() -> None:
     plan = plan_probe(found, state(), "lab")
     (step,) = plan.steps
     assert str(step.command).endswith("peer probe node4")
-    assert str(step.undo).endswith("peer detach node4")
-    assert step.follow == "peer_joined"
+    assert str(step.undo_command).endswith("peer detach node4")
+    assert step.background_task == "peer_joined"
 
 
 @pytest.mark.parametrize(
@@ -173,9 +173,9 @@ def test_host_name_is_added_to_member_from_another_node() -> None:
     peer = replace(pools.peer(3), hostnames=("10.77.0.13",))
     pool = state(peers=(pools.peer(1), pools.peer(2), peer))
     found = evaluate_host(HostObservations("node3", "node3", REACHED, config(3), {}), pool)
-    assert found.member == peer
+    assert found.existing_peer == peer
     plan = plan_probe(found, pool, "lab")
-    assert (plan.steps[0].node, plan.steps[0].follow) == ("node1", "peer_named")
+    assert (plan.steps[0].node, plan.steps[0].background_task) == ("node1", "peer_named")
     with pytest.raises(InvalidInput, match="already in the pool"):
         plan_probe(evaluate_host(HostObservations("node2", "node2", REACHED, config(2), {}), pool), pool, "lab")
 
@@ -194,8 +194,8 @@ def test_detach_runs_on_another_node_and_reports_quorum() -> None:
     guarded = pools.volume(nodes=(1, 2), options={"cluster.server-quorum-type": "server"})
     plan = plan_detach(pools.peer(4), pools.state(guarded), "lab")
     (step,) = plan.steps
-    assert (step.node, step.risk, step.undo is not None) == ("node1", Risk.CAUTION, True)
-    assert step.prompts
+    assert (step.node, step.risk, step.undo_command is not None) == ("node1", Risk.CAUTION, True)
+    assert step.auto_confirmed_prompts
     assert "Server quorum will require 2 of 3 peers (currently 3 of 4)" in [m.title for m in plan.consequences]
     # the node that is normally queried
     plan = plan_detach(pools.peer(1), pools.state(pools.volume(nodes=(2, 3))), "lab")
@@ -219,7 +219,7 @@ def test_detach_that_glusterfs_would_refuse_is_refused_first() -> None:
 def test_forced_detach_is_destructive_and_needs_typed_name() -> None:
     away = (pools.peer(1), pools.peer(2), pools.peer(3, PeerState.DISCONNECTED))
     plan = plan_detach(away[2], state(peers=away), "lab", force=True)
-    assert (plan.risk, plan.confirmation_name, plan.steps[0].undo) == (Risk.DESTRUCTIVE, "node3", None)
+    assert (plan.risk, plan.confirmation_name, plan.steps[0].undo_command) == (Risk.DESTRUCTIVE, "node3", None)
     assert plan.consequences[0].severity is Severity.CRITICAL
 
 
@@ -228,11 +228,11 @@ def test_forced_detach_is_destructive_and_needs_typed_name() -> None:
 
 def test_majority_identifies_rejected_peer_and_differences() -> None:
     found = diagnose_peers(survey_with_node3_rejected(), state())
-    assert (found.agreeing_nodes, found.has_majority, found.rejected) == (("node1", "node2"), True, ("node3",))
-    (volume,) = found.volumes
+    assert (found.agreeing_nodes, found.has_majority, found.rejected_nodes) == (("node1", "node2"), True, ("node3",))
+    (volume,) = found.volume_differences
     (line,) = volume.settings
-    assert (volume.volume, volume.nodes, line.key) == ("data", ("node3",), "performance.cache-size")
-    assert dict(line.values) == {"64MB": ("node1", "node2"), "48MB": ("node3",)}
+    assert (volume.volume, volume.differing_nodes, line.key) == ("data", ("node3",), "performance.cache-size")
+    assert dict(line.nodes_by_value) == {"64MB": ("node1", "node2"), "48MB": ("node3",)}
 
 
 def test_repair_is_refused_for_different_glusterfs_release() -> None:
@@ -240,7 +240,9 @@ def test_repair_is_refused_for_different_glusterfs_release() -> None:
     configs = {**whole.configs, "node3": replace(whole.configs["node3"], version="9.4")}
     found = diagnose_peers(replace(whole, configs=configs), state())
     assert found.has_mixed_versions
-    with pytest.raises(InvalidInput, match=r"versions of GlusterFS: 9\.4 \(node3\), .*would not last") as refused:
+    with pytest.raises(
+        InvalidInput, match=r"versions of GlusterFS: 9\.4 \(node3\), .*would be rejected again"
+    ) as refused:
         plan_repair_peer("node3", found, state(), "lab")
     assert "Upgrade the servers" in refused.value.hint
 
@@ -282,7 +284,10 @@ def test_missing_volume_is_reported_and_non_members_are_ignored() -> None:
     found = diagnose_peers(
         PoolSurvey({"node1": config(1), "node2": config(2), "node3": empty, "node4": outside}, {}), state()
     )
-    assert (found.volumes[0].nodes, found.volumes[0].missing) == (("node3",), ("node3",))
+    assert (found.volume_differences[0].differing_nodes, found.volume_differences[0].missing_on_nodes) == (
+        ("node3",),
+        ("node3",),
+    )
     assert found.agreeing_nodes == ("node1", "node2")
 
 
@@ -300,7 +305,7 @@ def test_repair_backs_up_before_clearing_and_rolls_back() -> None:
     plan = plan_repair_peer("node3", found, state(pools.volume(nodes=(1, 2, 3))), "lab")
     lines = [str(step.command) for step in plan.steps]
     assert {step.node for step in plan.steps} == {"node3"}
-    assert plan.rollback
+    assert plan.rollback_on_failure
     assert lines[0] == "systemctl stop glusterd"
     assert "cp -a /var/lib/glusterd" in lines[1]
     assert "rm -rf" in lines[2]
@@ -308,7 +313,7 @@ def test_repair_backs_up_before_clearing_and_rolls_back() -> None:
     assert {"hooks", "groups"}.isdisjoint(commands.POOL_STATE_ENTRIES.split())
     assert lines[4].startswith("env gluster")
     assert lines[4].endswith("peer probe node1")
-    assert "cp -a" in str(plan.steps[2].undo)
+    assert "cp -a" in str(plan.steps[2].undo_command)
     assert any("performance.cache-size" in meaning.text for meaning in plan.consequences)
     profile = Profile("lab", tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3)))
     assert "systemctl stop glusterd" in to_script(plan, profile)
@@ -327,10 +332,10 @@ def test_rejected_peer_with_matching_configuration_is_only_restarted() -> None:
     whole = survey_with_node3_rejected()
     equal = PoolSurvey({n: config(int(n[-1])) for n in whole.configs}, whole.peer_lists)
     found = diagnose_peers(equal, state())
-    assert (found.rejected, found.differing_nodes) == (("node3",), ())
+    assert (found.rejected_nodes, found.differing_nodes) == (("node3",), ())
     plan = plan_repair_peer("node3", found, state(), "lab")
     assert ["stop" in str(plan.steps[0].command), "start" in str(plan.steps[1].command)] == [True, True]
-    assert (len(plan.steps), plan.steps[1].follow) == (2, "peer_mended")
+    assert (len(plan.steps), plan.steps[1].background_task) == (2, "peer_mended")
 
 
 @pytest.mark.parametrize("node", ["node1", "node9", ""])
@@ -346,7 +351,7 @@ def test_hung_glusterd_is_restarted() -> None:
         ("node2", ("systemctl", "reset-failed", "glusterd")),  # otherwise the restart may only stop it
         ("node2", ("systemctl", "restart", "glusterd")),
     ]
-    assert (plan.risk, plan.steps[0].check, plan.steps[1].follow) == (
+    assert (plan.risk, plan.steps[0].precondition, plan.steps[1].background_task) == (
         Risk.CAUTION,
         "glusterd_hangs",
         "glusterd_answers",
@@ -355,13 +360,13 @@ def test_hung_glusterd_is_restarted() -> None:
         "Clients may lose access for a few seconds: scratch",
         "The bricks on node2 may stop for a few seconds",
     ]
-    assert "node/node2/system" in plan.touches
+    assert "node/node2/system" in plan.affected_resources
     with pytest.raises(InvalidInput):
         plan_restart_glusterd("node9", state(), "lab")
 
 
 def test_glusterfs_refusals_have_readable_messages() -> None:
-    from nasclustergui.subsystems.gluster.commands.changes import check_change
+    from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
     from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 
     for name, words in (
@@ -370,7 +375,9 @@ def test_glusterfs_refusals_have_readable_messages() -> None:
         ("quorum-lost-peer-probe", "server quorum is lost"),
     ):
         with pytest.raises(NasError, match=words):
-            check_change(GlusterResponse(Command(("gluster", "--xml", *gluster.pool_list().argv[-2:])), recorded(name)))
+            require_change_succeeded(
+                GlusterResponse(Command(("gluster", "--xml", *gluster.pool_list().argv[-2:])), recorded(name))
+            )
 
 
 def test_empty_survey_gives_empty_diagnosis() -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from nasclustergui.core.errors import CommandFailed, InvalidInput, UnexpectedOutput
 from nasclustergui.core.events import Severity
-from nasclustergui.subsystems.gluster.commands.changes import check_change
+from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.performance.model import (
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.performance.model import (
     profile_delta,
     sum_profiles,
 )
-from nasclustergui.subsystems.gluster.performance.plans import plan_profile, plan_top_clear
+from nasclustergui.subsystems.gluster.performance.plans import plan_set_profiling, plan_top_clear
 from nasclustergui.subsystems.gluster.performance.read import parse_profile, parse_top, profile_command, top_command
 from nasclustergui.subsystems.gluster.performance.text import format_latency
 from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
@@ -89,7 +89,9 @@ def test_top_clear_runs_without_xml() -> None:
     volume = pools.volume()
     assert "--xml" not in str(plan_top_clear(volume, pools.state(volume), "lab").steps[0].command)
     output = "Cleared stats for brick node1:/bricks/d1/rep3\n"
-    assert check_change(make_response("gluster --mode=script volume top data clear", output)) == output.strip()
+    assert (
+        require_change_succeeded(make_response("gluster --mode=script volume top data clear", output)) == output.strip()
+    )
 
 
 def test_commands_use_gluster_argument_order_and_peek() -> None:
@@ -102,7 +104,7 @@ def test_commands_use_gluster_argument_order_and_peek() -> None:
 def test_delta_average_covers_only_new_calls() -> None:
     (first, *_others) = parse_profile(answer("profile-info"))
     stat = next(fop for fop in first.fops if fop.name == "STAT")
-    later = replace(stat, calls=10, average=(stat.total_time + 5 * 1000.0) / 10)
+    later = replace(stat, calls=10, average=(stat.total_time_ns + 5 * 1000.0) / 10)
     fops = tuple(later if fop.name == "STAT" else fop for fop in first.fops)
     found = profile_delta(first, replace(first, fops=fops, seconds=first.seconds + 6, read=first.read + 60))
     assert found is not None
@@ -121,7 +123,7 @@ def test_brick_profiles_are_summed() -> None:
     writes = [fop for brick in found for fop in brick.fops if fop.name == "WRITE"]
     write = next(fop for fop in total.fops if fop.name == "WRITE")
     assert write.calls == sum(fop.calls for fop in writes)
-    assert write.average == pytest.approx(sum(fop.total_time for fop in writes) / write.calls)
+    assert write.average == pytest.approx(sum(fop.total_time_ns for fop in writes) / write.calls)
     assert total.written == sum(brick.written for brick in found)
     assert sum_profiles([], "all").fops == ()
 
@@ -135,19 +137,19 @@ def test_latencies_are_formatted_with_units(value: float | None, text: str) -> N
 
 def test_profiling_plans() -> None:
     volume = pools.volume()
-    plan = plan_profile(volume, True, pools.state(volume), "lab")
+    plan = plan_set_profiling(volume, True, pools.state(volume), "lab")
     assert plan.consequences[0].severity is Severity.INFO
-    assert str(plan.steps[0].undo).endswith("volume profile data stop")
+    assert str(plan.steps[0].undo_command).endswith("volume profile data stop")
     profiled = pools.volume(options=PROFILING_OPTIONS)
     assert is_profiled(profiled)
-    assert str(plan_profile(profiled, False, pools.state(profiled), "lab").steps[0].command).endswith("data stop")
+    assert str(plan_set_profiling(profiled, False, pools.state(profiled), "lab").steps[0].command).endswith("data stop")
     stopped = replace(volume, status=VolumeStatus.STOPPED)
     for wrong, on in ((volume, False), (profiled, True), (stopped, True)):
         with pytest.raises(InvalidInput):
-            plan_profile(wrong, on, pools.state(wrong), "lab")
+            plan_set_profiling(wrong, on, pools.state(wrong), "lab")
     with pytest.raises(InvalidInput):
         plan_top_clear(stopped, pools.state(stopped), "lab")
-    assert plan_top_clear(volume, pools.state(volume), "lab").steps[0].expect == "Cleared stats"
+    assert plan_top_clear(volume, pools.state(volume), "lab").steps[0].expected_output == "Cleared stats"
 
 
 def test_volume_traffic_is_reported_as_clients_see_it() -> None:

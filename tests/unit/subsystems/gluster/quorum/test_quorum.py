@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.drivers import Pool, checks
+from nasclustergui.subsystems.gluster.drivers import Pool, preconditions_by_name
 from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum.model import describe_rule, quorum_status
 from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, plan_ratio, plan_server_quorum
@@ -34,7 +34,7 @@ SERVER = {"cluster.server-quorum-type": "server"}
 
 def availability_by_loss(volume: Volume, **more: object) -> dict[str, Availability]:
     found = quorum_status(volume, pools.state(volume, **more))  # type: ignore[arg-type]
-    return {loss.name: loss.impact.availability for loss in found.losses}
+    return {loss.name: loss.impact.availability for loss in found.simulated_losses}
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def availability_by_loss(volume: Volume, **more: object) -> dict[str, Availabili
 )
 def test_each_volume_type_has_its_rule(volume: Volume, needed: int, with_first: int, sentence: str) -> None:
     (one, *_rest) = quorum_status(volume, pools.state(volume)).sets
-    assert (one.needed, one.needed_with_first) == (needed, with_first)
+    assert (one.bricks_needed, one.needed_if_first_brick_up) == (needed, with_first)
     assert sentence in describe_rule(volume, one.bricks)
 
 
@@ -73,7 +73,7 @@ def test_first_brick_breaks_the_tie_in_an_even_set() -> None:
 def test_offline_bricks_are_taken_into_account() -> None:
     degraded = pools.with_bricks(pools.volume(), {"online": False})
     found = quorum_status(degraded, pools.state(degraded))
-    assert {loss.name: (loss.already_down, loss.impact.availability) for loss in found.losses} == {
+    assert {loss.name: (loss.already_down, loss.impact.availability) for loss in found.simulated_losses} == {
         "node1": (True, Availability.FULL),
         "node2": (False, Availability.NONE),
         "node3": (False, Availability.NONE),
@@ -84,22 +84,22 @@ def test_offline_bricks_are_taken_into_account() -> None:
 def test_pending_heals_make_a_failure_unsafe() -> None:
     degraded = pools.with_bricks(pools.volume(), {"heal_pending": 0}, {"heal_pending": 9}, {"heal_pending": 9})
     found = quorum_status(degraded, pools.state(degraded))
-    words = {loss.name: availability_label(loss.impact) for loss in found.losses}
+    words = {loss.name: availability_label(loss.impact) for loss in found.simulated_losses}
     assert words == {"node1": "Available", "node2": "Needs heal first", "node3": "Needs heal first"}
-    assert "9 entries" in availability_text(found.losses[1].impact)
+    assert "9 entries" in availability_text(found.simulated_losses[1].impact)
 
 
 def test_only_the_failed_nodes_sets_become_unavailable() -> None:
     spread = pools.volume(VolumeType.DISTRIBUTE, (1, 2, 3))
     found = quorum_status(spread, pools.state(spread))
-    assert {loss.impact.availability for loss in found.losses} == {Availability.PARTIAL}
-    assert "Set 2 becomes unavailable" in availability_text(found.losses[1].impact)
+    assert {loss.impact.availability for loss in found.simulated_losses} == {Availability.PARTIAL}
+    assert "Set 2 becomes unavailable" in availability_text(found.simulated_losses[1].impact)
 
 
 def test_bricks_on_the_same_node_are_also_simulated_individually() -> None:
     volume = pools.volume(nodes=(1, 1, 2))
     found = quorum_status(volume, pools.state(volume))
-    assert {(loss.parent_node, loss.impact.availability) for loss in found.losses} == {
+    assert {(loss.parent_node, loss.impact.availability) for loss in found.simulated_losses} == {
         ("", Availability.NONE),
         ("node1", Availability.FULL),
         ("", Availability.FULL),
@@ -109,20 +109,24 @@ def test_bricks_on_the_same_node_are_also_simulated_individually() -> None:
 def test_server_quorum_counts_all_peers() -> None:
     volume = pools.volume(options=SERVER)
     found = quorum_status(volume, pools.state(volume))
-    assert (found.server.needed, found.server.spare_peers, server_label(found.server)) == (3, 1, "Met")
-    assert {loss.name for loss in found.losses} == {"node1", "node2", "node3", "node4"}
+    assert (found.server_quorum.needed, found.server_quorum.spare_peers, server_label(found.server_quorum)) == (
+        3,
+        1,
+        "Met",
+    )
+    assert {loss.name for loss in found.simulated_losses} == {"node1", "node2", "node3", "node4"}
     away = tuple(pools.peer(n, PeerState.DISCONNECTED) if n == 4 else pools.peer(n) for n in (1, 2, 3, 4))
     found = quorum_status(volume, pools.state(volume, peers=away))
-    assert server_label(found.server) == "Barely met"
-    assert "If one more fails" in server_margin_text(found.server)
-    assert all(loss.impact.server_quorum_lost for loss in found.losses if not loss.already_down)
+    assert server_label(found.server_quorum) == "Barely met"
+    assert "If one more fails" in server_margin_text(found.server_quorum)
+    assert all(loss.impact.server_quorum_lost for loss in found.simulated_losses if not loss.already_down)
 
 
 def test_stopped_volume_is_evaluated_as_started() -> None:
     volume = replace(pools.volume(), status=VolumeStatus.STOPPED)
     volume = pools.with_bricks(volume, *[{"online": False}] * 3)
     found = quorum_status(volume, pools.state(volume))
-    assert found.current.availability is Availability.FULL
+    assert found.current_impact.availability is Availability.FULL
     assert brick_set_label(found.sets[0]) == "Writable"
     assert "(3 unknown)" in brick_set_count_text(found.sets[0])
 
@@ -141,11 +145,11 @@ def test_fixed_count_is_set_before_the_type_and_both_have_an_undo() -> None:
         "volume set data cluster.quorum-count 3",
         "volume set data cluster.quorum-type fixed",
     ]
-    assert [str(step.undo).partition("--xml ")[2] for step in plan.steps] == [
+    assert [str(step.undo_command).partition("--xml ")[2] for step in plan.steps] == [
         "volume reset data cluster.quorum-count",
         "volume reset data cluster.quorum-type",
     ]
-    assert plan.rollback
+    assert plan.rollback_on_failure
     assert plan.risk is Risk.CAUTION
     assert [m.title for m in plan.consequences] == [
         f"If node{n} fails: unavailable (currently: available)" for n in (1, 2, 3)
@@ -222,7 +226,7 @@ def test_concurrent_rule_change_outdates_the_plan() -> None:
     for now, word in ((volume, ""), (pools.volume(options=AUTO), "in the meantime")):
         state = pools.state(now)
         pool = Pool(GlusterClient(nodes), nodes, lambda _job, s=state: s, lambda _job, s=state: s)  # type: ignore[misc]
-        assert word in checks()["quorum_unchanged"](pool, step, Job("t"))
+        assert word in preconditions_by_name()["quorum_unchanged"](pool, step, Job("t"))
 
 
 def test_set_is_not_called_writable_on_the_strength_of_unknown_bricks() -> None:

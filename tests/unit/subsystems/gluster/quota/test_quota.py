@@ -50,7 +50,7 @@ def recorded_text(name: str) -> str:
 def limit(hard: int = 10 * MB, used: int = 0, percent: int = 80) -> QuotaLimit:
     return QuotaLimit(
         hard=hard,
-        percent=percent,
+        soft_percent=percent,
         soft=hard * percent // 100,
         used=used,
         available=max(0, hard - used),
@@ -72,12 +72,12 @@ def target(*limits: DirectoryQuota, of: Volume | None = None) -> QuotaTarget:
 def command_line(plan: Plan) -> str:
     assert from_json(to_json(plan)) == plan
     (step,) = plan.steps
-    assert step.check.startswith("same_volume volume_started ")
+    assert step.precondition.startswith("same_volume volume_started ")
     return str(step.command).removeprefix(COMMAND_PREFIX)
 
 
 def undo_line(plan: Plan) -> str:
-    return str(plan.steps[0].undo).removeprefix(COMMAND_PREFIX)
+    return str(plan.steps[0].undo_command).removeprefix(COMMAND_PREFIX)
 
 
 # ---- Parsing
@@ -88,7 +88,7 @@ def test_limits_with_unusual_paths_are_parsed() -> None:
     assert found is not None
     assert list(found) == ["/", "/a", "/a/b", "/home", "/new\nline", '/quo"te', "/sp  ace", "/umläut", "/we <ird> & x"]
     home = found["/home"]
-    assert (home.hard, home.percent, home.soft, home.rounded) == (7 * MB, 70, 5138022, False)
+    assert (home.hard, home.soft_percent, home.soft, home.rounded) == (7 * MB, 70, 5138022, False)
     assert found["/a"].used == 3000320
 
 
@@ -208,7 +208,7 @@ def pool_of(*lists: Reply) -> GlusterManager:
 
 def test_reading_combines_sizes_objects_and_daemons() -> None:
     found = read_quota(pool_of(recorded("quota-list-one-path")).pool, quota_volume(alert_time="1d"), Job("read"))
-    assert [(d.path, d.size is not None, d.objects is not None) for d in found.limits] == [
+    assert [(d.path, d.size_limit is not None, d.object_limit is not None) for d in found.limits] == [
         ("/dir00", True, False),
         ("/dir01", False, True),
     ]
@@ -220,8 +220,8 @@ def test_reading_combines_sizes_objects_and_daemons() -> None:
 
 def test_listing_falls_back_to_a_node_with_a_running_daemon() -> None:
     manager = pool_of(Result(1, ""), recorded("quota-list-one-path"))
-    assert read_quota(manager.pool, quota_volume(), Job("read")).for_path("/dir00").size is not None
-    assert not manager.pool.client.faults
+    assert read_quota(manager.pool, quota_volume(), Job("read")).for_path("/dir00").size_limit is not None
+    assert not manager.pool.client.faults_by_node
 
 
 def test_error_explains_how_to_start_the_quota_daemons() -> None:
@@ -257,8 +257,12 @@ def test_uncounted_limit_does_not_break_the_list() -> None:
     nodes = FakeNodes(lambda node, words: stored if "limit-set" in words else normal(node, words))
     directory = read_quota(GlusterManager(nodes, {}, "lab").pool, quota_volume(), Job("read")).for_path("/new dir")
     assert directory is not None
-    assert directory.size is not None
-    assert (directory.size.hard, directory.size.used, directory.status) == (2**30, None, LimitStatus.UNKNOWN)
+    assert directory.size_limit is not None
+    assert (directory.size_limit.hard, directory.size_limit.used, directory.status) == (
+        2**30,
+        None,
+        LimitStatus.UNKNOWN,
+    )
 
 
 def test_reading_falls_back_to_the_plain_list() -> None:
@@ -284,7 +288,7 @@ def test_enable_and_disable() -> None:
     disable_plan = plan_disable(target(DirectoryQuota("/a", limit()), DirectoryQuota("/b\n", limit())))
     assert command_line(disable_plan) == "volume quota data disable"
     assert (disable_plan.risk, disable_plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
-    assert disable_plan.prompts == (
+    assert disable_plan.auto_confirmed_prompts == (
         "Disabling quota will delete all the quota configuration. Do you want to continue?",
     )
     assert disable_plan.consequences[0].title == "2 directories lose their limits"
@@ -302,8 +306,8 @@ def test_limit_plans_and_their_undo() -> None:
     existing = target(DirectoryQuota("/home", limit(5 * MB, 4 * MB, 60), limit(100, 7)))
     again = plan_limit(existing, "/home", "20 MiB")
     assert undo_line(again) == f"volume quota data limit-usage /home {5 * MB} 60%"
-    assert again.steps[0].args["old"] == f"{5 * MB} 60"
-    files = plan_limit(existing, "/home", "1,000", objects=True)
+    assert again.steps[0].driver_args["old"] == f"{5 * MB} 60"
+    files = plan_limit(existing, "/home", "1,000", is_object_limit=True)
     assert command_line(files) == "volume quota data limit-objects /home 1000"
     # 80 % is the default, so it is not set explicitly
     assert undo_line(files) == "volume quota data limit-objects /home 100"
@@ -357,8 +361,8 @@ def test_remove_limit() -> None:
         "volume quota data remove /home",
         f"volume quota data limit-usage /home {5 * MB}",
     )
-    with pytest.raises(InvalidInput, match="no such limit"):
-        plan_remove(existing, "/home", objects=True)
+    with pytest.raises(InvalidInput, match="no quota limit of this type"):
+        plan_remove(existing, "/home", is_object_limit=True)
 
 
 def test_settings() -> None:
@@ -388,7 +392,7 @@ def test_check_detects_a_changed_limit() -> None:
 
     def why(path: str, old: str) -> str:
         args = {"volume": "dist", "path": path, "objects": "", "old": old}
-        step = Step("x", "node1", Command(("true",)), "gluster", args=args)
+        step = Step("x", "node1", Command(("true",)), "gluster", driver_args=args)
         return driver.limit_unchanged(pool, step, Job("check"))
 
     assert why("/dir00", "10485760 80") == ""
@@ -399,6 +403,6 @@ def test_check_detects_a_changed_limit() -> None:
 
 def test_checks_detect_whether_quota_is_enabled() -> None:
     pool = pool_of(ok()).pool
-    step = Step("x", "node1", Command(("true",)), "gluster", args={"volume": "dist"})
+    step = Step("x", "node1", Command(("true",)), "gluster", driver_args={"volume": "dist"})
     assert driver.quota_on(pool, step, Job("check")) == ""
     assert driver.quota_off(pool, step, Job("check")) == "Quotas have been enabled on dist in the meantime."

@@ -52,9 +52,9 @@ def test_progress_increases_to_100_percent(path: Path) -> None:
 def test_running_rebalance_has_estimate_from_first_reading() -> None:
     series = load(next(path for path in FILES if "replica-3" in path.stem and "rebalance" in path.stem))
     first = replay(series, after=SHARE * series.ended)[0].estimate
-    assert first.seconds_left is not None
+    assert first.seconds_left_range is not None
     true = (1 - SHARE) * series.ended
-    assert off_by(first.seconds_left[1], true) <= FACTOR
+    assert off_by(first.seconds_left_range[1], true) <= FACTOR
 
 
 @pytest.mark.parametrize("path", [p for p in FILES if "rebalance" in p.stem], ids=lambda path: path.stem)

@@ -13,7 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
-from nasclustergui.subsystems.gluster.drivers import checks, follows
+from nasclustergui.subsystems.gluster.drivers import preconditions_by_name, task_waiters_by_name
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import NodeProgress, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.rebalance import read
@@ -26,10 +26,10 @@ from nasclustergui.subsystems.gluster.rebalance.model import (
     last_run_kind,
     last_run_progress,
     last_run_state,
-    orphaned_nodes,
+    nodes_with_orphaned_process,
 )
 from nasclustergui.subsystems.gluster.rebalance.plans import (
-    plan_clear_by_force,
+    plan_clear_by_volume_restart,
     plan_clear_stale_record,
     plan_monitor_rebalance,
     plan_terminate_orphans,
@@ -90,7 +90,7 @@ def test_node_keeps_counters_of_stopped_rebalance() -> None:
         failures=1,
         skipped=3,
         state=TaskState.STOPPED,
-        seconds=12.0,
+        run_time_seconds=12.0,
     )
     assert (run.kind, run.pid, run.logged_at) == (TaskKind.REBALANCE, 0, 1795438122.0)
 
@@ -143,25 +143,25 @@ def test_log_lists_each_file_once_with_reason() -> None:
 
 def test_orphaned_process_is_detected() -> None:
     survey = survey_of(node1=STOPPED_STATE, node2=ORPHANED_STATE, node3=STOPPED_STATE)
-    assert orphaned_nodes(DISTRIBUTED, survey) == ("node2",)
+    assert nodes_with_orphaned_process(DISTRIBUTED, survey) == ("node2",)
     found = rebalance_findings(DISTRIBUTED, state(DISTRIBUTED), None, survey, 200.0)
     assert found[0].title == "node2 is running an orphaned rebalance that the rest of the pool no longer knows of"
-    assert found[0].offers == (RebalanceAction.WAIT, RebalanceAction.TERMINATE)
+    assert found[0].offered_actions == (RebalanceAction.WAIT, RebalanceAction.TERMINATE)
     assert "already started" in found[0].text
 
 
 def test_process_finishing_its_last_file_is_not_orphaned() -> None:
-    assert orphaned_nodes(DISTRIBUTED, survey_of(node2=STOPPED_STATE + "process=102\nrunning=25\n")) == ()
+    assert nodes_with_orphaned_process(DISTRIBUTED, survey_of(node2=STOPPED_STATE + "process=102\nrunning=25\n")) == ()
 
 
 def test_process_known_to_pool_is_not_orphaned() -> None:
-    assert orphaned_nodes(replace(DISTRIBUTED, tasks=(task(),)), survey_of(node2=ORPHANED_STATE)) == ()
+    assert nodes_with_orphaned_process(replace(DISTRIBUTED, tasks=(task(),)), survey_of(node2=ORPHANED_STATE)) == ()
 
 
 def test_stale_task_without_process_offers_start_and_force() -> None:
     stale = replace(DISTRIBUTED, tasks=(task(status=TaskState.STALE),))
     found = rebalance_findings(stale, state(stale), None, survey_of(node1=STOPPED_STATE), 200.0)
-    assert found[0].offers == (RebalanceAction.START, RebalanceAction.RESTART_VOLUME)
+    assert found[0].offered_actions == (RebalanceAction.START, RebalanceAction.RESTART_VOLUME)
 
 
 def test_last_run_has_state_of_its_worst_node() -> None:
@@ -181,7 +181,7 @@ def test_last_run_has_state_of_its_worst_node() -> None:
 
 
 def test_unreachable_nodes_are_listed() -> None:
-    survey = replace(survey_of(node1=STOPPED_STATE.replace("status=2", "status=0")), unreachable={"node3": "No route."})
+    survey = replace(survey_of(node1=STOPPED_STATE.replace("status=2", "status=0")), node_errors={"node3": "No route."})
     assert "Not checked: node3" in titles(DISTRIBUTED, survey)
 
 
@@ -196,7 +196,7 @@ def test_failed_node_is_reported_while_others_run() -> None:
             failures=0,
             skipped=0,
             state=TaskState.FAILED,
-            seconds=1.0,
+            run_time_seconds=1.0,
         ),
         NodeProgress(
             node="node2",
@@ -207,10 +207,10 @@ def test_failed_node_is_reported_while_others_run() -> None:
             failures=0,
             skipped=0,
             state=TaskState.RUNNING,
-            seconds=5.0,
+            run_time_seconds=5.0,
         ),
     )
-    running = replace(DISTRIBUTED, tasks=(replace(task(), nodes=nodes),))
+    running = replace(DISTRIBUTED, tasks=(replace(task(), node_progress=nodes),))
     found = rebalance_findings(running, state(running), None, None, 200.0)
     assert [f.severity for f in found] == [Severity.WARN, Severity.BUSY]
     assert found[0].title == "Failed on node1, still running on the other nodes"
@@ -227,7 +227,7 @@ def test_long_time_without_completed_file_is_explained() -> None:
     history = TaskHistory()
     running = replace(DISTRIBUTED, tasks=(task(lookups=10, moved=5),))
     for at in (1000.0, 1010.0, 1400.0):
-        history.record(state(running, status_at=at))
+        history.record(state(running, status_read_at=at))
     progress = history.running_task(running)
     assert progress is not None
     found = rebalance_findings(running, state(running), progress, None, 1400.0)
@@ -238,10 +238,10 @@ def test_node_with_stalled_run_time_is_reported() -> None:
     history = TaskHistory()
     running = replace(DISTRIBUTED, tasks=(task(lookups=10, moved=5),))
     for at in (1000.0, 1020.0, 1040.0):
-        history.record(state(running, status_at=at))
+        history.record(state(running, status_read_at=at))
     found = rebalance_findings(running, state(running), history.running_task(running), None, 1040.0)
     assert found[0].title == "The rebalance has stalled on node1"
-    assert "Stop the rebalance" in found[0].todo[0]
+    assert "Stop the rebalance" in found[0].advice[0]
 
 
 # ---- History
@@ -250,23 +250,23 @@ def test_node_with_stalled_run_time_is_reported() -> None:
 def test_history_keeps_last_counters_after_task_ends() -> None:
     history = TaskHistory()
     first = replace(DISTRIBUTED, tasks=(task(lookups=100, moved=50),))
-    history.record(state(first, status_at=1000.0))
+    history.record(state(first, status_read_at=1000.0))
     second = replace(DISTRIBUTED, tasks=(task(lookups=200, moved=70),))
-    history.record(state(second, status_at=1010.0))
+    history.record(state(second, status_read_at=1010.0))
     progress = history.running_task(second)
     assert progress is not None
-    assert progress.file_rates.last == 2.0
-    history.record(state(DISTRIBUTED, status_at=1020.0))
+    assert progress.file_rates.last_value == 2.0
+    history.record(state(DISTRIBUTED, status_read_at=1020.0))
     assert history.running_task(DISTRIBUTED) is None
     kept = history.for_volume(DISTRIBUTED)
     assert kept is not None
-    assert kept.task.nodes[0].files == 70
+    assert kept.task.node_progress[0].files == 70
 
 
 def test_new_task_starts_new_history() -> None:
     history = TaskHistory()
-    history.record(state(replace(DISTRIBUTED, tasks=(task(moved=50),)), status_at=1000.0))
-    history.record(state(replace(DISTRIBUTED, tasks=(replace(task(moved=1), id="task-2"),)), status_at=1010.0))
+    history.record(state(replace(DISTRIBUTED, tasks=(task(moved=50),)), status_read_at=1000.0))
+    history.record(state(replace(DISTRIBUTED, tasks=(replace(task(moved=1), id="task-2"),)), status_read_at=1010.0))
     progress = history.for_volume(DISTRIBUTED)
     assert progress is not None
     assert len(progress.file_rates) == 0
@@ -278,7 +278,7 @@ def test_new_task_starts_new_history() -> None:
 def checked(plan: Plan) -> Plan:
     assert from_json(to_json(plan)) == plan
     for step in plan.steps:
-        assert step.follow in ("", "rebalance", "bricks_up") or step.follow in follows()
+        assert step.background_task in ("", "rebalance", "bricks_up") or step.background_task in task_waiters_by_name()
     return plan
 
 
@@ -287,7 +287,7 @@ def test_monitoring_changes_nothing() -> None:
     plan = checked(plan_monitor_rebalance(running, state(running), "lab"))
     assert plan.risk is Risk.SAFE
     assert str(plan.steps[0].command).endswith("volume rebalance data status")
-    assert (plan.steps[0].follow, plan.steps[0].undo) == ("rebalance", None)
+    assert (plan.steps[0].background_task, plan.steps[0].undo_command) == ("rebalance", None)
     with pytest.raises(InvalidInput):
         plan_monitor_rebalance(DISTRIBUTED, state(DISTRIBUTED), "lab")
 
@@ -296,7 +296,7 @@ def test_orphan_is_terminated_on_its_node_before_new_start() -> None:
     plan = checked(plan_terminate_orphans(DISTRIBUTED, ("node2",), state(DISTRIBUTED), "lab"))
     assert [step.node for step in plan.steps] == ["node2", "node1"]
     assert plan.risk is Risk.CAUTION
-    assert "rebalance_left_over" in plan.steps[0].check
+    assert "rebalance_left_over" in plan.steps[0].precondition
     assert str(plan.steps[1].command).endswith("volume rebalance data start")
     with pytest.raises(InvalidInput):
         plan_terminate_orphans(DISTRIBUTED, (), state(DISTRIBUTED), "lab")
@@ -304,20 +304,20 @@ def test_orphan_is_terminated_on_its_node_before_new_start() -> None:
 
 def test_waiting_precedes_new_start() -> None:
     plan = checked(plan_wait_for_orphans(DISTRIBUTED, ("node2", "node3"), state(DISTRIBUTED), "lab"))
-    assert [step.follow for step in plan.steps] == ["rebalance_left_over", "rebalance_left_over", "rebalance"]
+    assert [step.background_task for step in plan.steps] == ["rebalance_left_over", "rebalance_left_over", "rebalance"]
     assert plan.risk is Risk.SAFE
 
 
 def test_clearing_by_force_warns_of_lost_access() -> None:
-    plan = checked(plan_clear_by_force(DISTRIBUTED, state(DISTRIBUTED), "lab"))
+    plan = checked(plan_clear_by_volume_restart(DISTRIBUTED, state(DISTRIBUTED), "lab"))
     lines = [str(step.command).partition("--xml ")[2] for step in plan.steps]
     assert lines == ["volume stop data force", "volume start data"]
     assert plan.risk is Risk.CAUTION
-    assert plan.prompts
+    assert plan.auto_confirmed_prompts
     assert "lose access" in plan.consequences[0].title
     running = replace(DISTRIBUTED, tasks=(task(),))
     with pytest.raises(InvalidInput):
-        plan_clear_by_force(running, state(running), "lab")
+        plan_clear_by_volume_restart(running, state(running), "lab")
 
 
 # ---- Against a fake pool
@@ -342,10 +342,12 @@ def pool_with(text: str) -> tuple[GlusterManager, FakeNodes]:
 @pytest.mark.parametrize(("text", "why"), [(STOPPED_STATE, ""), (ORPHANED_STATE, "An orphaned rebalance")])
 def test_start_is_refused_with_reason_while_orphan_runs(text: str, why: str) -> None:
     manager, _nodes = pool_with(text)
-    dist = manager.pool.read_info(Job("now")).volumes[0]
-    plan = plan_terminate_orphans(dist, ("node2",), manager.pool.read_info(Job("now")), "lab")
-    assert checks()["no_rebalance_left_over"](manager.pool, plan.steps[1], Job("check")).startswith(why)
-    assert bool(checks()["rebalance_left_over"](manager.pool, plan.steps[0], Job("check"))) is not bool(why)
+    dist = manager.pool.read_volumes_and_peers(Job("now")).volumes[0]
+    plan = plan_terminate_orphans(dist, ("node2",), manager.pool.read_volumes_and_peers(Job("now")), "lab")
+    assert preconditions_by_name()["no_rebalance_left_over"](manager.pool, plan.steps[1], Job("check")).startswith(why)
+    assert bool(preconditions_by_name()["rebalance_left_over"](manager.pool, plan.steps[0], Job("check"))) is not bool(
+        why
+    )
 
 
 @pytest.mark.parametrize(
@@ -368,10 +370,12 @@ def test_unrecorded_completion_is_taken_from_pool(
 
 def test_wait_ends_when_process_exits() -> None:
     manager, _nodes = pool_with(STOPPED_STATE)
-    dist = manager.pool.read_info(Job("now")).volumes[0]
-    plan = plan_wait_for_orphans(dist, ("node2",), manager.pool.read_info(Job("now")), "lab", then_rebalance=False)
+    dist = manager.pool.read_volumes_and_peers(Job("now")).volumes[0]
+    plan = plan_wait_for_orphans(
+        dist, ("node2",), manager.pool.read_volumes_and_peers(Job("now")), "lab", then_rebalance=False
+    )
     job = Job("wait")
-    follows()["rebalance_left_over"](manager.pool, plan.steps[0], job)
+    task_waiters_by_name()["rebalance_left_over"](manager.pool, plan.steps[0], job)
     assert "finished" in job.output[-1][2]
 
 
@@ -388,7 +392,7 @@ def test_stale_record_offers_start_before_glusterd_restart() -> None:
     survey = replace(survey_of(node1=STOPPED_STATE.replace("status=2", "status=4")), stale_record_nodes=("node2",))
     found = rebalance_findings(DISTRIBUTED, state(DISTRIBUTED), None, survey, 200.0)
     assert found[0].title == "node2 has a stale rebalance that the rest of the pool no longer knows of"
-    assert found[0].offers == (RebalanceAction.START, RebalanceAction.RESTART_GLUSTERD)
+    assert found[0].offered_actions == (RebalanceAction.START, RebalanceAction.RESTART_GLUSTERD)
 
 
 @pytest.mark.parametrize(
@@ -414,4 +418,4 @@ def test_last_run_is_not_called_successful_while_a_node_is_unchecked() -> None:
         .replace("skipped=3", "skipped=0")
     )
     for survey in (survey_of(node1=clean), survey_of()):
-        assert titles(DISTRIBUTED, replace(survey, unreachable={"node2": "no connection"})) == ["Not checked: node2"]
+        assert titles(DISTRIBUTED, replace(survey, node_errors={"node2": "no connection"})) == ["Not checked: node2"]

@@ -40,7 +40,7 @@ from tests.recorded.plan_text import to_json
 from tests.recorded.pools import peer, state, volume
 
 CONFIG = SnapshotConfig(256, 90, False, False, {"data": SnapshotLimits(256, 256)})
-SNAPSHOT = Snapshot(name="one", uuid="id-one", volume="data", active=False, created=1_000.0, description="first")
+SNAPSHOT = Snapshot(name="one", uuid="id-one", volume="data", active=False, created_at=1_000.0, description="first")
 EMPTY_INVENTORY = SnapshotInventory((), CONFIG)
 INVENTORY = SnapshotInventory((SNAPSHOT, Snapshot("two", "id-two", "data", True, 2_000.0)), CONFIG)
 
@@ -60,7 +60,7 @@ def test_snapshot_info_is_parsed() -> None:
         ("s1", "sv", False),
     ]
     assert found[1].description == "first <one> & only"
-    assert found[1].created == 1_795_414_588.0
+    assert found[1].created_at == 1_795_414_588.0
     assert read.parse_info(answer("snapshot-info-empty")) == ()
     assert read.parse_info(answer("snapshot-info-s1-activated"))[0].active
 
@@ -76,8 +76,8 @@ def test_count_mismatch_is_rejected() -> None:
 def test_config_and_status_are_parsed() -> None:
     config = read.parse_config(answer("snapshot-config-volume"))
     assert (config.hard_limit, config.soft_percent, config.auto_delete) == (256, 90, False)
-    assert config.volumes == {"rep3": SnapshotLimits(256, 256)}
-    assert config.limit("other") == 256
+    assert config.limits_by_volume == {"rep3": SnapshotLimits(256, 256)}
+    assert config.effective_limit("other") == 256
     active = read.parse_status(answer("snapshot-status-s1-activated"))
     assert [b.running for b in active] == [True] * 3
     assert active[0].size == "1.00g"
@@ -146,7 +146,7 @@ def test_invalid_names_and_descriptions_are_rejected(name: str) -> None:
 def test_create() -> None:
     plan = plans.plan_create([volume()], "s1", EMPTY_INVENTORY, state(volume()), "lab", "Why not")
     assert command_lines(plan) == ["snapshot create s1 data no-timestamp description 'Why not'"]
-    assert (plan.risk, plan.steps[0].check) == (
+    assert (plan.risk, plan.steps[0].precondition) == (
         Risk.SAFE,
         "volume_started same_volume peers_connected snapshot_absent snapshot_room",
     )
@@ -160,7 +160,7 @@ def test_create() -> None:
 
 
 def test_create_is_rejected_before_gluster_would_fail() -> None:
-    full = SnapshotInventory(INVENTORY.snapshots, replace(CONFIG, volumes={"data": SnapshotLimits(2, 2)}))
+    full = SnapshotInventory(INVENTORY.snapshots, replace(CONFIG, limits_by_volume={"data": SnapshotLimits(2, 2)}))
     stopped = replace(volume(), status=VolumeStatus.STOPPED)
     away = state(volume(), peers=(peer(1), peer(2), peer(3, PeerState.DISCONNECTED)))
     down = replace(volume(), bricks=(replace(volume().bricks[0], online=False), *volume().bricks[1:]))
@@ -178,14 +178,14 @@ def test_create_is_rejected_before_gluster_would_fail() -> None:
 
 def test_create_warns_about_auto_delete() -> None:
     auto_deleting = SnapshotInventory(
-        INVENTORY.snapshots, replace(CONFIG, auto_delete=True, volumes={"data": SnapshotLimits(3, 3)})
+        INVENTORY.snapshots, replace(CONFIG, auto_delete=True, limits_by_volume={"data": SnapshotLimits(3, 3)})
     )
     plan = plans.plan_create([volume()], "s3", auto_deleting, state(volume()), "lab")
     assert "deletes the oldest" in plan.consequences[0].title
 
 
 def test_restore_saves_current_state_and_activates_first() -> None:
-    plan = plans.plan_restore(SNAPSHOT, INVENTORY, state(volume()), "lab", keep="kept")
+    plan = plans.plan_restore(SNAPSHOT, INVENTORY, state(volume()), "lab", backup_snapshot_name="kept")
     assert [line.split(" description")[0] for line in command_lines(plan)] == [
         "snapshot create kept data no-timestamp",
         "snapshot activate one",
@@ -193,11 +193,11 @@ def test_restore_saves_current_state_and_activates_first() -> None:
         "snapshot restore one",
         "volume start data",
     ]
-    assert plan.steps[0].undo is None  # a rollback must not delete the snapshot that can undo the restore
-    assert (plan.risk, plan.confirmation_name, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
-    assert "snapshot_running" in plan.steps[2].check
-    assert "snapshot_running" in plan.steps[3].check
-    assert plan.steps[2].args["snapshot"] == "one"
+    assert plan.steps[0].undo_command is None  # a rollback must not delete the snapshot that can undo the restore
+    assert (plan.risk, plan.confirmation_name, plan.rollback_on_failure) == (Risk.DESTRUCTIVE, "data", True)
+    assert "snapshot_running" in plan.steps[2].precondition
+    assert "snapshot_running" in plan.steps[3].precondition
+    assert plan.steps[2].driver_args["snapshot"] == "one"
     assert plan.consequences[0].severity is Severity.CRITICAL
     active = plans.plan_restore(INVENTORY.snapshots[1], INVENTORY, state(volume()), "lab")
     assert command_lines(active) == ["volume stop data", "snapshot restore two", "volume start data"]
@@ -225,7 +225,7 @@ def test_clone_activate_deactivate_delete() -> None:
     with pytest.raises(InvalidInput):
         plans.plan_deactivate(SNAPSHOT, pool, "lab")
     deactivate = plans.plan_deactivate(INVENTORY.snapshots[1], pool, "lab")
-    assert "inaccessible" in deactivate.prompts[0]
+    assert "inaccessible" in deactivate.auto_confirmed_prompts[0]
     one = plans.plan_delete(SNAPSHOT, pool, "lab")
     assert (one.risk, one.confirmation_name, command_lines(one)) == (Risk.DESTRUCTIVE, "one", ["snapshot delete one"])
     every = plans.plan_delete_all("data", INVENTORY, pool, "lab")
@@ -234,7 +234,7 @@ def test_clone_activate_deactivate_delete() -> None:
         "data",
         ["snapshot delete volume data"],
     )
-    assert every.steps[0].args["snapshots"].split() == ["id-one", "id-two"]
+    assert every.steps[0].driver_args["snapshots"].split() == ["id-one", "id-two"]
     with pytest.raises(InvalidInput):
         plans.plan_delete_all("data", EMPTY_INVENTORY, pool, "lab")
 
@@ -249,7 +249,7 @@ def test_limits() -> None:
         "snapshot config activate-on-create enable",
     ]
     assert plan.risk is Risk.CAUTION
-    assert len(plan.prompts) == 2
+    assert len(plan.auto_confirmed_prompts) == 2
     assert command_lines(plans.plan_config("data", plans.SnapshotConfigSpec(2), INVENTORY, pool, "lab")) == [
         "snapshot config data snap-max-hard-limit 2"
     ]
@@ -319,7 +319,7 @@ def test_schedules_are_parsed() -> None:
     (found,) = parse_schedules("node1", Result(0, told))
     assert found.schedule == schedule
     assert found.peer_uuids == ("uuid1", "uuid2")
-    assert (found.active, found.outcome, found.last_run_at) == (True, "taken", 1_795_437_557.0)
+    assert (found.timer_active, found.outcome, found.last_run_at) == (True, "taken", 1_795_437_557.0)
     assert found.next_run_at == 1_795_485_600.0
     with pytest.raises(UnexpectedOutput):
         parse_schedules("node1", Result(0, told.removesuffix("end node1\n")))
@@ -347,7 +347,7 @@ def test_schedule_is_installed_on_all_connected_nodes() -> None:
     schedule = SnapshotSchedule("data", SchedulePeriod.DAILY, 7)
     plan = schedule_plans.plan_schedule(schedule, volume(), None, EMPTY_INVENTORY, pool, "lab")
     assert [step.node for step in plan.steps] == ["node1", "node2"]
-    assert all(step.undo is not None for step in plan.steps)
+    assert all(step.undo_command is not None for step in plan.steps)
     assert "uuid1 uuid2" in str(plan.steps[0].command.argv[6])
     assert any("node3" in m.title for m in plan.consequences)
     installed = ScheduleStatus(
@@ -356,7 +356,7 @@ def test_schedule_is_installed_on_all_connected_nodes() -> None:
     fewer = schedule_plans.plan_schedule(schedule, volume(), installed, EMPTY_INVENTORY, pool, "lab")
     assert fewer.risk is Risk.CAUTION
     assert "only 7" in fewer.consequences[0].title
-    tight = SnapshotInventory((), replace(CONFIG, volumes={"data": SnapshotLimits(7, 7)}))
+    tight = SnapshotInventory((), replace(CONFIG, limits_by_volume={"data": SnapshotLimits(7, 7)}))
     with pytest.raises(InvalidInput, match="briefly needs one more"):
         schedule_plans.plan_schedule(schedule, volume(), None, tight, pool, "lab")
     with pytest.raises(InvalidInput):

@@ -38,7 +38,7 @@ class FakeSession:
     def connect_all(self) -> None:
         """Do nothing."""
 
-    def read(self, _job: Job) -> GlusterState:
+    def read_full_state(self, _job: Job) -> GlusterState:
         return self.now
 
     def require_manager(self, _service: object) -> object:
@@ -73,6 +73,6 @@ def test_entry_given_under_several_names_is_selected_once() -> None:
 
 
 def test_summary_includes_names_that_glusterfs_does_not_count() -> None:
-    assert summary_text(FOUND) == "1 entry in split-brain, 1 name in them refers to different files"
+    assert summary_text(FOUND) == "1 entry in split-brain, plus 1 directory entry with a GFID or type mismatch"
     assert summary_text(replace(FOUND, entries=FOUND.entries[:1])) == "1 entry in split-brain"
     assert summary_text(replace(FOUND, total=5000)) == "5,000 entries in split-brain"

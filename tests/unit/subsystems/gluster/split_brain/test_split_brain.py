@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import cast
+from unittest.mock import Mock
 
 import pytest
 
@@ -17,7 +18,7 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, Une
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.gluster.commands.heal import check_resolution
+from nasclustergui.subsystems.gluster.commands.heal import require_split_brain_resolved
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.model import (
     Brick,
@@ -72,7 +73,7 @@ def copy(n: int, **more: object) -> BrickCopy:
         "owner": "root",
         "group": "root",
         "nlink": 1,
-        "mtime": 1000 * n,
+        "mtime_ns": 1000 * n,
         "blames": {other: AfrChangelog(data=2)},
     }
     return BrickCopy(BRICKS[n - 1].name, f"node{n}", **(values | more))  # type: ignore[arg-type]
@@ -90,7 +91,7 @@ def conflict(name: str = "name", **more: object) -> SplitBrainEntry:
 
 def directory(**more: object) -> SplitBrainEntry:
     facts = {"type": FileType.DIRECTORY, "blames": {}}
-    return replace(entry(SplitBrainKind.NAMES, facts, facts, "/d"), **more)  # type: ignore[arg-type]
+    return replace(entry(SplitBrainKind.ENTRY, facts, facts, "/d"), **more)  # type: ignore[arg-type]
 
 
 # ---- Decoding
@@ -102,7 +103,7 @@ def test_copy_is_decoded_from_stat_and_attributes() -> None:
     assert (found.owner, found.group) == ("root", "domain users")
     assert found.blames == {TWO: AfrChangelog(2, 1, 0)}
     assert not found.dirty
-    assert found.mtime == 0x6B042D57 * 10**9 + 0x2838F116  # the time that clients see, not the brick's
+    assert found.mtime_ns == 0x6B042D57 * 10**9 + 0x2838F116  # the time that clients see, not the brick's
     assert blames_text(found) == "node2: data 2, metadata 1"
 
 
@@ -132,8 +133,8 @@ def test_malformed_row_raises(row: Sequence[str]) -> None:
         (AfrChangelog(2, 0, 0), AfrChangelog(1, 0, 0), SplitBrainKind.DATA),
         (AfrChangelog(0, 1, 0), AfrChangelog(0, 3, 0), SplitBrainKind.METADATA),
         (AfrChangelog(1, 1, 0), AfrChangelog(1, 1, 0), SplitBrainKind.DATA_AND_METADATA),
-        (AfrChangelog(0, 0, 8), AfrChangelog(0, 0, 8), SplitBrainKind.NAMES),
-        (AfrChangelog(0, 1, 8), AfrChangelog(0, 1, 8), SplitBrainKind.NAMES_METADATA),
+        (AfrChangelog(0, 0, 8), AfrChangelog(0, 0, 8), SplitBrainKind.ENTRY),
+        (AfrChangelog(0, 1, 8), AfrChangelog(0, 1, 8), SplitBrainKind.ENTRY_AND_METADATA),
         # they blame each other for different things
         (AfrChangelog(2, 0, 0), AfrChangelog(0, 1, 0), SplitBrainKind.UNCLEAR),
         # only one blames the other, so self-heal can resolve it
@@ -192,11 +193,13 @@ def test_truncated_inspect_output_raises() -> None:
 
 
 def test_directory_names_are_parsed() -> None:
-    found = commands.parse_names(_answer("gfid:a\0changes\0/x\0/y\nz\0\0gfid:b\0all\0\0"), ["gfid:a", "gfid:b"])
+    found = commands.parse_directory_listings(
+        _answer("gfid:a\0changes\0/x\0/y\nz\0\0gfid:b\0all\0\0"), ["gfid:a", "gfid:b"]
+    )
     assert found == {"gfid:a": (True, frozenset({"x", "y\nz"})), "gfid:b": (False, frozenset())}
     for said in ("gfid:a\0changes\0/x\0", "gfid:b\0all\0\0", "gfid:a\0what\0\0"):
         with pytest.raises(UnexpectedOutput):
-            commands.parse_names(_answer(said), ["gfid:a"])
+            commands.parse_directory_listings(_answer(said), ["gfid:a"])
 
 
 def test_checksum_and_backup_space_are_parsed() -> None:
@@ -265,7 +268,7 @@ def test_larger_file_wins() -> None:
 
 
 def test_most_recently_modified_copy_wins() -> None:
-    decision = decide(entry(one={"mtime": 5000}), ResolutionPolicy.LATEST_MTIME)
+    decision = decide(entry(one={"mtime_ns": 5000}), ResolutionPolicy.LATEST_MTIME)
     assert decision.winner is not None
     assert decision.winner.brick == ONE
 
@@ -274,7 +277,7 @@ def test_most_recently_modified_copy_wins() -> None:
     ("found", "policy", "why"),
     [
         (entry(one={"size": 20}), ResolutionPolicy.BIGGER_FILE, "the same size"),
-        (entry(one={"mtime": 2000}), ResolutionPolicy.LATEST_MTIME, "same modification time"),
+        (entry(one={"mtime_ns": 2000}), ResolutionPolicy.LATEST_MTIME, "same modification time"),
         (entry(SplitBrainKind.METADATA), ResolutionPolicy.BIGGER_FILE, "source brick"),
         (entry(SplitBrainKind.METADATA), ResolutionPolicy.LATEST_MTIME, "source brick"),
         (entry(SplitBrainKind.TYPE), ResolutionPolicy.LATEST_MTIME, "different file types"),
@@ -306,9 +309,9 @@ def test_source_brick_must_have_content() -> None:
 
 
 def test_directory_merges_once_its_name_conflicts_are_decided() -> None:
-    parent = directory(name_conflicts=2)
+    parent = directory(name_conflict_count=2)
     alone = decide_all([parent], ResolutionPolicy.LATEST_MTIME)
-    assert "2 names" in alone[0].unresolved_reason
+    assert "2 entries" in alone[0].unresolved_reason
     together = decide_all([conflict("a"), conflict("b"), parent], ResolutionPolicy.LATEST_MTIME)
     assert together[2].merges_entries
     assert not together[2].loses_content
@@ -329,18 +332,18 @@ def test_plan_backs_up_resolves_and_verifies() -> None:
     assert kept.command.argv[-4:] == (GFID, "/d/data1", GFID, "/d/name")
     assert str(first.command).endswith(f"split-brain source-brick {TWO} gfid:{GFID}")
     assert str(second.command).endswith(f"split-brain source-brick {TWO} /d/name")
-    assert heal.follow == "split_brain_equal"
+    assert heal.background_task == "split_brain_equal"
     assert plan.risk is Risk.DESTRUCTIVE
     assert plan.confirmation_name == "sb"
-    assert all(step.check == "split_brain_unchanged" for step in (kept, first, second))
+    assert all(step.precondition == "split_brain_unchanged" for step in (kept, first, second))
     assert "2 losing copies" in plan.consequences[0].title
 
 
 def test_plan_without_backup_warns_of_permanent_loss() -> None:
-    plan = plan_resolve(VOLUME, [decide(entry(), ResolutionPolicy.BIGGER_FILE)], STATE, "lab", keep=False)
+    plan = plan_resolve(VOLUME, [decide(entry(), ResolutionPolicy.BIGGER_FILE)], STATE, "lab", back_up_losers=False)
     assert len(plan.steps) == 2
     assert "permanently lost" in plan.consequences[0].text
-    assert "cannot be undone" in plan.undo
+    assert "cannot be undone" in plan.undo_text
 
 
 def test_metadata_resolution_lists_overwritten_permissions() -> None:
@@ -352,11 +355,11 @@ def test_metadata_resolution_lists_overwritten_permissions() -> None:
 
 def test_without_self_heal_each_step_resolves_and_verifies_itself() -> None:
     off = replace(VOLUME, options={"cluster.self-heal-daemon": "off"})
-    decisions = decide_all([conflict(), directory(name_conflicts=1)], ResolutionPolicy.LATEST_MTIME)
+    decisions = decide_all([conflict(), directory(name_conflict_count=1)], ResolutionPolicy.LATEST_MTIME)
     with_daemon = plan_resolve(VOLUME, decisions, STATE, "lab")
     without = plan_resolve(off, decisions, STATE, "lab")
-    assert [step.follow for step in with_daemon.steps] == ["", "", "split_brain_equal"]
-    assert [step.follow for step in without.steps] == ["", "split_brain_resolved", "split_brain_resolved"]
+    assert [step.background_task for step in with_daemon.steps] == ["", "", "split_brain_equal"]
+    assert [step.background_task for step in without.steps] == ["", "split_brain_resolved", "split_brain_resolved"]
     assert any("self-heal daemon" in meaning.title for meaning in without.consequences)
 
 
@@ -379,7 +382,7 @@ def test_invalid_selections_are_refused() -> None:
 class FakePool:
     """A fake pool whose bricks have these copies, given as rows of the inspect command's output."""
 
-    volume = Pool.volume
+    read_volume = Pool.read_volume
     query_node = Pool.query_node
 
     def __init__(self, rows: Mapping[str, Sequence[str]], up: Sequence[str] = ("node1", "node2")) -> None:
@@ -387,7 +390,7 @@ class FakePool:
         self.up = up
         self.found = VOLUME
 
-    def read_info(self, _job: Job) -> GlusterState:
+    def read_volumes_and_peers(self, _job: Job) -> GlusterState:
         return replace(STATE, volumes=(self.found,))
 
     def query(self, command: Command, parse: object, _job: Job) -> object:
@@ -413,7 +416,7 @@ def rows_of(found: SplitBrainEntry, **changes: tuple[str, str]) -> dict[str, Seq
     """Return the inspect output for these copies. `node1=(old, new)` replaces text in that node's row."""
     out: dict[str, Sequence[str]] = {}
     for place, n in zip(found.copies, (1, 2), strict=True):
-        facts = f"81a4 {place.size} 0 0 2 0.{place.mtime:09d} 0.000000000 0.000000000\nroot\nroot"
+        facts = f"81a4 {place.size} 0 0 2 0.{place.mtime_ns:09d} 0.000000000 0.000000000\nroot\nroot"
         attributes = f"trusted.gfid=0x{place.gfid.replace('-', '')}\ntrusted.afr.sb-client-{2 - n}=0x00000002{'0' * 16}"
         if change := changes.get(f"node{n}"):
             facts = facts.replace(*change)
@@ -458,7 +461,9 @@ def test_copies_are_identical_only_without_differences_or_blame() -> None:
 
 def test_step_fails_if_entry_is_still_in_split_brain(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(driver, "RESOLVE_TIMEOUT", -1.0)
-    step = plan_resolve(VOLUME, [decide(entry(), ResolutionPolicy.BIGGER_FILE)], STATE, "lab", keep=False).steps[0]
+    step = plan_resolve(
+        VOLUME, [decide(entry(), ResolutionPolicy.BIGGER_FILE)], STATE, "lab", back_up_losers=False
+    ).steps[0]
     with pytest.raises(NasError, match="still in split-brain"):
         driver.follow_split_brain_resolved(cast(Pool, FakePool(rows_of(entry()))), step, Job("follow"))
     done = FakePool(rows_of(entry(), node1=("0x00000002", "0x00000000")))
@@ -520,14 +525,31 @@ def _answer(stdout: str, status: int = 0, stderr: str = "") -> GlusterResponse:
 def test_glusterfs_refusals_have_readable_messages(said: str, status: int, sentence: str) -> None:
     """The messages were recorded with GlusterFS 10.3."""
     with pytest.raises(CommandFailed, match=sentence):
-        check_resolution(_resolution(said, status))
+        require_split_brain_resolved(_resolution(said, status))
 
 
 def test_unrecognised_resolution_output_raises() -> None:
     with pytest.raises(UnexpectedOutput):
-        check_resolution(_resolution("Custom.\n", 0))
-    check_resolution(_resolution("GFID split-brain resolved for file /d/nl\nname\n", 0))
+        require_split_brain_resolved(_resolution("Custom.\n", 0))
+    require_split_brain_resolved(_resolution("GFID split-brain resolved for file /d/nl\nname\n", 0))
 
 
 def _resolution(said: str, status: int) -> GlusterResponse:
     return GlusterResponse(commands.resolve_command("sb", ONE, "/d"), Result(status, said), "node1")
+
+
+@pytest.mark.parametrize(
+    "second",
+    [(), (copy(2, arbiter=True),), (copy(2, type=FileType.DIRECTORY),), (replace(copy(2), node=""),)],
+    ids=["missing", "arbiter", "directory", "unknown node"],
+)
+def test_content_diff_does_not_treat_an_unreadable_copy_as_empty(second: tuple[BrickCopy, ...]) -> None:
+    pool = Mock(query_node=Mock(return_value="content\n"))
+    with pytest.raises(NasError, match=f"{TWO} cannot be read"):
+        contents.read_content_diff(pool, VOLUME, replace(entry(), copies=(copy(1), *second)), (ONE, TWO), Job("diff"))
+
+
+def test_content_diff_reports_a_failed_read() -> None:
+    pool = Mock(query_node=Mock(side_effect=["content\n", NasError("Input/output error")]))
+    with pytest.raises(NasError, match="Input/output error"):
+        contents.read_content_diff(pool, VOLUME, entry(), (ONE, TWO), Job("diff"))

@@ -12,10 +12,10 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk, Step
-from nasclustergui.core.postcondition import BY_COMMAND, BY_FOLLOW
+from nasclustergui.core.postcondition import COMMAND_VERIFIER, TASK_WAITER_VERIFIER
 from nasclustergui.subsystems.gluster import postconditions as expect
 from nasclustergui.subsystems.gluster.client import GlusterClient
-from nasclustergui.subsystems.gluster.drivers import verifiers
+from nasclustergui.subsystems.gluster.drivers import verifiers_by_name
 from nasclustergui.subsystems.gluster.geo_replication import plans as geo
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoPrerequisites, SecondaryVolume
 from nasclustergui.subsystems.gluster.geo_replication.read import parse_prerequisites
@@ -67,13 +67,13 @@ def test_verifier_describes_difference(condition, difference):
     nodes = FakeNodes(lambda _node, _words: ok(STATUS))
     pool = Pool(GlusterClient(nodes), nodes, lambda _job: state(DATA), lambda _job: state(DATA))
     step = Step("", "node1", Command(("true",)), "gluster")
-    assert verifiers()[condition.verifier](pool, condition.args, step, Job("verify")) == difference
+    assert verifiers_by_name()[condition.verifier](pool, condition.args, step, Job("verify")) == difference
 
 
 def test_every_verifier_named_in_a_plan_exists():
     steps = [step for plan in examples() for step in plan.steps]
     named = {condition.verifier for step in steps for condition in (*step.postconditions, *step.undo_postconditions)}
-    assert named - {BY_COMMAND, BY_FOLLOW} == set(verifiers())
+    assert named - {COMMAND_VERIFIER, TASK_WAITER_VERIFIER} == set(verifiers_by_name())
 
 
 def test_snapshot_that_triggers_auto_delete_is_destructive():
@@ -84,7 +84,7 @@ def test_snapshot_that_triggers_auto_delete_is_destructive():
     roomy = replace(full, config=replace(full.config, soft_percent=75))
     assert snapshots.plan_create([DATA], "new", roomy, state(DATA), "lab").risk is Risk.SAFE
     with pytest.raises(InvalidInput, match="remove s1 before it is restored"):
-        snapshots.plan_restore(existing[0], full, state(DATA), "lab", keep="new")
+        snapshots.plan_restore(existing[0], full, state(DATA), "lab", backup_snapshot_name="new")
 
 
 @pytest.mark.parametrize(

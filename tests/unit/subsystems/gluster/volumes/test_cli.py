@@ -70,7 +70,7 @@ PROGRESS = NodeProgress(
     failures=0,
     skipped=0,
     state=TaskState.RUNNING,
-    seconds=61.0,
+    run_time_seconds=61.0,
 )
 DATA = Volume("data", "id1", VolumeType.REPLICATE, VolumeStatus.STARTED, bricks("data", 3), replica=3)
 SPREAD = Volume(
@@ -82,7 +82,7 @@ SPREAD = Volume(
     tasks=(Task(TaskKind.REBALANCE, TaskState.RUNNING, "t", (PROGRESS,)),),
 )
 OLD = Volume("old", "id3", VolumeType.DISTRIBUTE, VolumeStatus.STOPPED, bricks("old", 1))
-STATE = GlusterState((DATA, SPREAD, OLD), PEERS, "10.3", "node1", read_at=1.0, status_at=1.0)
+STATE = GlusterState((DATA, SPREAD, OLD), PEERS, "10.3", "node1", read_at=1.0, status_read_at=1.0)
 
 
 @dataclass
@@ -112,13 +112,13 @@ class FakeGluster:
     error: BaseException | None = None
 
     def __post_init__(self) -> None:
-        self.pool.read = self.read
+        self.pool.read_full_state = self.read
 
     def read(self, job: Job) -> GlusterState:
         return self.state
 
-    def check(self, step: Step, job: Job) -> None:
-        job.check()
+    def check_precondition(self, step: Step, job: Job) -> None:
+        job.raise_if_cancelled()
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         self.ran.append(f"{node}$ {command}")
@@ -126,8 +126,8 @@ class FakeGluster:
             raise self.error
         return Result(0, "<opRet>0</opRet>")
 
-    def follow(self, step: Step, job: Job) -> None:
-        job.report(step.title, 0.5)
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        job.report_progress(step.title, 0.5)
 
     def verify(self, condition: object, step: Step, job: Job) -> str:
         return ""
@@ -294,7 +294,7 @@ def test_dry_run_prints_commands_without_running_them(session: FakeSession, caps
     assert "volume stop data" in out
     assert "volume delete data" in out
     assert "destructive" in out
-    assert "their files are kept: They use disk space" in out
+    assert "their files are kept: The brick directories use disk space" in out
     assert all(entry.dry_run for entry in session.audit.entries)
 
 

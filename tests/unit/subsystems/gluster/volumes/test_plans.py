@@ -10,8 +10,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
-from nasclustergui.core.resource_paths import overlap
-from nasclustergui.subsystems.gluster.drivers import checks
+from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.subsystems.gluster.drivers import preconditions_by_name
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import PeerState, TaskKind, TaskState, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import DELETE_PROMPT, REPLICA_2_PROMPT, STOP_PROMPT
@@ -29,12 +29,12 @@ REMOVING = replace(volume(VolumeType.DISTRIBUTE), tasks=(task(TaskKind.REMOVE_BR
 def checked_commands(plan: Plan) -> list[str]:
     """Check the invariants of every plan, and return its commands without the common options."""
     assert from_json(to_json(plan)) == plan
-    assert all(thing.startswith(("gluster/", "node/")) for thing in plan.touches)
+    assert all(thing.startswith(("gluster/", "node/")) for thing in plan.affected_resources)
     for step in plan.steps:
-        assert set(step.check.split()) <= PRECONDITIONS.keys() | checks().keys()
-        assert step.follow in ("", "rebalance", "heal", "bricks_up")
-        assert step.args["volume"]
-        assert step.expect
+        assert set(step.precondition.split()) <= PRECONDITIONS.keys() | preconditions_by_name().keys()
+        assert step.background_task in ("", "rebalance", "heal", "bricks_up")
+        assert step.driver_args["volume"]
+        assert step.expected_output
         assert step.node == "node1"
     return [str(step.command).removeprefix(OPTIONS) for step in plan.steps]
 
@@ -59,18 +59,18 @@ def test_create_passes_layout_arguments(wanted: VolumeSpec, words: str) -> None:
     bricks = " ".join(brick.name for brick in wanted.bricks)
     assert checked_commands(plan) == [f"volume create new {words}{bricks}", "volume start new"]
     assert plan.risk is Risk.SAFE
-    assert plan.rollback
-    assert str(plan.steps[0].undo) == OPTIONS + "volume delete new"
-    assert str(plan.steps[1].undo) == OPTIONS + "volume stop new"
-    assert plan.steps[0].check == "volume_absent bricks_unused"
-    assert plan.steps[0].args["bricks"].splitlines() == [brick.name for brick in wanted.bricks]
+    assert plan.rollback_on_failure
+    assert str(plan.steps[0].undo_command) == OPTIONS + "volume delete new"
+    assert str(plan.steps[1].undo_command) == OPTIONS + "volume stop new"
+    assert plan.steps[0].precondition == "volume_absent bricks_unused"
+    assert plan.steps[0].driver_args["bricks"].splitlines() == [brick.name for brick in wanted.bricks]
 
 
 def test_create_lists_skipped_prompts_and_consequences() -> None:
     two = plans.plan_create_volume(spec(VolumeType.REPLICATE, (1, 2, 3, 4), 2), state(), "lab")
     three = plans.plan_create_volume(spec(VolumeType.REPLICATE, (1, 2, 3), 3), state(), "lab")
-    assert two.prompts == (REPLICA_2_PROMPT,)
-    assert three.prompts == ()
+    assert two.auto_confirmed_prompts == (REPLICA_2_PROMPT,)
+    assert three.auto_confirmed_prompts == ()
     assert any("split-brain" in m.title and m.severity is Severity.WARN for m in two.consequences)
     assert any(m.title == "Tolerates 1 node failure, but not always 2" for m in three.consequences)
     assert any(
@@ -104,8 +104,8 @@ def test_invalid_paths_are_rejected_when_planning(path: str) -> None:
 def test_start() -> None:
     plan = plans.plan_start(STOPPED, state(STOPPED), "lab")
     assert checked_commands(plan) == ["volume start data"]
-    assert plan.steps[0].follow == "bricks_up"
-    assert str(plan.steps[0].undo) == OPTIONS + "volume stop data"
+    assert plan.steps[0].background_task == "bricks_up"
+    assert str(plan.steps[0].undo_command) == OPTIONS + "volume stop data"
     with pytest.raises(InvalidInput, match="already started"):
         plans.plan_start(volume(), state(), "lab")
 
@@ -113,14 +113,14 @@ def test_start() -> None:
 def test_forced_start_has_no_undo() -> None:
     plan = plans.plan_start(volume(), state(), "lab", force=True)
     assert checked_commands(plan) == ["volume start data force"]
-    assert plan.steps[0].undo is None
-    assert plan.steps[0].check == "volume_exists"
+    assert plan.steps[0].undo_command is None
+    assert plan.steps[0].precondition == "volume_exists"
 
 
 def test_stop() -> None:
     plan = plans.plan_stop(volume(), state(), "lab")
     assert checked_commands(plan) == ["volume stop data"]
-    assert (plan.risk, plan.prompts, plan.confirmation_name) == (Risk.CAUTION, (STOP_PROMPT,), "data")
+    assert (plan.risk, plan.auto_confirmed_prompts, plan.confirmation_name) == (Risk.CAUTION, (STOP_PROMPT,), "data")
     assert plan.consequences[0].severity is Severity.CRITICAL
     with pytest.raises(InvalidInput, match="not started"):
         plans.plan_stop(STOPPED, state(), "lab")
@@ -138,12 +138,12 @@ def test_stop_stops_rebalance_first() -> None:
 def test_delete_checks_peers_and_stops_volume_first() -> None:
     plan = plans.plan_delete(volume(), state(), "lab")
     assert checked_commands(plan) == ["volume stop data", "volume delete data"]
-    assert (plan.risk, plan.confirmation_name, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
-    assert plan.prompts == (STOP_PROMPT, DELETE_PROMPT)
-    assert "peers_connected" in plan.steps[0].check
-    assert str(plan.steps[0].undo) == OPTIONS + "volume start data"
-    assert plan.steps[1].undo is None
-    assert plan.steps[1].args["id"] == "id-data"
+    assert (plan.risk, plan.confirmation_name, plan.rollback_on_failure) == (Risk.DESTRUCTIVE, "data", True)
+    assert plan.auto_confirmed_prompts == (STOP_PROMPT, DELETE_PROMPT)
+    assert "peers_connected" in plan.steps[0].precondition
+    assert str(plan.steps[0].undo_command) == OPTIONS + "volume start data"
+    assert plan.steps[1].undo_command is None
+    assert plan.steps[1].driver_args["id"] == "id-data"
     assert any("50.0" in m.text for m in plan.consequences)
     assert any("node1:/bricks/d1/data0" in m.text for m in plan.consequences)
 
@@ -168,8 +168,8 @@ def test_add_brick_requires_complete_sets_and_rebalances() -> None:
         "volume add-brick data node1:/bricks/d9/x node2:/bricks/d9/x",
         "volume rebalance data start",
     ]
-    assert plan.steps[1].follow == "rebalance"
-    assert str(plan.steps[1].undo) == OPTIONS + "volume rebalance data stop"
+    assert plan.steps[1].background_task == "rebalance"
+    assert str(plan.steps[1].undo_command) == OPTIONS + "volume rebalance data stop"
     assert any("100.0" in m.title for m in plan.consequences)
     alone = plans.plan_add_brick(two, bricks, state(two), "lab", rebalance=False)
     assert len(alone.steps) == 1
@@ -189,7 +189,7 @@ def test_rebalance() -> None:
     spread = volume(VolumeType.DISTRIBUTE)
     plan = plans.plan_rebalance(spread, state(), "lab")
     assert checked_commands(plan) == ["volume rebalance data start"]
-    assert plan.steps[0].check == "volume_started no_task no_rebalance_left_over"
+    assert plan.steps[0].precondition == "volume_started no_task no_rebalance_left_over"
     assert plan.risk is Risk.SAFE
     assert checked_commands(plans.plan_rebalance(spread, state(), "lab", fix_layout=True)) == [
         "volume rebalance data fix-layout start"
@@ -217,7 +217,7 @@ def test_stopping_rebalance_does_not_wait_for_its_job() -> None:
     assert checked_commands(stop) == ["volume rebalance data stop"]
     rebalance = plans.plan_rebalance(volume(VolumeType.DISTRIBUTE), state(), "lab")
     for plan in (stop, plans.plan_stop(REBALANCING, state(), "lab")):
-        assert not overlap(plan.touches, rebalance.touches)
+        assert not resources_overlap(plan.affected_resources, rebalance.affected_resources)
     with pytest.raises(InvalidInput, match="No rebalance is running"):
         plans.plan_rebalance_stop(volume(), state(), "lab")
 
@@ -226,11 +226,11 @@ def test_heal() -> None:
     waiting = with_bricks(volume(), {"heal_pending": 15})
     plan = plans.plan_heal(waiting, state(), "lab")
     assert checked_commands(plan) == ["volume heal data"]
-    assert (plan.steps[0].follow, plan.steps[0].expect) == ("heal", "successful")
+    assert (plan.steps[0].background_task, plan.steps[0].expected_output) == ("heal", "successful")
     assert any("15 entries" in m.title for m in plan.consequences)
     full = plans.plan_heal(volume(), state(), "lab", full=True)
     assert checked_commands(full) == ["volume heal data full"]
-    assert full.steps[0].args["full"]
+    assert full.steps[0].driver_args["full"]
 
 
 def test_heal_first_starts_offline_bricks_of_connected_peers() -> None:

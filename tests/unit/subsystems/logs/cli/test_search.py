@@ -17,13 +17,13 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import Cancelled, CommandFailed, InvalidInput, NotFound
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.subsystems.logs import cli, loki_session
 from nasclustergui.subsystems.logs.cli import search
 from nasclustergui.subsystems.logs.cli.printing import follow_and_print
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.logs.loki_session import LokiSession
-from nasclustergui.subsystems.logs.model import LogQuery, NodeLogs
+from nasclustergui.subsystems.logs.model import LogQuery, NodeLogInventory
 from tests.support.fake_loki import FakeLoki
 
 SECOND = 10**9
@@ -37,14 +37,18 @@ def fake(monkeypatch: pytest.MonkeyPatch) -> FakeLoki:
     for n in range(30):
         loki.write(now - (30 - n) * SECOND, f"line {n}", host=f"node{n % 2 + 1}", level="error" if n == 7 else "info")
 
-    def ask(self: HttpNode, path: str, _job: object, query: dict[str, object], **_more: object) -> bytes:
+    def ask(self: NodeHttpClient, path: str, _job: object, query: dict[str, object], **_more: object) -> bytes:
         status, body = loki.answer(path, query)
         if status != 200:
             raise CommandFailed(self.node.name, path, status, body.decode())
         return body
 
-    monkeypatch.setattr(HttpNode, "request", ask)
-    monkeypatch.setattr(search, "read_logs", lambda node, _job: NodeLogs(node.name, (), has_loki=node.name == "node2"))
+    monkeypatch.setattr(NodeHttpClient, "request", ask)
+    monkeypatch.setattr(
+        search,
+        "read_log_inventory",
+        lambda node, _job: NodeLogInventory(node.name, (), is_loki_listening=node.name == "node2"),
+    )
     monkeypatch.setattr(search, "read_log_collection", lambda _nodes, _job: LogCollectionState())
     return loki
 
@@ -97,7 +101,7 @@ def test_follow_prints_each_line_once(
     nodes: Any = StaticNodes({"node2": SimpleNamespace(name="node2")})
     job = Job("test")
     options = argparse.Namespace(number=2, json=False, corrected=False)
-    reader = LokiSession(nodes, HttpNode(nodes["node2"], 3100), '{host=~".+"}', LogQuery(()), count=2)
+    reader = LokiSession(nodes, NodeHttpClient(nodes["node2"], 3100), '{host=~".+"}', LogQuery(()), page_size=2)
     printing = threading.Thread(target=_until_cancelled, args=(reader, options, job))
     printing.start()
     output = ""
@@ -141,7 +145,7 @@ def test_level_filters_agree_with_the_severity_column(fake: FakeLoki, capsys: py
 class StaticNodes(dict[str, Any]):
     """Fake nodes whose connection states never change."""
 
-    def listen(self, _listener: object) -> Any:
+    def add_connection_listener(self, _listener: object) -> Any:
         return lambda: None
 
 

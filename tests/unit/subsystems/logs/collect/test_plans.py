@@ -22,9 +22,9 @@ from nasclustergui.subsystems.logs.collect.model import (
     sender_config,
 )
 from nasclustergui.subsystems.logs.collect.plans import plan_collect, plan_promtail, plan_stop_collecting
-from nasclustergui.subsystems.logs.commands.listing import parse_logs
+from nasclustergui.subsystems.logs.commands.listing import parse_log_sources
 from nasclustergui.subsystems.logs.drift import collection_drifts
-from nasclustergui.subsystems.logs.model import JOURNAL, LogSeverity, SourceKind
+from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LogSeverity, SourceKind
 from nasclustergui.subsystems.logs.read.journal import parse_collected_journal_header
 
 UNCONFIGURED = LogCollectionState(tuple(NodeLogSetup(f"node{n}", (f"10.0.0.{n}",)) for n in (1, 2, 3)))
@@ -76,7 +76,7 @@ def test_invalid_input_names_its_field() -> None:
         with pytest.raises(InvalidInput) as refused:
             plan_collect(state, node, address, 30, "web")
         assert refused.value.field == field
-    plan = collect(replace(UNCONFIGURED, unreachable=(("node4", Unreachable("node4")),)))
+    plan = collect(replace(UNCONFIGURED, node_errors=(("node4", Unreachable("node4")),)))
     assert "node4" in plan.consequences[0].title
 
 
@@ -97,9 +97,9 @@ def test_collected_logs_keep_their_source_names() -> None:
     """On the collector, the journal is a JSON file."""
     directory = "/var/log/nascluster/node3/"
     output = f"now 5.0 +0000\nfile y 7 90 5 {directory}journal.log\nfile y 8 90 5 {directory}glusterfs/bricks/a b.log\n"
-    logs = parse_logs("node3", Result(0, output), 5.0, True, directory)
+    logs = parse_log_sources("node3", Result(0, output), 5.0, True, directory)
     assert [(source.id, source.kind) for source in logs.sources] == [
-        (JOURNAL, SourceKind.JOURNAL),
+        (JOURNAL_SOURCE_ID, SourceKind.JOURNAL),
         ("glusterfs/bricks/a b.log", SourceKind.GLUSTER),
     ]
     head = parse_collected_journal_header(
@@ -114,7 +114,7 @@ def test_promtail_is_configured_where_installed() -> None:
     """Only missing steps are planned, they can be reverted, and nodes without Promtail are listed."""
     first, second, third = UNCONFIGURED.setups
     state = LogCollectionState(
-        (replace(first, has_loki=True, has_promtail=True), replace(second, has_promtail=True), third)
+        (replace(first, is_loki_listening=True, has_promtail=True), replace(second, has_promtail=True), third)
     )
     plan = plan_promtail(state, "node1", "10.0.0.1", "web")
     assert [step.node for step in plan.steps] == ["node1"] * 3 + ["node2"] * 3
@@ -190,6 +190,6 @@ def test_moved_virtual_ip_is_not_drift() -> None:
 
 
 def test_replacing_configuration_is_not_undone_by_deleting_it() -> None:
-    assert all(step.undo for step in collect(UNCONFIGURED).steps)
-    assert not any(step.undo for step in collect(done(UNCONFIGURED), "node2").steps if step.node == "node3")
+    assert all(step.undo_command for step in collect(UNCONFIGURED).steps)
+    assert not any(step.undo_command for step in collect(done(UNCONFIGURED), "node2").steps if step.node == "node3")
     assert collect(done(UNCONFIGURED), days=7).risk is Risk.CAUTION

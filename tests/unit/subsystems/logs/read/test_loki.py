@@ -13,7 +13,7 @@ import pytest
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.job import Job
-from nasclustergui.remote.http import HttpNode
+from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs import loki_session
 from nasclustergui.subsystems.logs.loki_session import LokiSession
@@ -21,7 +21,13 @@ from nasclustergui.subsystems.logs.manager import LogPhase
 from nasclustergui.subsystems.logs.model import LogEntry, LogPage, LogPosition, LogQuery, LogSeverity
 from nasclustergui.subsystems.logs.read import loki
 from nasclustergui.subsystems.logs.read.logql import build_logql
-from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, loki_on_node, query_loki, read_labels
+from nasclustergui.subsystems.logs.read.loki import (
+    LOKI_SOURCE,
+    LokiLogs,
+    loki_logs_for_query,
+    loki_on_node,
+    read_labels,
+)
 from nasclustergui.subsystems.logs.read.loki_tail import LokiTail
 from nasclustergui.subsystems.logs.read.reader import read_page
 from tests.support.fake_loki import FakeLoki, serving
@@ -64,13 +70,13 @@ def recorded(monkeypatch: pytest.MonkeyPatch, n: int) -> LokiLogs:
     status = RECORDED[n]["status"]
     body = RECORDED[n]["body"]
 
-    def ask(_self: HttpNode, path: str, *_words: object, **_more: object) -> bytes:
+    def ask(_self: NodeHttpClient, path: str, *_words: object, **_more: object) -> bytes:
         if status != 200:
             raise CommandFailed("nas-1", path, status, body)
         return json.dumps(body).encode()
 
-    monkeypatch.setattr(HttpNode, "request", ask)
-    return query_loki(("nas-1", "s1n1"), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
+    monkeypatch.setattr(NodeHttpClient, "request", ask)
+    return loki_logs_for_query(("nas-1", "s1n1"), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
 
 
 def find_exchange(query: str, **words: object) -> int:
@@ -98,7 +104,7 @@ def test_recorded_counts_become_histogram_bars(monkeypatch: pytest.MonkeyPatch) 
     """Each value belongs to the interval that ends at its timestamp."""
     n = find_exchange('sum by (level) (count_over_time({job="docker"}[1m]))')
     until = 1795416270
-    counted = recorded(monkeypatch, n).count_lines((until - 60 * 59) * 10**6, until * 10**6, JOB)
+    counted = recorded(monkeypatch, n).read_histogram((until - 60 * 59) * 10**6, until * 10**6, JOB)
     assert counted.span_us // len(counted.bars) == 30 * 10**6
     at = {1795416210: 2, 1795416240: 2}
     bars = {counted.start_us // 10**6 + (n + 1) * 30: bar for n, bar in enumerate(counted.bars) if any(bar)}
@@ -132,8 +138,8 @@ def test_recorded_errors_are_explained(
 
 @pytest.mark.parametrize("answer", [b"", b"[]", b'{"data": 5}', b'{"data": {"resultType": "streams", "result": [{}]}}'])
 def test_response_from_other_service_is_reported(answer: bytes, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(HttpNode, "request", lambda *_words, **_more: answer)
-    found = query_loki((), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
+    monkeypatch.setattr(NodeHttpClient, "request", lambda *_words, **_more: answer)
+    found = loki_logs_for_query((), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
     with pytest.raises(UnexpectedOutput, match="is not Loki"):
         found.read_lines(0, 1, JOB)
 
@@ -154,12 +160,12 @@ def test_query_is_built_from_selection() -> None:
 
 def test_paging_returns_all_lines(nodes: SshNodes) -> None:
     """Lines come in order and once each, even with equal timestamps. The time range and severity are respected."""
-    logs = loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
+    logs = loki.find_node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
     assert logs is not None
-    assert (logs.node, logs.collector) == ("node3", "nas-1")
+    assert (logs.node, logs.collector_node) == ("node3", "nas-1")
 
     def page(before: LogPosition | None, count: int, **bounds: int) -> LogPage:
-        query = LogQuery(("node3",), severity=LogSeverity(bounds.pop("severity", 0)), **bounds)
+        query = LogQuery(("node3",), min_severity=LogSeverity(bounds.pop("severity", 0)), **bounds)
         return read_page(
             node=nodes["nas-1"], logs=logs, source=logs.sources[0], query=query, before=before, count=count, job=JOB
         )
@@ -176,14 +182,18 @@ def test_paging_returns_all_lines(nodes: SshNodes) -> None:
     assert [entry.text for entry in page(None, 99999, severity=4).entries] == ["line 0", "line 10", "line 20"]
     since = LINES[3][0] // 1000
     until = LINES[5][0] // 1000
-    assert [entry.text for entry in page(None, 10, since=since, until=until).entries] == ["line 3", "line 4", "line 5"]
+    assert [entry.text for entry in page(None, 10, since_us=since, until_us=until).entries] == [
+        "line 3",
+        "line 4",
+        "line 5",
+    ]
 
 
 def test_long_range_is_read_one_month_at_a_time(nodes: SshNodes, fake: FakeLoki) -> None:
     """Like a real Loki, the fake rejects longer ranges."""
     fake.write(NOW - 80 * 86400 * 10**9, "long ago", host="node2")
-    query = LogQuery((), since=NOW // 1000 - 89 * 86400 * 10**6)
-    found = query_loki(nodes, loki_on_node(nodes["nas-1"]), '{host="node2"}')
+    query = LogQuery((), since_us=NOW // 1000 - 89 * 86400 * 10**6)
+    found = loki_logs_for_query(nodes, loki_on_node(nodes["nas-1"]), '{host="node2"}')
     before = None
     pages: list[list[str]] = []
     while not pages or before is not None:
@@ -194,26 +204,26 @@ def test_long_range_is_read_one_month_at_a_time(nodes: SshNodes, fake: FakeLoki)
 
 
 def test_unknown_host_invalid_range_and_missing_loki(nodes: SshNodes, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node", JOB) is None
-    monkeypatch.setattr(loki, "MAX_QUERY_RANGE", -1)
+    assert loki.find_node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node", JOB) is None
+    monkeypatch.setattr(loki, "MAX_QUERY_RANGE_NS", -1)
     with pytest.raises(CommandFailed, match="end timestamp must not be"):
-        loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
+        loki.find_node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
     monkeypatch.setattr(loki, "PORT", 1)
     with pytest.raises(ServiceDown):
-        loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
+        loki.find_node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
 
 
 def wait_until(session: LokiSession, ready: Callable[[], bool]) -> None:
     end = time.monotonic() + 10
     while not ready():
-        assert time.monotonic() < end, session.status()
+        assert time.monotonic() < end, session.node_statuses()
         time.sleep(0.01)
 
 
 def test_following_has_no_gaps_or_duplicates(nodes: SshNodes, fake: FakeLoki, monkeypatch: pytest.MonkeyPatch) -> None:
     """Includes lines that arrive late. An empty query selects all lines, and the labels are reported."""
     monkeypatch.setattr(loki_session, "POLL_INTERVAL", 0.05)
-    session = LokiSession(nodes, loki_on_node(nodes["nas-1"]), "", LogQuery((), since=NOW // 1000 - 600 * 10**6))
+    session = LokiSession(nodes, loki_on_node(nodes["nas-1"]), "", LogQuery((), since_us=NOW // 1000 - 600 * 10**6))
     session.start()
     wait_until(session, lambda: session.first_pages_loaded)
     assert session.logql == '{host=~".+"}'
@@ -228,7 +238,7 @@ def test_following_has_no_gaps_or_duplicates(nodes: SshNodes, fake: FakeLoki, mo
     time.sleep(0.2)
     new_entries.extend(session.take_update().new_entries)
     assert sorted(entry.text for entry in new_entries) == sorted(f"new {n}" for n in range(50))
-    assert session.status()[0].phase is LogPhase.LIVE
+    assert session.node_statuses()[0].phase is LogPhase.FOLLOWING
     assert session.line_counts is not None
     assert sum(map(sum, session.line_counts.bars)) >= 26
     session.close()
@@ -236,7 +246,7 @@ def test_following_has_no_gaps_or_duplicates(nodes: SshNodes, fake: FakeLoki, mo
 
 def test_burst_of_lines_is_read_completely(nodes: SshNodes, fake: FakeLoki) -> None:
     """More lines arrive than Loki returns per request."""
-    tail = LokiTail(query_loki(nodes, loki_on_node(nodes["nas-1"]), '{host="flood"}'))
+    tail = LokiTail(loki_logs_for_query(nodes, loki_on_node(nodes["nas-1"]), '{host="flood"}'))
     begin = round(wall_time() * 1e9)
     texts: list[str] = []
     tail.poll(JOB)
@@ -253,9 +263,9 @@ def test_rejected_query_is_not_retried(nodes: SshNodes, fake: FakeLoki) -> None:
     """A rejected query is not retried, unlike a connection failure."""
     session = LokiSession(nodes, loki_on_node(nodes["nas-1"]), "{}", LogQuery(()))
     session.start()
-    wait_until(session, lambda: session.status()[0].phase is LogPhase.LOST)
+    wait_until(session, lambda: session.node_statuses()[0].phase is LogPhase.UNREACHABLE)
     asked = len(fake.asked)
-    error = session.status()[0].error
+    error = session.node_statuses()[0].error
     assert isinstance(error, NasError)
     assert "at least one label" in str(error)
     time.sleep(0.1)

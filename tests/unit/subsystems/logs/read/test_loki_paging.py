@@ -13,10 +13,10 @@ import pytest
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import CommandTimeout
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.logs.commands.listing import parse_logs
-from nasclustergui.subsystems.logs.model import LOKI, LogQuery
+from nasclustergui.subsystems.logs.commands.listing import parse_log_sources
+from nasclustergui.subsystems.logs.model import LOKI_SOURCE_ID, LogQuery
 from nasclustergui.subsystems.logs.read import loki, loki_paging, loki_tail
-from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, query_loki
+from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, loki_logs_for_query
 from nasclustergui.subsystems.logs.read.loki_tail import SECOND, LokiTail
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline
 from tests.support.fake_loki import FakeLoki
@@ -37,9 +37,9 @@ class Viewer:
         monkeypatch.setattr(loki_paging, "SAFE_RESPONSE_BYTES", 3000)
         self.fake = FakeLoki(most=40)
         self.fake.max_bytes = 4000
-        self.logs = query_loki((), self.fake, '{job="test"}')
+        self.logs = loki_logs_for_query((), self.fake, '{job="test"}')
         self.tail = LokiTail(self.logs)
-        self.timeline = LogTimeline(only=(self.fake.name, LOKI), limit=max_entries)
+        self.timeline = LogTimeline(single_source=(self.fake.name, LOKI_SOURCE_ID), limit=max_entries)
         self.followed: list[str] = []
         self.warned = False
 
@@ -48,12 +48,12 @@ class Viewer:
             self.fake.write(at, str(len(self.fake.lines)).ljust(size), job="test", host=f"node{n % 3}")
 
     def read_page(self, count: int) -> None:
-        before = self.timeline.older_positions.get((self.fake.name, LOKI))
+        before = self.timeline.older_positions.get((self.fake.name, LOKI_SOURCE_ID))
         page = self.logs.read_page(LOKI_SOURCE, LogQuery(()), before, count, JOB)
         if before is None:
             self.tail.skip_existing(page, JOB)
         self.timeline.add_page(page)
-        self.warned |= page.omission is not None
+        self.warned |= page.missing_entries_error is not None
 
     def poll(self) -> bool:
         entries, has_more = self.tail.poll(JOB)
@@ -69,7 +69,7 @@ class Viewer:
             while self.poll():
                 pass
         self.tail.check_for_late_lines(JOB)
-        self.warned |= self.tail.omission is not None
+        self.warned |= self.tail.missing_entries_error is not None
         return Counter(entry.text for entry in self.timeline.entries)
 
 
@@ -113,7 +113,7 @@ def test_evicted_lines_of_one_timestamp_can_be_read_again(monkeypatch: pytest.Mo
     viewer = Viewer(monkeypatch, max_entries=20)
     viewer.write(BEGIN * SECOND, 30)
     viewer.read_page(5)
-    assert viewer.timeline.evict() == 10
+    assert viewer.timeline.evict_oldest() == 10
     assert viewer.read_everything() == Counter(map(str, range(30)))
 
 
@@ -129,7 +129,9 @@ def test_hanging_loki_is_asked_only_twice(monkeypatch: pytest.MonkeyPatch) -> No
     ("socket", "address"), [("0B004D0A", "10.77.0.11"), ("0" * 32, "127.0.0.1"), ("0" * 24 + "01000000", "::1")]
 )
 def test_loki_is_asked_where_it_listens(socket: str, address: str) -> None:
-    assert parse_logs("node1", Result(0, f"now 1 +0000\nloki {socket}\n"), 0, root=True).loki_address == address
+    assert (
+        parse_log_sources("node1", Result(0, f"now 1 +0000\nloki {socket}\n"), 0, as_root=True).loki_address == address
+    )
 
 
 def unordered(body: str) -> Any:

@@ -11,15 +11,15 @@ from hypothesis import strategies as st
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.logs.commands.listing import parse_logs
+from nasclustergui.subsystems.logs.commands.listing import parse_log_sources
 from nasclustergui.subsystems.logs.commands.pages import file_block_command, journal_page_command, parse_block
 from nasclustergui.subsystems.logs.model import (
-    JOURNAL,
+    JOURNAL_SOURCE_ID,
     LogPosition,
     LogQuery,
     LogSeverity,
     LogSource,
-    NodeLogs,
+    NodeLogInventory,
     SourceKind,
     describe_clock_skew,
 )
@@ -30,8 +30,8 @@ from nasclustergui.subsystems.logs.read.files import (
     parse_gluster_header,
     syslog_header_parser,
 )
-from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
-from nasclustergui.subsystems.logs.read.journal import all_fields, parse_journal
+from nasclustergui.subsystems.logs.read.formatting import entry_json, format_entry
+from nasclustergui.subsystems.logs.read.journal import parse_all_fields, parse_journal
 from nasclustergui.subsystems.logs.read.reader import read_all_fields, read_page
 
 NOVEMBER = 1795454501  # 2026-11-23 17:21:41 UTC
@@ -102,7 +102,7 @@ def test_parsers_accept_arbitrary_text(text: str) -> None:
     parse_gluster_header(text)
     syslog_header_parser(0, NOVEMBER)(text)
     parse_journal("n", text)
-    all_fields(text)
+    parse_all_fields(text)
 
 
 def test_continuation_lines_join_previous_entry() -> None:
@@ -193,8 +193,8 @@ class JournalNode:
 
 def test_long_fields_and_line_separators_are_preserved() -> None:
     node: Any = JournalNode()
-    journal = LogSource(JOURNAL, SourceKind.JOURNAL)
-    logs = NodeLogs(
+    journal = LogSource(JOURNAL_SOURCE_ID, SourceKind.JOURNAL)
+    logs = NodeLogInventory(
         node="node1",
         sources=(journal,),
         end_positions={},
@@ -205,7 +205,7 @@ def test_long_fields_and_line_separators_are_preserved() -> None:
     )
     (entry,) = read_page(node, logs, source=journal, query=LogQuery(("node1",)), before=None, count=1).entries
     assert entry.text == "one\u2028two"
-    fields = dict(read_all_fields(node, entry, root=True))
+    fields = dict(read_all_fields(node, entry, as_root=True))
     assert (fields["_CMDLINE"], fields["COREDUMP"]) == ("x" * 5000, "")
     node.entry["MESSAGE"] = "z" * 300_000
     (entry,) = read_page(node, logs, source=journal, query=LogQuery(("node1",)), before=None, count=1).entries
@@ -229,8 +229,8 @@ def test_journal_entry_is_parsed() -> None:
     assert (entry.text, entry.severity, entry.unit) == ("Hi\\xff", LogSeverity.ERROR, "data.mount")
     assert parse_journal("node1", '{"MESSAGE":"x"}') is None
     assert parse_journal("node1", "[1]") is None
-    assert all_fields(JSON)[0][0] == "MESSAGE"
-    assert dict(all_fields('{"A":["x","y"],"B":null}')) == {"A": "x\ny", "B": ""}
+    assert parse_all_fields(JSON)[0][0] == "MESSAGE"
+    assert dict(parse_all_fields('{"A":["x","y"],"B":null}')) == {"A": "x\ny", "B": ""}
 
 
 def test_source_list_is_parsed() -> None:
@@ -242,9 +242,9 @@ def test_source_list_is_parsed() -> None:
         "file y 13 0 1795454501 /var/log/glusterfs/bricks/bricks d1.log\nfile y 14 10 1795454501 /var/log/syslog\n"
         "rubbish\n"
     )
-    logs = parse_logs("node1", Result(0, answer), now, root=False)
+    logs = parse_log_sources("node1", Result(0, answer), now, as_root=False)
     assert [source.id for source in logs.sources] == [
-        JOURNAL,
+        JOURNAL_SOURCE_ID,
         "glusterfs/glusterd.log",
         "glusterfs/bricks/bricks d1.log",
         "syslog",
@@ -258,11 +258,11 @@ def test_source_list_is_parsed() -> None:
     assert "ahead" in describe_clock_skew(logs)
     # without a readable journal, the syslog files are default sources
     assert [s.id for s in LogQuery(("node1",)).selected_sources(logs)][-1] == "syslog"
-    busybox = parse_logs("node1", Result(0, f"now {int(now)}.%N +0000\njournal s=1;t=5\n"), now, root=True)
+    busybox = parse_log_sources("node1", Result(0, f"now {int(now)}.%N +0000\njournal s=1;t=5\n"), now, as_root=True)
     assert not busybox.has_clock_skew
-    assert busybox.end_positions[JOURNAL].cursor == "s=1;t=5"
+    assert busybox.end_positions[JOURNAL_SOURCE_ID].cursor == "s=1;t=5"
     with pytest.raises(UnexpectedOutput):
-        parse_logs("node1", Result(1, "sh: date: not found"), now, root=True)
+        parse_log_sources("node1", Result(1, "sh: date: not found"), now, as_root=True)
 
 
 def test_default_sources_exclude_cli_log() -> None:
@@ -271,25 +271,25 @@ def test_default_sources_exclude_cli_log() -> None:
         f"file y {n} 1 1 /var/log/{name}\n"
         for n, name in enumerate(["syslog", "glusterfs/cli.log", "glusterfs/a.log"], 1)
     )
-    logs = parse_logs("n", Result(0, answer), 0.0, root=True)
-    assert [source.id for source in LogQuery(("n",)).selected_sources(logs)] == [JOURNAL, "glusterfs/a.log"]
+    logs = parse_log_sources("n", Result(0, answer), 0.0, as_root=True)
+    assert [source.id for source in LogQuery(("n",)).selected_sources(logs)] == [JOURNAL_SOURCE_ID, "glusterfs/a.log"]
     assert [s.id for s in LogQuery(("n",), frozenset({"glusterfs/cli.log"})).selected_sources(logs)] == [
         "glusterfs/cli.log"
     ]
-    assert [s.id for s in LogQuery(("n",), unit="ssh").selected_sources(logs)] == [JOURNAL]
+    assert [s.id for s in LogQuery(("n",), unit="ssh").selected_sources(logs)] == [JOURNAL_SOURCE_ID]
 
 
 def test_read_commands_include_filters() -> None:
     """journalctl rejects --since together with a cursor."""
-    query = LogQuery(("n",), unit="glusterd", severity=LogSeverity.ERROR, since=5_000_000, until=6_000_000)
-    argv = journal_page_command(query, None, 10, root=True).argv
+    query = LogQuery(("n",), unit="glusterd", min_severity=LogSeverity.ERROR, since_us=5_000_000, until_us=6_000_000)
+    argv = journal_page_command(query, None, 10, as_root=True).argv
     assert argv[-6:-2] == ("-p", "3", "-u", "glusterd")
     assert argv[-2:] == ("--since=@5.000000", "--until=@6.000000")
-    assert "--after-cursor=s=1" in journal_page_command(query, LogPosition("s=1"), 10, root=True).argv
+    assert "--after-cursor=s=1" in journal_page_command(query, LogPosition("s=1"), 10, as_root=True).argv
     assert not [
-        w for w in journal_page_command(query, LogPosition("s=1"), 10, root=True).argv if w.startswith("--since")
+        w for w in journal_page_command(query, LogPosition("s=1"), 10, as_root=True).argv if w.startswith("--since")
     ]
-    assert file_block_command("/var/log/x", LogPosition("", 3, 99), 10, root=False).argv[-4:] == (
+    assert file_block_command("/var/log/x", LogPosition("", 3, 99), 10, as_root=False).argv[-4:] == (
         "/var/log/x",
         "3",
         "99",
@@ -324,6 +324,6 @@ def test_entry_is_formatted() -> None:
     assert evil.endswith(": \\x1b]0;evil\\x07\tred\n    \\u202eb")
     text = format_entry(entry._replace(text="two\nlines"))
     assert text.endswith("node1 info journal ssh.service[112]: two\n    lines")
-    assert entry_data(entry)["severity"] == "info"
-    assert "origin" not in entry_data(entry)
-    assert NodeLogs("n", ()).source("x") is None
+    assert entry_json(entry)["severity"] == "info"
+    assert "origin" not in entry_json(entry)
+    assert NodeLogInventory("n", ()).source("x") is None

@@ -9,24 +9,26 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.subsystems.logs.cli.printing import last_entries, parse_time
+from nasclustergui.subsystems.logs.cli.printing import last_entries, parse_time_us
 from nasclustergui.subsystems.logs.commands.follow import POLL_REQUEST, follow_command
 from nasclustergui.subsystems.logs.model import (
-    JOURNAL,
+    JOURNAL_SOURCE_ID,
     LogEntry,
     LogPage,
     LogPosition,
     LogQuery,
     LogSeverity,
     LogSource,
-    NodeLogs,
+    NodeLogInventory,
     SourceKind,
 )
 from nasclustergui.subsystems.logs.read.following import LogBatch, LogFollower
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline, text_filter
 
 
-def entry(node: str, at: int, text: str = "", source: str = JOURNAL, place: LogPosition | None = None) -> LogEntry:
+def entry(
+    node: str, at: int, text: str = "", source: str = JOURNAL_SOURCE_ID, place: LogPosition | None = None
+) -> LogEntry:
     """Return an entry, by default from the journal."""
     return LogEntry(
         node=node,
@@ -52,8 +54,8 @@ class FakeLog:
         start = max(0, end - count)
         part = tuple(self.entries[start:end])
         if start == 0:
-            return LogPage(self.node, JOURNAL, part)
-        return LogPage(self.node, JOURNAL, part, LogPosition("", 1, start), part[0].at)
+            return LogPage(self.node, JOURNAL_SOURCE_ID, part)
+        return LogPage(self.node, JOURNAL_SOURCE_ID, part, LogPosition("", 1, start), part[0].at)
 
 
 @given(
@@ -69,7 +71,7 @@ def test_paging_back_has_no_gaps_or_duplicates(logs: list[list[int]], count: int
         timeline.add_page(log.page(None, count))
     for _round in range(500):
         shown = timeline.entries[timeline.first_visible_index :]
-        floor = timeline.complete_since
+        floor = timeline.complete_since_us
         expected = [e for e in everything if floor is None or e.at > floor]
         assert {e for e in expected if e.at > (floor or -1)} <= set(shown)
         assert [e.at for e in shown] == sorted(e.at for e in shown)
@@ -79,7 +81,7 @@ def test_paging_back_has_no_gaps_or_duplicates(logs: list[list[int]], count: int
         for (node, _source), place in wanted.items():
             timeline.add_page(sources[node].page(place.offset, count))
     assert sorted(timeline.entries) == sorted(everything)
-    assert timeline.complete_since is None
+    assert timeline.complete_since_us is None
     for log in sources.values():  # entries of one source keep their original order
         assert [e for e in timeline.entries if e.node == log.node] == log.entries
 
@@ -92,23 +94,25 @@ def test_late_entries_are_inserted_in_order(news: list[tuple[str, int]], size: i
         timeline.add_new_entries(entries[at : at + size])
     assert [e.at for e in timeline.entries] == sorted(e.at for e in entries)
     assert sorted(timeline.entries) == sorted(entries)
-    assert timeline.keys == sorted(set(timeline.keys))
+    assert timeline.sort_keys == sorted(set(timeline.sort_keys))
 
 
 def test_eviction_drops_oldest_entries_and_records_position() -> None:
     """Evicted entries count as older entries that can be loaded again."""
     timeline = LogTimeline(limit=100)
-    timeline.end_positions[("a", JOURNAL)] = LogPosition("end")
+    timeline.end_positions[("a", JOURNAL_SOURCE_ID)] = LogPosition("end")
     timeline.add_new_entries(entry("a", at) for at in range(130))
-    assert timeline.evict() == 32
+    assert timeline.evict_oldest() == 32
     assert len(timeline.entries) == 98
     assert timeline.entries[0].at == 32
-    assert timeline.older_positions[("a", JOURNAL)] == timeline.entries[0].position
-    assert timeline.next_to_read() == {("a", JOURNAL): timeline.entries[0].position}
+    assert timeline.older_positions[("a", JOURNAL_SOURCE_ID)] == timeline.entries[0].position
+    assert timeline.next_to_read() == {("a", JOURNAL_SOURCE_ID): timeline.entries[0].position}
     assert timeline.first_visible_index == 0
     timeline.add_new_entries(entry("b", at) for at in range(1000, 1200))
-    timeline.evict()
-    assert timeline.older_positions[("a", JOURNAL)] == LogPosition("end")  # all entries of this source were evicted
+    timeline.evict_oldest()
+    assert timeline.older_positions[("a", JOURNAL_SOURCE_ID)] == LogPosition(
+        "end"
+    )  # all entries of this source were evicted
 
 
 def test_clock_correction_orders_by_workstation_time() -> None:
@@ -144,13 +148,13 @@ def test_text_filters() -> None:
         text_filter("(", True)
 
 
-LOGS = NodeLogs(
+LOGS = NodeLogInventory(
     "a",
     (
-        LogSource(JOURNAL, SourceKind.JOURNAL),
+        LogSource(JOURNAL_SOURCE_ID, SourceKind.JOURNAL),
         LogSource("glusterfs/x.log", SourceKind.GLUSTER, "/var/log/glusterfs/x.log"),
     ),
-    {JOURNAL: LogPosition("c0"), "glusterfs/x.log": LogPosition("", 9, 50)},
+    {JOURNAL_SOURCE_ID: LogPosition("c0"), "glusterfs/x.log": LogPosition("", 9, 50)},
 )
 LINE = b"[2026-11-23 17:21:41.000001 +0000] E [a.c:1:f] 0-x: one"
 HEAD = b'j {"__REALTIME_TIMESTAMP":"1","__CURSOR":"c1","MESSAGE":"'
@@ -160,7 +164,7 @@ def start_follower(query: LogQuery | None = None) -> tuple[LogFollower, list[Log
     """Return a follower and the list that receives its updates."""
     updates: list[LogBatch] = []
     follower = LogFollower(LOGS, query or LogQuery(("a",)), dict(LOGS.end_positions), {}, updates.append)
-    follower.begin()
+    follower.prepare_resume()
     return follower, updates
 
 
@@ -178,30 +182,30 @@ def test_follower_output_is_parsed_in_any_chunk_size(size: int) -> None:
         follower.received(output[at : at + size])
     last = {(e.source, e.position): e for news in updates for e in news.entries}
     assert sorted(e.text for e in last.values()) == ["hello", "one\n more"]
-    left_out = [(name, n) for news in updates for name, n in news.dropped.items()]
-    assert sum(n for name, n in left_out if name == JOURNAL) == 103
-    assert sum(n for name, n in left_out if name != JOURNAL) == 7
+    left_out = [(name, n) for news in updates for name, n in news.dropped_by_source.items()]
+    assert sum(n for name, n in left_out if name == JOURNAL_SOURCE_ID) == 103
+    assert sum(n for name, n in left_out if name != JOURNAL_SOURCE_ID) == 7
     assert follower.to_send() == POLL_REQUEST
-    assert follower.begin() == (LogPosition("c1"), [("/var/log/glusterfs/x.log", LogPosition("", 9, 120))])
+    assert follower.prepare_resume() == (LogPosition("c1"), [("/var/log/glusterfs/x.log", LogPosition("", 9, 120))])
 
 
 def test_follower_resumes_after_last_complete_line() -> None:
     """No line is duplicated or lost."""
     follower, _updates = start_follower()
     follower.received(b"1>9 50\n1 " + LINE + b"\n1 half a li")
-    _journal, files = follower.begin()
+    _journal, files = follower.prepare_resume()
     assert files[0].position == LogPosition("", 9, 50 + len(LINE) + 1)
 
 
 def test_severity_filter_applies_while_following() -> None:
     """This includes files, which the node does not filter."""
-    follower, updates = start_follower(LogQuery(("a",), severity=LogSeverity.CRITICAL))
+    follower, updates = start_follower(LogQuery(("a",), min_severity=LogSeverity.CRITICAL))
     follower.received(b"1>9 50\n1 " + LINE + b"\nt\n")
     assert [e for news in updates for e in news.entries] == []
-    argv = follow_command(LogQuery(("a",), severity=LogSeverity.ERROR), LogPosition("c"), [], root=True).argv
+    argv = follow_command(LogQuery(("a",), min_severity=LogSeverity.ERROR), LogPosition("c"), [], as_root=True).argv
     assert "-p 3" in argv[4]
     assert "--after-cursor=c" in argv[4]
-    assert follow_command(LogQuery(("a",)), None, [], root=True).argv[4] == ""
+    assert follow_command(LogQuery(("a",)), None, [], as_root=True).argv[4] == ""
 
 
 @given(st.binary(max_size=300))
@@ -214,15 +218,15 @@ def test_follower_accepts_arbitrary_bytes(data: bytes) -> None:
 def test_time_arguments_are_parsed() -> None:
     """Covers durations, "today", times of day, dates and Unix timestamps."""
     now = 1795454501.0
-    assert parse_time("15m", "since", now) == round((now - 900) * 1e6)
-    assert parse_time("2 h", "since", now) == round((now - 7200) * 1e6)
-    assert parse_time("", "since") is None
-    assert parse_time("1795454501.5", "since") == 1795454501500000
-    days = [parse_time(text, "since", now) for text in ("today", "2026-11-23", "2026-11-23 00:00", "00:00")]
+    assert parse_time_us("15m", "since", now) == round((now - 900) * 1e6)
+    assert parse_time_us("2 h", "since", now) == round((now - 7200) * 1e6)
+    assert parse_time_us("", "since") is None
+    assert parse_time_us("1795454501.5", "since") == 1795454501500000
+    days = [parse_time_us(text, "since", now) for text in ("today", "2026-11-23", "2026-11-23 00:00", "00:00")]
     assert len(set(days)) == 1
     for wrong in ("soon", "25:00", "2026-13-01"):
         with pytest.raises(InvalidInput):
-            parse_time(wrong, "since", now)
+            parse_time_us(wrong, "since", now)
 
 
 def test_future_timestamps_do_not_hide_current_entries() -> None:
@@ -230,16 +234,18 @@ def test_future_timestamps_do_not_hide_current_entries() -> None:
     timeline = LogTimeline()
     now = round(time.time() * 1e6)
     ahead = now + 365 * 86400 * 10**6
-    timeline.add_page(LogPage("ahead", JOURNAL, (entry("ahead", ahead),), LogPosition("older"), ahead))
+    timeline.add_page(LogPage("ahead", JOURNAL_SOURCE_ID, (entry("ahead", ahead),), LogPosition("older"), ahead))
     timeline.add_new_entries([entry("right", now + 10**7)])
     assert len(timeline.entries[timeline.first_visible_index :]) == 2
 
 
 def test_empty_source_hides_no_entries() -> None:
     timeline = LogTimeline()
-    timeline.add_page(LogPage("a", JOURNAL))
-    timeline.add_page(LogPage("b", JOURNAL, tuple(itertools.islice((entry("b", n) for n in itertools.count()), 3))))
-    assert timeline.complete_since is None
+    timeline.add_page(LogPage("a", JOURNAL_SOURCE_ID))
+    timeline.add_page(
+        LogPage("b", JOURNAL_SOURCE_ID, tuple(itertools.islice((entry("b", n) for n in itertools.count()), 3)))
+    )
+    assert timeline.complete_since_us is None
     assert not timeline.has_older()
     assert len(timeline.entries[timeline.first_visible_index :]) == 3
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
@@ -59,13 +59,13 @@ def test_virtual_ips_are_found_in_included_files(tmp_path: Path) -> None:
         b'vrrp_instance web\r\n{ ! caf\xe9 }\r\nnotify "a } b"\r\nunicast_peer { 10.0.0.2 }\r\n'
         b"virtual_ipaddress {\r\n10.0.0.9/24 dev eth0\r\n# 10.0.0.8\r\nFD00:0::9/64\r\n$OTHER\r\n}}\r\n"
     )
-    read = runpy.run_path(str(resource("monitoring", "virtual_ips.py")))["configured_addresses"]
+    read = runpy.run_path(str(bundled_path("monitoring", "virtual_ips.py")))["configured_addresses"]
     assert read(tmp_path / "main.conf") == {"10.0.0.9": "web", "fd00::9": "web"}
     assert read(tmp_path / "absent.conf") == {}
 
 
 def test_split_brain_is_not_resolved_by_an_incomplete_answer() -> None:
-    count = runpy.run_path(str(resource("monitoring", "split_brain.py")))["count_entries"]
+    count = runpy.run_path(str(bundled_path("monitoring", "split_brain.py")))["count_entries"]
     clean = b"Number of entries in split-brain: 0\n"
     assert count(clean * 2, previous=3) == (0, True)
     assert count(clean + clean.replace(b"0", b"-"), previous=3) == (3, False)

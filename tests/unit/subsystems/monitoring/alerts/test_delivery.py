@@ -13,7 +13,7 @@ from unittest.mock import Mock
 import pytest
 import yaml
 
-from nasclustergui.core.codec import to_plain
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError
 from nasclustergui.core.job import Job
@@ -23,14 +23,14 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.subsystems.monitoring import columns, drift, health
 from nasclustergui.subsystems.monitoring.alerts import webhooks
-from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import receivers_file
-from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_file, rules_file
-from nasclustergui.subsystems.monitoring.alerts.plans import (
-    plan_receivers,
-    plan_save_rule,
-    plan_silence,
+from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
+from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file, rule_digests_in_file
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import (
+    plan_set_unnamed_receivers,
     plan_test_notification,
 )
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_silence
 from nasclustergui.subsystems.monitoring.cli import duration_or_zero
 from nasclustergui.subsystems.monitoring.model import (
     PROMETHEUS_SERVER,
@@ -54,7 +54,7 @@ SECRETS = ("hunter22", "K3Y", "S1G")
 def cluster(**gatherer: Any) -> MonitoringState:
     """Return a setup on three nodes. node1 is central and has all rules, unless the arguments override that."""
     loaded = {
-        "rule_digests": tuple(digests_of_file(rules_file(BUILTIN_RULES)).items()),
+        "rule_digests": tuple(rule_digests_in_file(render_rules_file(BUILTIN_RULES)).items()),
         "silence_ids": (),
         "webhook_files": (),
     }
@@ -76,7 +76,7 @@ def rule_states(state: MonitoringState) -> dict[str, str]:
 
 
 def everything_shown(plan: Plan) -> str:
-    return json.dumps(plan_data(plan)) + repr(plan) + "".join(step.line for step in plan.steps)
+    return json.dumps(plan_data(plan)) + repr(plan) + "".join(step.command_text for step in plan.steps)
 
 
 def test_complete_central_node_needs_no_change() -> None:
@@ -150,7 +150,7 @@ def test_unreachable_node_does_not_make_rules_look_enabled() -> None:
 
 
 def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
-    text = rules_file((replace(BUILTIN_RULES[0], threshold=99), *BUILTIN_RULES[2:], EXTRA))
+    text = render_rules_file((replace(BUILTIN_RULES[0], threshold=99), *BUILTIN_RULES[2:], EXTRA))
     (difference,) = drift.rules_drift(cluster(), "node1", Result(0, f"5\n{text}"), 5.0)
     assert difference.file_value == "missing: disk-waits; different: cpu; extra: queue"
     without_grafana = Mock(profile=Mock(nodes=()))
@@ -161,7 +161,7 @@ def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
 
 def test_port_465_is_encrypted_without_starttls() -> None:
     def starttls(server: str) -> bool:
-        settings = yaml.safe_load(receivers_file(Receivers(("a@example.org",), server, "n@example.org")))
+        settings = yaml.safe_load(render_alertmanager_config(Receivers(("a@example.org",), server, "n@example.org")))
         return bool(settings["receivers"][0]["email_configs"][0]["require_tls"])
 
     assert [starttls(server) for server in ("mx:465", "[::1]:465", "mx:587", "mx:4650")] == [False, False, True, True]
@@ -172,23 +172,23 @@ def test_rule_duration_may_be_zero() -> None:
 
 
 def test_a_new_url_goes_only_to_the_node() -> None:
-    plan = plan_receivers(cluster(), Receivers(webhooks=(URL, "http://10.0.0.9:8080/")), None, "lab")
+    plan = plan_set_unnamed_receivers(cluster(), Receivers(webhooks=(URL, "http://10.0.0.9:8080/")), None, "lab")
     assert not [secret for secret in SECRETS if secret in everything_shown(plan)]
-    assert [step.node for step in plan.steps if URL.encode() in step.command.input()] == ["node1"]
+    assert [step.node for step in plan.steps if URL.encode() in step.command.stdin_with_secret()] == ["node1"]
     assert "http://10.0.0.9:8080/" in plan.consequences[0].title
 
 
 def test_plain_text_url_of_earlier_release_is_masked_and_still_used() -> None:
-    state = replace(cluster(), receivers=webhooks.conceal_urls(Receivers(webhooks=(URL,))))
-    shown = dump_masked(state).decode() + json.dumps(to_plain(state)) + repr(state)
+    state = replace(cluster(), receivers=webhooks.with_secret_references(Receivers(webhooks=(URL,))))
+    shown = dump_masked(state).decode() + json.dumps(to_json_data(state)) + repr(state)
     as_in_the_form = Receivers(sender="n@example.org", webhooks=tuple(map(str, state.receivers.webhooks)))
     plans = [
-        plan_receivers(state, as_in_the_form, None, "lab"),
+        plan_set_unnamed_receivers(state, as_in_the_form, None, "lab"),
         *(plan_setup(state, f"node{n}", 15, "lab") for n in (1, 2)),
     ]
     for plan in plans:
         shown += everything_shown(plan)
-        assert sum(URL.encode() in step.command.input() for step in plan.steps) == 1
+        assert sum(URL.encode() in step.command.stdin_with_secret() for step in plan.steps) == 1
         assert "Save the receivers" in [step.title for step in plan.steps]
     assert not [secret for secret in SECRETS if secret in shown]
 
@@ -197,8 +197,8 @@ def test_url_missing_on_central_node_is_reported() -> None:
     reference = "https://chat.example.org/***#00c0ffee"
     state = replace(cluster(webhook_files=("00c0ffee",)), receivers=Receivers(webhooks=(reference,)))
     assert list(health.delivery_problems(state)) == []
-    assert any("copy-secrets node1 node2" in step.line for step in plan_setup(state, "node2", 15, "lab").steps)
-    assert plan_receivers(state, Receivers(), None, "lab").steps[-1].command.argv[-1].endswith("/00c0ffee")
+    assert any("copy-secrets node1 node2" in step.command_text for step in plan_setup(state, "node2", 15, "lab").steps)
+    assert plan_set_unnamed_receivers(state, Receivers(), None, "lab").steps[-1].command.argv[-1].endswith("/00c0ffee")
     lost = replace(cluster(), receivers=state.receivers)
     assert any(reference in line.title for line in plan_setup(lost, "node2", 15, "lab").consequences)
     assert [problem.key for problem in health.delivery_problems(lost)] == ["monitoring/lost-webhooks"]
@@ -209,24 +209,24 @@ def test_url_missing_on_central_node_is_reported() -> None:
 @pytest.mark.parametrize("url", ["htp://host/K3Y", "https://host/K3Y\nx: 1", "https://host/***#12345678", "u:K3Y@host"])
 def test_invalid_url_is_rejected_without_echoing_it(url: str) -> None:
     with pytest.raises(InvalidInput) as refused:
-        plan_receivers(cluster(), Receivers(webhooks=(url,)), None, "lab")
+        plan_set_unnamed_receivers(cluster(), Receivers(webhooks=(url,)), None, "lab")
     assert "K3Y" not in str(refused.value)
 
 
 @pytest.mark.skipif(os.name != "posix", reason="a script for the nodes")
 def test_node_script_replaces_reference_with_url(tmp_path: Path) -> None:
     url = "https://example.org/it's/a&b\\1#x"
-    receivers = webhooks.conceal_urls(Receivers(webhooks=(url, "http://10.0.0.9/")))
+    receivers = webhooks.with_secret_references(Receivers(webhooks=(url, "http://10.0.0.9/")))
     settings = tmp_path / "config.yml"
     script = "chown() { :; }\n" + resource_text("monitoring", "receivers.sh")
 
     def write() -> int:
         words = ("sh", "-c", script, "sh", settings, tmp_path)
-        return subprocess.run(words, input=receivers_file(receivers).encode(), check=False).returncode
+        return subprocess.run(words, input=render_alertmanager_config(receivers).encode(), check=False).returncode
 
     assert write() == 1
     assert list(tmp_path.iterdir()) == []
-    (tmp_path / webhooks.file_name(receivers.webhooks[0])).write_text(url)
+    (tmp_path / webhooks.secret_file_name(receivers.webhooks[0])).write_text(url)
     assert write() == 0
     written = yaml.safe_load(settings.read_text())["receivers"][0]["webhook_configs"]
     assert [each["url"] for each in written] == [url, "http://10.0.0.9/"]

@@ -12,13 +12,13 @@ from urllib.parse import parse_qsl
 
 import pytest
 
-from nasclustergui.core.codec import from_plain
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import NTFY_QUERY
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_receivers
-from nasclustergui.subsystems.monitoring.alerts.readiness import notification_gap
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
+from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
 from nasclustergui.subsystems.monitoring.alerts.receiver_plans import (
     plan_add_receiver,
     plan_change_receiver,
@@ -33,7 +33,7 @@ TELEGRAM = NamedReceiver("phone", ReceiverKind.TELEGRAM, recipient="-7", token="
 
 
 def commands_of(plan: Plan) -> str:
-    return "\n".join(step.command.line() + step.command.stdin.decode() for step in plan.steps)
+    return "\n".join(step.command.unmasked_command_line() + step.command.stdin.decode() for step in plan.steps)
 
 
 @pytest.mark.parametrize(
@@ -53,13 +53,13 @@ def test_invalid_field_is_named_but_not_quoted(receiver: NamedReceiver, field: s
     with pytest.raises(InvalidInput) as raised:
         plan_add_receiver(STATE, receiver, "lab")
     assert raised.value.field == field
-    assert "s3cr3t" not in raised.value.with_hint
+    assert "s3cr3t" not in raised.value.message_with_hint
 
 
 def test_token_is_sent_only_as_secret_input() -> None:
     plan = plan_add_receiver(STATE, TELEGRAM, "lab")
     assert "s3cr3t" not in commands_of(plan) + repr(plan)
-    assert [step.command.secret for step in plan.steps if step.command.secret] == ["42:s3cr3t"]
+    assert [step.command.stdin_secret for step in plan.steps if step.command.stdin_secret] == ["42:s3cr3t"]
     with pytest.raises(NameTaken):
         plan_add_receiver(STATE, TELEGRAM._replace(name=SLACK.name), "lab")
 
@@ -67,7 +67,7 @@ def test_token_is_sent_only_as_secret_input() -> None:
 def test_secret_is_kept_until_it_is_replaced_or_its_receiver_is_removed() -> None:
     rerouted = plan_change_receiver(STATE, SLACK._replace(severity=SeverityFilter.WARNING), "lab")
     assert rerouted.consequences[0].text == "No receiver gets critical alerts."
-    for plan in (rerouted, plan_receivers(STATE, Receivers(), None, "lab")):
+    for plan in (rerouted, plan_set_unnamed_receivers(STATE, Receivers(), None, "lab")):
         assert f"api_url: {SLACK.url}" in commands_of(plan)
         assert "webhooks/0123abcd" not in commands_of(plan)
     replaced = plan_change_receiver(STATE, SLACK._replace(url="https://example.org/new"), "lab")
@@ -76,18 +76,18 @@ def test_secret_is_kept_until_it_is_replaced_or_its_receiver_is_removed() -> Non
 
 
 def test_slack_url_as_plain_webhook_is_pointed_out() -> None:
-    plan = plan_receivers(STATE, Receivers(webhooks=("https://hooks.slack.com/services/x",)), None, "lab")
+    plan = plan_set_unnamed_receivers(STATE, Receivers(webhooks=("https://hooks.slack.com/services/x",)), None, "lab")
     assert plan.consequences[0].title == "Slack does not understand a plain webhook"
 
 
 def test_receivers_of_earlier_releases_get_all_alerts() -> None:
-    stored = from_plain(Receivers, {"mail": ["anna@example.org"], "hooks": [SLACK.url]})
+    stored = from_json_data(Receivers, {"mail": ["anna@example.org"], "hooks": [SLACK.url]})
     assert stored.names == ("anna@example.org", SLACK.url)
     assert {receiver.severity for receiver in stored.entries} == {SeverityFilter.ALL}
 
 
 def test_notifications_of_an_existing_server_are_unknown() -> None:
-    gap = notification_gap(replace(no_monitoring(), external_server="metrics:443"), None)
+    gap = notification_problem(replace(no_monitoring(), external_server="metrics:443"), None)
     assert gap is not None
     assert gap.severity is Severity.UNKNOWN
 

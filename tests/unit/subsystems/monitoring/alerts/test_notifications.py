@@ -9,7 +9,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.monitoring import parse
-from nasclustergui.subsystems.monitoring.alerts.notifications import DeliveryAttempts, NotificationWatch
+from nasclustergui.subsystems.monitoring.alerts.notifications import DeliveryAttempts, DeliveryTracker
 from nasclustergui.subsystems.monitoring.health import problems
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -41,7 +41,7 @@ def unreached(counts: dict[str, tuple[int, int]], *, version: str = "2.42.0", pr
             return "\n".join(lines).encode()
         return json.dumps({"data": {"activeAlertmanagers": [{"url": url} for url in counts]}}).encode()
 
-    return bool(NotificationWatch("node1").unreached_alertmanagers(fetch, Job("read", quiet=True)))
+    return bool(DeliveryTracker("node1").unreached_alertmanagers(fetch, Job("read", unlisted=True)))
 
 
 def test_alerts_are_lost_only_if_every_alertmanager_fails() -> None:
@@ -86,19 +86,22 @@ alertmanager_notification_requests_total{integration="webhook"} 1.2e+06
 alertmanager_notification_requests_failed_total{integration="email"} 7
 alertmanager_notification_requests_failed_total{integration="webhook"} 3
 """
-    assert NotificationWatch("node1").failing_integrations(lambda _port, _path: metrics) == ("email",)
+    assert DeliveryTracker("node1").failing_integrations(lambda _port, _path: metrics) == ("email",)
 
 
-RUNNING = MonitoringComponent(PROMETHEUS_SERVER, running=True, managed=True)
+RUNNING = MonitoringComponent(PROMETHEUS_SERVER, running=True, is_managed_by_app=True)
 
 
 @pytest.mark.parametrize(
     ("station", "keys"),
     [
-        (MonitoringNode("node1", (RUNNING, MonitoringComponent(ALERTMANAGER, running=True, managed=True))), []),
+        (
+            MonitoringNode("node1", (RUNNING, MonitoringComponent(ALERTMANAGER, running=True, is_managed_by_app=True))),
+            [],
+        ),
         (MonitoringNode("node1", (RUNNING, MonitoringComponent(ALERTMANAGER, "0.25"))), []),
         (
-            MonitoringNode("node1", (RUNNING, MonitoringComponent(ALERTMANAGER, managed=True))),
+            MonitoringNode("node1", (RUNNING, MonitoringComponent(ALERTMANAGER, is_managed_by_app=True))),
             ["monitoring/stopped/node1"],
         ),
         (MonitoringNode("node1", reload_failed=True), ["monitoring/reload/node1"]),
@@ -123,5 +126,5 @@ def test_rejected_configuration_blocks_reboot() -> None:
     output = "@refused prometheus /etc/my files/p.yml\nChecking p.yml\n  FAILED: line 3:\n field x not found\n"
     (effect,) = parse_rejections("node2", output)
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "Prometheus would not start again on node2")
-    assert effect.text == "It rejects /etc/my files/p.yml: line 3: field x not found"
+    assert effect.text == "The daemon rejects /etc/my files/p.yml: line 3: field x not found"
     assert list(parse_rejections("node2", "")) == []

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.impact import Harm
-from nasclustergui.subsystems.monitoring.alerts.readiness import notification_gap
+from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
 from nasclustergui.subsystems.monitoring.drift import port_filter_drift
 from nasclustergui.subsystems.monitoring.model import Receivers
-from nasclustergui.subsystems.monitoring.parse import parse_unlisted_silences
+from nasclustergui.subsystems.monitoring.parse import unsupported_silence_comments
 from nasclustergui.subsystems.monitoring.reboot import notification_effects, parse_disabled_units
 from tests.support.monitoring_states import healthy_monitoring, with_standby
 
@@ -20,13 +20,13 @@ RECEIVERS = Receivers(webhooks=("https://example.org/",))
     ("fields", "cause"),
     [
         ({"has_foreign_receivers": True}, "did not write"),
-        ({"unlisted_silences": ("forgotten",)}, "forgotten"),
+        ({"unsupported_silence_comments": ("forgotten",)}, "forgotten"),
         ({"receivers_revision": "earlier"}, "outdated receivers"),
     ],
 )
 def test_notifications_are_not_ready(fields: dict[str, Any], cause: str) -> None:
-    assert notification_gap(replace(with_standby(), receivers=RECEIVERS), None) is None
-    gap = notification_gap(replace(with_standby(**fields), receivers=RECEIVERS), None)
+    assert notification_problem(replace(with_standby(), receivers=RECEIVERS), None) is None
+    gap = notification_problem(replace(with_standby(**fields), receivers=RECEIVERS), None)
     assert gap is not None
     assert cause in gap.text
 
@@ -44,11 +44,11 @@ def test_active_regex_silence_is_unlisted(is_regex: bool, state: str, expected: 
         "startsAt": "2026-01-01T00:00:00.000Z",
         "endsAt": "2027-01-01T00:00:00.000Z",
     }
-    assert parse_unlisted_silences([silence]) == expected
+    assert unsupported_silence_comments([silence]) == expected
 
 
 def test_lost_port_filter_is_restored_for_the_peer() -> None:
-    (step,) = port_filter_drift(with_standby(), "node2").enforce("lab").steps
+    (step,) = port_filter_drift(with_standby(), "node2").enforce_plan_factory("lab").steps
     assert (step.node, step.command.argv[-1]) == ("node2", "10.20.0.11")
 
 

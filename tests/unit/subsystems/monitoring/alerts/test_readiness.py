@@ -9,8 +9,8 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, ServiceDown
 from nasclustergui.core.events import Severity
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_enable_rules
-from nasclustergui.subsystems.monitoring.alerts.readiness import notification_gap
+from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_enable_rules
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     PROMETHEUS_SERVER,
@@ -39,7 +39,9 @@ def with_central_node(state: MonitoringState, **fields: Any) -> MonitoringState:
         (with_central_node(READY, failing_integrations=("email",)), Severity.WARN, "failed for: email"),
         (with_central_node(READY, components=(PROMETHEUS,)), Severity.WARN, "no node runs Alertmanager"),
         (
-            with_central_node(READY, components=(PROMETHEUS, MonitoringComponent(ALERTMANAGER, managed=True))),
+            with_central_node(
+                READY, components=(PROMETHEUS, MonitoringComponent(ALERTMANAGER, is_managed_by_app=True))
+            ),
             Severity.WARN,
             "Not running on node1: Alertmanager",
         ),
@@ -53,15 +55,15 @@ def with_central_node(state: MonitoringState, **fields: Any) -> MonitoringState:
     ],
 )
 def test_gap_is_named(state: MonitoringState, severity: Severity, text: str) -> None:
-    gap = notification_gap(state, None)
+    gap = notification_problem(state, None)
     assert gap is not None
     assert gap.severity is severity
     assert text in gap.text
 
 
 def test_complete_setup_has_no_gap_unless_it_cannot_be_read() -> None:
-    assert notification_gap(READY, None) is None
-    gap = notification_gap(READY, ServiceDown("No answer."))
+    assert notification_problem(READY, None) is None
+    gap = notification_problem(READY, ServiceDown("No answer."))
     assert gap is not None
     assert gap.severity is Severity.UNKNOWN
 

@@ -17,11 +17,11 @@ from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity
 from nasclustergui.subsystems.logs.read.recorded import serialize_entry
 from nasclustergui.subsystems.monitoring.alerts.receiver_plans import plan_add_receiver
 from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets, verify_copy
-from nasclustergui.subsystems.monitoring.alerts.webhooks import conceal_urls
+from nasclustergui.subsystems.monitoring.alerts.webhooks import with_secret_references
 from nasclustergui.subsystems.monitoring.model import WEBHOOKS_DIR, NamedReceiver, ReceiverKind, Receivers
 from tests.support.monitoring_states import with_standby
 
-JOB = Job("test", quiet=True)
+JOB = Job("test", unlisted=True)
 
 
 @dataclass
@@ -48,15 +48,15 @@ def test_adding_and_copying_a_receiver_records_no_secret(tmp_path: Path) -> None
         node = RecordingNode(recorder, output=f"{WEBHOOKS_DIR}/0123abcd:https://example.org/copied-k3x9q\n")
         copy_secrets(node, node, JOB)
         assert verify_copy(node, node, JOB) == ""
-        recorder.write()
-        start, end = file.span()
+        recorder.flush()
+        start, end = file.time_span()
         content = str(list(file.answers_between(start, end + 1)))
     assert "systemctl reload prometheus-alertmanager" in content
     assert "k3x9q" not in content
 
 
 def test_state_lacks_the_url_that_an_earlier_release_stored() -> None:
-    receivers = conceal_urls(Receivers(webhooks=("https://example.org/earlier-k3x9q",)))
+    receivers = with_secret_references(Receivers(webhooks=("https://example.org/earlier-k3x9q",)))
     content = dump_masked(replace(with_standby(), receivers=receivers))
     assert b"https://example.org/" in content
     assert b"k3x9q" not in content

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.command import Command
-from nasclustergui.subsystems.monitoring.alerts.plans import load_rules_steps
 from nasclustergui.subsystems.monitoring.alerts.receivers import load_receivers_steps
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import load_rules_steps
 from nasclustergui.subsystems.monitoring.drift import plan_sync_rules
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers
 from tests.unit.subsystems.monitoring.test_plans import configured_node
@@ -42,10 +42,10 @@ def test_failed_check_restores_the_file_with_or_without_rollback(
     assert file.read_text() == "new"
     assert run_on(file, check.command, tool_status=1) == 1
     assert (file.read_text() if file.exists() else None) == previous
-    assert write.undo is not None
-    run_on(file, write.undo, tool_status=0)
+    assert write.undo_command is not None
+    run_on(file, write.undo_command, tool_status=0)
     assert (file.read_text() if file.exists() else None) == previous
 
 
 def test_syncing_rules_rolls_back() -> None:
-    assert plan_sync_rules(MonitoringState((configured_node(1, is_central=True),)), "node1", "lab").rollback
+    assert plan_sync_rules(MonitoringState((configured_node(1, is_central=True),)), "node1", "lab").rollback_on_failure

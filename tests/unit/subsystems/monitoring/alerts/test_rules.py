@@ -19,16 +19,10 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import receivers_file
-from nasclustergui.subsystems.monitoring.alerts.config_files import rules_file
-from nasclustergui.subsystems.monitoring.alerts.plans import (
-    plan_acknowledge,
-    plan_delete_rule,
-    plan_end_silence,
-    plan_receivers,
-    plan_save_rule,
-    plan_silence,
-)
+from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
+from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
+from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_delete_rule, plan_save_rule
 from nasclustergui.subsystems.monitoring.alerts.rules import (
     FiringPeriod,
     RulePreview,
@@ -38,6 +32,7 @@ from nasclustergui.subsystems.monitoring.alerts.rules import (
     firing_periods,
     prometheus_only_rules,
 )
+from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_acknowledge, plan_end_silence, plan_silence
 from nasclustergui.subsystems.monitoring.alerts.status_text import preview_text
 from nasclustergui.subsystems.monitoring.alerts.suppression import ACKNOWLEDGEMENT_SECONDS, suppression_reason
 from nasclustergui.subsystems.monitoring.model import (
@@ -117,7 +112,7 @@ def test_prometheus_evaluates_rules_the_same_way(tmp_path: Path) -> None:
     odd = AlertRule(
         'a "b" \\ {{ c', "cpu_percent", threshold=1, clear_threshold=0.5, nodes=("n.1", "n2"), note="{{ no template }}"
     )
-    (tmp_path / "rules.yml").write_text(rules_file((RULE, odd, *BUILTIN_RULES)))
+    (tmp_path / "rules.yml").write_text(render_rules_file((RULE, odd, *BUILTIN_RULES)))
     labels = {"job": "x", "node": "node1"}
     expectations: list[tuple[str, str, list[Any]]] = [
         (f"{n}m", "busy", [(labels, f"node1: busy ({value})")] * fires)
@@ -141,7 +136,7 @@ def test_prometheus_evaluates_rules_the_same_way(tmp_path: Path) -> None:
 
 def test_one_large_copy_does_not_trigger_disk_forecast(tmp_path: Path) -> None:
     """A disk that fills steadily raises an alert; one that received a lot of data at once does not."""
-    (tmp_path / "rules.yml").write_text(rules_file([default_rules()["disk-fills"]]))
+    (tmp_path / "rules.yml").write_text(render_rules_file([default_rules()["disk-fills"]]))
     free = {"node1": "30-0.2x120", "node2": "60+0x83 45 30 15+0x40"}  # One value per hour
     disk = '{{device="/dev/sda",fstype="xfs",node="{node}"}}'
     series = {f"node_filesystem_avail_bytes{disk.format(node=node)}": values for node, values in free.items()}
@@ -157,7 +152,7 @@ def test_amtool_accepts_receivers_file(tmp_path: Path) -> None:
         ("a@example.org",), "mail.example.org:587", "nas@example.org", "nas", webhooks=("http://127.0.0.1/x",)
     )
     for to in (full, Receivers()):
-        (tmp_path / "to.yml").write_text(receivers_file(to))
+        (tmp_path / "to.yml").write_text(render_alertmanager_config(to))
         told = subprocess.run(("amtool", "check-config", tmp_path / "to.yml"), capture_output=True, check=False)
         assert told.returncode == 0, told.stderr
 
@@ -181,8 +176,8 @@ def test_prometheus_only_rules_raise_no_duplicate_problem() -> None:
     )
     (found,) = MONITORING.problems(replace(now, alerts=(Alert("disk-fills", "node1", 282945, 0.0),)), ())
     assert found.title == "disk-fills: node1"  # The forecast value would mean nothing to a reader
-    assert "{{ end }}: Prometheus cannot reach this node." in rules_file(BUILTIN_RULES)
-    sample = cluster_scenes.healthy().nodes.nodes[0].sample
+    assert "{{ end }}: Prometheus cannot reach this node." in render_rules_file(BUILTIN_RULES)
+    sample = cluster_scenes.healthy().nodes.nodes[0].last_sample
     assert sample is not None
     assert current_values(BUILTIN_RULES, {"node1": sample})["memory"] == {"node1": sample.memory_percent}
 
@@ -204,17 +199,19 @@ def test_silences_and_acknowledgements_suppress_matching_problems() -> None:
     assert "Acknowledged by ben" in suppression_reason(now, brick, 101)
     assert not suppression_reason(now, brick, 100 + ACKNOWLEDGEMENT_SECONDS)
     assert not suppression_reason(now, replace(brick, since=102.0), 103)  # The problem has recurred
-    about = replace(now, silences=(work._replace(nodes=(), key_prefixes=("gluster/data/",)),), acknowledgements=())
+    about = replace(
+        now, silences=(work._replace(nodes=(), problem_key_prefixes=("gluster/data/",)),), acknowledgements=()
+    )
     assert suppression_reason(about, brick, 15)
     assert not suppression_reason(about, replace(brick, key="gluster/other/brick"), 15)
-    copies = replace(brick, key="gluster/data/set/1", nodes=("node3",))
+    copies = replace(brick, key="gluster/data/set/1", responsible_nodes=("node3",))
     assert suppression_reason(now, copies, 15)
-    assert not suppression_reason(now, replace(copies, nodes=("node1", "node3")), 15)
+    assert not suppression_reason(now, replace(copies, responsible_nodes=("node1", "node3")), 15)
 
 
 def test_silence_of_one_problem_does_not_cover_a_longer_name() -> None:
     problem = Problem("balancer/web", Severity.WARN, "A server is down")
-    state = MonitoringState(silences=(Silence("1", (problem.key,), ends_at=20, title=problem.title),))
+    state = MonitoringState(silences=(Silence("1", (problem.key,), ends_at=20, problem_title=problem.title),))
     assert suppression_reason(state, problem, 15)
     assert not suppression_reason(state, replace(problem, key="balancer/web-ui"), 15)
 
@@ -239,8 +236,8 @@ def test_silenced_problem_is_listed_but_not_counted() -> None:
     headlines = HeadlineTracker()
 
     def look(silences: tuple[Silence, ...]) -> tuple[Severity, str, int]:
-        states = {**scene.states, "monitoring": replace(now, silences=silences)}
-        state: ClusterState = replace(scene, states=states)
+        states = {**scene.states_by_subsystem, "monitoring": replace(now, silences=silences)}
+        state: ClusterState = replace(scene, states_by_subsystem=states)
         found = find_problems(state)
         judged = compute_verdict(state, found)
         assert [problem.key for problem in found if problem.key.startswith("monitoring/")] == ["monitoring/cpu/node1"]
@@ -268,15 +265,15 @@ STATE = MonitoringState(
 
 
 def lines(plan: Plan) -> str:
-    return "\n".join(f"{step.node}: {step.line}" for step in plan.steps)
+    return "\n".join(f"{step.node}: {step.command_text}" for step in plan.steps)
 
 
 def test_plans_save_validate_and_delete_rules() -> None:
     plan = plan_save_rule(STATE, RULE, "lab")
-    assert "/cluster/monitoring/rules/busy" in plan.steps[0].line
+    assert "/cluster/monitoring/rules/busy" in plan.steps[0].command_text
     assert [step.node for step in plan.steps] == ["", "node1", "node1", "node1"]
-    assert "alert: busy" in plan.steps[1].line
-    assert "promtool check rules" in plan.steps[2].line
+    assert "alert: busy" in plan.steps[1].command_text
+    assert "promtool check rules" in plan.steps[2].command_text
     with pytest.raises(AlreadyInEffect):
         plan_save_rule(STATE, BUILTIN_RULES[0], "lab")
     invalid_rules = {
@@ -309,8 +306,8 @@ def test_silence_plans_delete_expired_entries() -> None:
     assert 'alertname="cpu"' in text
     assert 'node=~"node1"' in text
     # Alertmanager has no matching alert
-    assert len(plan_silence(STATE, silence._replace(key_prefixes=("etcd/",)), "lab").steps) == 1
-    one = lines(plan_silence(STATE, silence._replace(key_prefixes=("monitoring/cpu/node2",), nodes=()), "lab"))
+    assert len(plan_silence(STATE, silence._replace(problem_key_prefixes=("etcd/",)), "lab").steps) == 1
+    one = lines(plan_silence(STATE, silence._replace(problem_key_prefixes=("monitoring/cpu/node2",), nodes=()), "lab"))
     assert "'alertname=\"cpu\"' 'node=\"node2\"'" in one
     again = plan_silence(
         replace(STATE, silences=(silence._replace(id="1"),)), silence._replace(id="1", ends_at=5e9), "lab"
@@ -341,9 +338,9 @@ def test_silencing_node_problem_also_silences_it_in_alertmanager() -> None:
         "gluster/data/set/2": """'volume="data"' 'set="2"'""",
         "gluster/data/": """'volume="data"'""",
     }.items():
-        told = lines(plan_silence(now, silence._replace(key_prefixes=(key,), nodes=()), "lab"))
+        told = lines(plan_silence(now, silence._replace(problem_key_prefixes=(key,), nodes=()), "lab"))
         assert told.endswith(f"""'alertname="brick-down"' {labels}""")
-    disk = plan_silence(now, silence._replace(key_prefixes=("nodes/node2/disk//b",)), "lab")
+    disk = plan_silence(now, silence._replace(problem_key_prefixes=("nodes/node2/disk//b",)), "lab")
     assert len(disk.steps) == 1
     assert "Silence the node to stop them." in disk.consequences[0].text
     for key, said in {
@@ -355,13 +352,13 @@ def test_silencing_node_problem_also_silences_it_in_alertmanager() -> None:
 
 def test_smtp_password_appears_in_no_plan() -> None:
     to = Receivers(("a@example.org",), "mail.example.org:587", "nas@example.org", "nas")
-    plan = plan_receivers(STATE, to, Secret("tr0ub4dor"), "lab")
+    plan = plan_set_unnamed_receivers(STATE, to, Secret("tr0ub4dor"), "lab")
     assert "a@example.org" in lines(plan)
     assert "tr0ub4dor" not in lines(plan) + repr(plan)
     with pytest.raises(InvalidInput):
-        plan_receivers(MonitoringState(), to, None, "lab")
+        plan_set_unnamed_receivers(MonitoringState(), to, None, "lab")
     with pytest.raises(InvalidInput):
-        plan_receivers(STATE, Receivers(webhooks=("file:///etc/passwd",)), None, "lab")
+        plan_set_unnamed_receivers(STATE, Receivers(webhooks=("file:///etc/passwd",)), None, "lab")
 
 
 def test_preview_text() -> None:

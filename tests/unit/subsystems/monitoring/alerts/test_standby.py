@@ -8,8 +8,8 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.subsystem import LifecycleEvent
-from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_save_rule
+from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
+from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.health import delivery_problems
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringNode, Receivers
 from nasclustergui.subsystems.monitoring.plans import default_central_node, lifecycle_steps, plan_setup
@@ -29,7 +29,7 @@ def test_standby_knows_the_central_node_that_is_down() -> None:
 def test_former_standby_that_returns_is_reported() -> None:
     assert not list(delivery_problems(STATE))
     state = replace(STATE, nodes=(managed_node(1), *STATE.nodes[1:]))
-    assert alerting_pair(state) == ()
+    assert central_and_standby(state) == ()
     assert [problem.key for problem in delivery_problems(state)] == ["monitoring/gatherers"]
 
 

@@ -36,10 +36,10 @@ _SHADES = {"░": 0.25, "▒": 0.5, "▓": 0.75}
 BOX_CHARACTERS = frozenset((*_ARMS, *_FILLED, *_SHADES))
 
 
-def draw(painter: QPainter, character: str, cell: QRectF, color: QColor, pixel: float) -> None:
-    """Paint one character from `BOX_CHARACTERS`. `pixel` is the size of a device pixel in the painter's units."""
+def draw(painter: QPainter, character: str, cell: QRectF, color: QColor, device_pixel: float) -> None:
+    """Paint one of the `BOX_CHARACTERS`. `device_pixel` is the size of a device pixel in the painter's units."""
     if character in _ARMS:
-        _draw_arms(painter, arms=_ARMS[character], cell=cell, color=color, pixel=pixel)
+        _draw_arms(painter, arms=_ARMS[character], cell=cell, color=color, pixel=device_pixel)
     elif character in _SHADES:
         shade = QColor(color)
         shade.setAlphaF(_SHADES[character])
