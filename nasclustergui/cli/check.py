@@ -66,7 +66,7 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
     timer.daemon = True
     timer.start()
     try:
-        # `gather` returns at once when the job is cancelled, even if the reading hangs.
+        # `gather_outcomes` returns at once when the job is cancelled, even if the reading hangs.
         answer = run_job(job, partial(gather_outcomes, {"state": partial(_read_state, options)}))["state"]
     except Cancelled:
         text = _("The cluster could not be read within {time}.").format(time=format_duration(limit))
@@ -114,7 +114,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
         status = PluginStatus.UNKNOWN
         label = _plugin_label(Severity.UNKNOWN)
         title = unreadable
-    # silenced (`quiet`) problems are not counted
+    # silenced problems are not counted
     other_count = sum(
         not item.silence_reason for item in current_problems[1:] if verdict.most_urgent_problem is not None
     )

@@ -1,7 +1,6 @@
 """The overall status of the cluster: its most urgent problem and what to do about it.
 
-A problem's `quiet` holds the reason why it is silenced. `planned` marks a running maintenance and the problems that are
-expected because of it. The "headline" is the most urgent problem, which gives the overall status its title.
+The "headline" is the most urgent problem, which gives the overall status its title.
 """
 
 from __future__ import annotations

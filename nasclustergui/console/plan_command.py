@@ -29,7 +29,7 @@ from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, is_confirmed, location_label, required_confirmation
 from nasclustergui.core.plan_json import plan_data, plan_id
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.core.script import risk_label, to_script
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.core.units import format_duration
@@ -141,7 +141,7 @@ def _print_outcome(
     result = {"result": job.result_data} if job and job.result_data else {}
     if options.json:
         data: dict[str, Any] = {"state": state, "changed": made_changes(outcomes)}
-        full_plan = with_follow_ups(plan)
+        full_plan = with_steps_of_chained_plans(plan)
         data["plan"] = {"id": plan_id(plan), **plan_data(full_plan)}
         data["steps"] = [asdict(outcome) for outcome in outcomes]
         if state == "dry run":
@@ -193,7 +193,7 @@ def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
     )
     for consequence in plan.consequences:
         yield f"  - {consequence.title}" + (f": {consequence.text}" if consequence.text else "")
-    full_plan = with_follow_ups(plan)
+    full_plan = with_steps_of_chained_plans(plan)
     steps = full_plan.steps
     for number, step in enumerate(steps, 1):
         undo = f" [{step.undo_text}]" if step.undo_text else ""

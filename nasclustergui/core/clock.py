@@ -57,7 +57,7 @@ def note_response_timestamp(at: float) -> None:
 
 @contextmanager
 def collect_response_timestamps() -> Iterator[list[float]]:
-    """Collect the timestamps of all recorded responses returned within the block, including in `gather` threads."""
+    """Collect the timestamps of all recorded responses returned within the block, also in parallel tasks."""
     times: list[float] = []
     token = _response_times.set(times)
     try:

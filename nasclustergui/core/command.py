@@ -72,8 +72,8 @@ class Command:
     def __str__(self) -> str:
         return shlex.join(self.masked_argv)
 
-    def as_read_only(self) -> Command:
-        """Return a copy that is marked as read-only."""
+    def as_side_effect_free(self) -> Command:
+        """Return a copy with `read_only` set, which may share an SSH session."""
         return replace(self, read_only=True)
 
     def unmasked_command_line(self) -> str:

@@ -52,7 +52,7 @@ class Action:
         return f"{self.id}:{self.subject}" if self.subject else self.id
 
 
-@stored_as(responsible_nodes="nodes", advice="todo", silence_reason="quiet")
+@stored_as(silenced_with_nodes="nodes", advice="todo", silence_reason="quiet")
 @dataclass(frozen=True)
 class Problem:
     """A condition that needs attention.
@@ -70,7 +70,7 @@ class Problem:
         urgency: Orders problems of equal severity, highest first. See `Urgency` for the levels.
         unreachable_node: The node that this problem reports as unreachable. Its workload determines the severity.
         hidden_by_outage_of: A node whose outage would explain the problem, which is then not shown separately.
-        responsible_nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
+        silenced_with_nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
         silence_reason: A sentence on why the problem is silenced. If set, the problem is only informational.
         caused_by_nodes: The nodes whose joint outage would explain the problem. While they are down, it is listed
             as a consequence of that outage.
@@ -90,7 +90,7 @@ class Problem:
     urgency: int = Urgency.NORMAL
     unreachable_node: str = ""
     hidden_by_outage_of: str = ""
-    responsible_nodes: tuple[str, ...] = ()
+    silenced_with_nodes: tuple[str, ...] = ()
     silence_reason: str = ""
     caused_by_nodes: tuple[str, ...] = ()
     caused_by_problems: tuple[str, ...] = ()

@@ -240,7 +240,7 @@ class Plan:
         rebuild_recipe: How to rebuild it from fresh state. None for stored plans and for plans whose steps check their
             own assumptions.
         follow_up_recipe: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
-            its turn comes; others may change the cluster in between. See `recipe.with_follow_ups`.
+            its turn comes; others may change the cluster in between. See `recipe.with_steps_of_chained_plans`.
     """
 
     title: str

@@ -26,6 +26,7 @@ class NodeRole(StrEnum):
     MANAGER = "manager"  # a worker that is also an etcd member
     WORKER = "worker"  # storage and containers
     EDGE = "edge"  # containers only; not a GlusterFS peer
+    COMPUTE_ONLY = EDGE  # says what an edge node is
 
 
 @dataclass(frozen=True)

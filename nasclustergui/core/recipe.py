@@ -41,7 +41,7 @@ def build_plan(recipe: Recipe) -> Plan:
         _plan_time.reset(token)
 
 
-def with_follow_ups(plan: Plan) -> Plan:
+def with_steps_of_chained_plans(plan: Plan) -> Plan:
     """Return the plan for display, extended by the steps of all follow-up plans as they would be built now."""
     steps = list(plan.steps)
     last = plan

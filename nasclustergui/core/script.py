@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.plan import Plan, Risk, Step, required_confirmation
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 
 EXIT_REFUSED = 4  # The exit status without confirmation; the same as on the command line.
 
@@ -25,7 +25,7 @@ def to_script(plan: Plan, profile: Profile) -> str:
 
     Raises InvalidInput if the plan has secrets, or input for a node's command that the plan does not show.
     """
-    plan = with_follow_ups(plan)
+    plan = with_steps_of_chained_plans(plan)
     for step in plan.steps:
         _check_exportable(step)
     lines = ["#!/bin/sh", *_header_lines(plan), "set -eu"]

@@ -13,7 +13,7 @@ from nasclustergui.core.metrics import NodeMetricsSample
 TimeArray = npt.NDArray[np.float64]
 ValueArray = npt.NDArray[np.float32]
 
-# The `Sample` fields and properties that a SeriesStore keeps.
+# The `NodeMetricsSample` fields and properties that a SeriesStore keeps.
 METRICS = (
     "cpu_percent",
     "memory_percent",

@@ -14,7 +14,7 @@ T = TypeVar("T")
 Arguments = TypeVarTuple("Arguments")
 
 # The fields of a state that only say when it was read.
-READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at")
+READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at", "status_at")  # The last is for external states.
 
 
 def comparable_fields(state: Any) -> dict[str, object]:

@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Plan, Recipe, is_confirmed, required_confirm
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import plan_id
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import build_plan, with_follow_ups
+from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver
 from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
@@ -183,7 +183,7 @@ class Executor:
 
         Raises InvalidInput if the plan does not match this cluster.
         """
-        plan = with_follow_ups(plan)
+        plan = with_steps_of_chained_plans(plan)
         self._check_matches_cluster(plan)
         entry = AuditEntry(
             AuditKind.DRY_RUN, plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps), dry_run=True

@@ -39,7 +39,7 @@ class ParallelSteps:
         errors = [result for result in results.values() if result is not None]
         if errors:
             raise _combine_errors(errors)
-        if len(results) < len(by_node):  # `gather` leaves out the tasks that were cancelled.
+        if len(results) < len(by_node):  # `gather_outcomes` leaves out the tasks that were cancelled.
             raise Cancelled
 
     def _run_node(self, node: str, indexes: list[int], _gather_job: Job) -> None:

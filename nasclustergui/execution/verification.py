@@ -29,7 +29,7 @@ def wait_for_postconditions(
     """Return once every condition has been observed.
 
     Raises:
-        NotInEffect: The cluster's state differs from what was expected.
+        PostconditionFailed: The cluster's state differs from what was expected.
         OutcomeUnknown: The cluster's state could not be read.
         Cancelled: The job was cancelled.
     """

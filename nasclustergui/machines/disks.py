@@ -45,14 +45,14 @@ class DiskReader:
 
     def read(self, node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
         """Return the node's mounted file systems, followed by its unused disks. Unusable ones carry the reason."""
-        mounted = parse_filesystems(node.run(FINDMNT.as_read_only(), job), node.name, rack)
+        mounted = parse_filesystems(node.run(FINDMNT.as_side_effect_free(), job), node.name, rack)
         try:
             return mounted + self._read_unused(node, rack, job)
         except NasError:
             return mounted  # Without evidence, no disk is offered as blank.
 
     def _read_unused(self, node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
-        listing = node.run(LSBLK.as_read_only(), job)
+        listing = node.run(LSBLK.as_side_effect_free(), job)
         if not has_unmounted_disk(listing, node.name):
             self._unused.pop(node.name, None)
             return ()

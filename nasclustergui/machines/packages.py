@@ -55,7 +55,7 @@ class PackageFacts:
 
 def read_packages(node: Node, packages: Sequence[str], job: Job | None = None) -> PackageFacts:
     """Read which of the packages are installed. Raises NasError."""
-    result = node.run(_query(_READ, packages).as_read_only(), job)
+    result = node.run(_query(_READ, packages).as_side_effect_free(), job)
     tags = require_tagged_lines(node.name, result)
     entries = (line.partition(" ") for line in tags.get("installed", ()))
     return PackageFacts(

@@ -32,4 +32,4 @@ def run_checked(node: Node, command: Command, job: Job | None = None) -> Result:
 
 
 def run_query(node: Node, query: Query[T], job: Job | None = None) -> T:
-    return query.parse(node.run(query.command.as_read_only(), job))
+    return query.parse(node.run(query.command.as_side_effect_free(), job))

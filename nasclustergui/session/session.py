@@ -234,7 +234,7 @@ class Session:
         self.nodes_manager.start(on_sample)
 
     def read_disks(self, job: Job | None = None) -> tuple[Disk, ...]:
-        """Return the nodes' disks. `ClusterState.with_disk_usage` adds which volumes use them."""
+        """Return the nodes' disks. `ClusterState.annotate_disks_with_volumes` adds which volumes use them."""
         return self.nodes_manager.read_candidate_disks(job)
 
     def connect_and_read_disks(self, job: Job) -> tuple[Disk, ...]:

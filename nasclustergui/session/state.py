@@ -176,7 +176,7 @@ class ClusterState:
         profile = self.profile.node(node)
         return not (profile and profile.role) and self._roles.get(node, Role()).stale
 
-    def with_disk_usage(self, disks: tuple[Disk, ...]) -> tuple[Disk, ...]:
+    def annotate_disks_with_volumes(self, disks: tuple[Disk, ...]) -> tuple[Disk, ...]:
         """Return the disks with the volumes that use them. Disks on drained nodes are marked as unusable."""
         mounts: dict[str, list[str]] = {}
         for disk in disks:

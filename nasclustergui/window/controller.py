@@ -380,7 +380,7 @@ class ClusterController(QObject):
         disks = self._disks_without_usage
         inputs = (disks, [self.state.components_on(disk.node) for disk in disks])
         if inputs != self._disk_inputs:
-            self.disks = self.state.with_disk_usage(disks)
+            self.disks = self.state.annotate_disks_with_volumes(disks)
         self._disk_inputs = inputs
 
     def set_leftovers(self, subsystem: str, nodes: frozenset[str]) -> None:

@@ -378,7 +378,6 @@ class Workspace(QObject):
 
     def propose(self, plan: Plan) -> None:
         """Show a plan, rebuilding it first if it was made from readings that may be outdated."""
-        # `recipe` says how to build the plan again; it is `fresh` if its inputs have just been read
         if plan.rebuild_recipe is None or plan.rebuild_recipe.inputs_just_read:
             self.plan_refresher.stop()
             self.show_plan(plan)

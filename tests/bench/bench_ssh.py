@@ -123,7 +123,7 @@ def _readings(sshd: LocalSshd) -> Figure:
     """Compare the time of a no-op command in the persistent shell and in its own session."""
     with closing(SshNodes(sshd.profile(1))) as nodes:
         command = Command(("true",), needs_root=False)
-        kinds = (partial(nodes["nas-1"].run, each) for each in (command.as_read_only(), command))
+        kinds = (partial(nodes["nas-1"].run, each) for each in (command.as_side_effect_free(), command))
         ours, peer = (1000 * median(timeit.repeat(kind, repeat=READINGS, number=1)) for kind in kinds)
     return fraction("a reading, against a session of its own", ours, peer, 2, f"{ours:.1f} ms; {peer:.1f} ms")
 

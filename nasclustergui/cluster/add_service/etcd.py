@@ -32,7 +32,7 @@ class EtcdInstaller(ServiceInstaller):
 
     def default_nodes(self, profile: Profile) -> tuple[str, ...]:
         managers = [node.name for node in profile.nodes if node.role == NodeRole.MANAGER]
-        workers = [node.name for node in profile.nodes if node.role not in (NodeRole.MANAGER, NodeRole.EDGE)]
+        workers = [node.name for node in profile.nodes if node.role not in (NodeRole.MANAGER, NodeRole.COMPUTE_ONLY)]
         return (*managers, *workers)[: max(RECOMMENDED_MEMBERS, len(managers))]
 
     def packages_for(self, facts: ServiceFacts, node: str) -> tuple[str, ...]:
@@ -58,9 +58,9 @@ class EtcdInstaller(ServiceInstaller):
 
 
 def _role(facts: ServiceFacts, name: str) -> NodeRole:
-    is_edge = any(node.name == name and node.role == NodeRole.EDGE for node in facts.profile.nodes)
+    is_edge = any(node.name == name and node.role == NodeRole.COMPUTE_ONLY for node in facts.profile.nodes)
     if name not in facts.selected_names:
-        return NodeRole.EDGE if is_edge else NodeRole.WORKER
+        return NodeRole.COMPUTE_ONLY if is_edge else NodeRole.WORKER
     if is_edge:
         raise InvalidInput(_("{node} is an edge node and cannot be an etcd member.").format(node=name), field="nodes")
     return NodeRole.MANAGER

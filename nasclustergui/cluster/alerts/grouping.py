@@ -67,10 +67,10 @@ def group_problems(problems: Sequence[Problem], state: ClusterState) -> tuple[Al
     return tuple(groups)
 
 
-def responsible_nodes(problem: Problem) -> frozenset[str]:
+def silenced_with_nodes(problem: Problem) -> frozenset[str]:
     """Return the nodes whose joint outage would explain the problem. Empty if no outage would."""
     single_node = (problem.hidden_by_outage_of,) if problem.hidden_by_outage_of else ()
-    return frozenset(problem.caused_by_nodes or problem.responsible_nodes or single_node)
+    return frozenset(problem.caused_by_nodes or problem.silenced_with_nodes or single_node)
 
 
 def began_before(problem: Problem, at: float | None) -> bool:
@@ -95,7 +95,7 @@ class _CauseFinder:
     def __init__(self, problems: Sequence[Problem], state: ClusterState) -> None:
         self._state = state
         self._by_key = {problem.key: problem for problem in problems}
-        # The running maintenance. The problems that it explains are `planned` too, but they are silenced (`quiet`).
+        # The running maintenance. The problems that it explains are `due_to_maintenance` too, but they are silenced.
         self._maintenance = next(
             (problem for problem in problems if problem.due_to_maintenance and not problem.silence_reason), None
         )
@@ -156,7 +156,7 @@ class _CauseFinder:
 
     def _node_outage(self, problem: Problem) -> Problem | None:
         """If all nodes that are responsible for the problem are down, return the outage of the last one to fail."""
-        nodes = responsible_nodes(problem)
+        nodes = silenced_with_nodes(problem)
         if not nodes or not nodes <= self._outages.keys():
             return None
         outages = [outage for node, outage in self._outages.items() if node in nodes]

@@ -1,7 +1,4 @@
-"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it.
-
-A problem's `quiet` holds the reason why it is silenced, and `planned` says that a running maintenance explains it.
-"""
+"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it."""
 
 from __future__ import annotations
 

@@ -47,7 +47,9 @@ def plan_dismiss_warnings(state: ClusterState, selectors: Sequence[str], reason:
     groups = group_gaps(gap for gap in state.coverage_gaps if gap.key in keys)
     consequences = [Consequence(Severity.WARN, gap_title(gaps), text) for gaps in groups]
     title = _("Dismiss {key}").format(key=summarize_names(keys))
-    return _dismissal_plan(state, title, steps, consequences, undo=_("Restore the warning."))
+    return _dismissal_plan(
+        state, title, steps, consequences, undo=_("Restore the warning about the unchecked service.")
+    )
 
 
 def plan_restore_warnings(state: ClusterState, selectors: Sequence[str]) -> Plan:

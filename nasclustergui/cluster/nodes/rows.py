@@ -20,7 +20,11 @@ USAGE_WARNING_PERCENT = 85.0  # a meter shows a warning from this level
 
 
 def role_title(role: str) -> str:
-    titles: dict[str, str] = {NodeRole.MANAGER: _("Manager"), NodeRole.WORKER: _("Worker"), NodeRole.EDGE: _("Edge")}
+    titles: dict[str, str] = {
+        NodeRole.MANAGER: _("Manager"),
+        NodeRole.WORKER: _("Worker"),
+        NodeRole.COMPUTE_ONLY: _("Edge"),
+    }
     return titles.get(role, role)
 
 

@@ -1,7 +1,7 @@
 """Live checks for a reboot: queries that find out what the regularly polled state lacks. Runs in worker threads.
 
 Their results feed into the answer GO, WAIT or NO. A reservation keeps others from getting a GO until the reserved
-reboot has happened. An effect's `seconds_left` is an estimate as (low, likely, high).
+reboot has happened. An effect's `seconds_left_range` is an estimate as (low, likely, high).
 """
 
 from __future__ import annotations

@@ -102,7 +102,7 @@ class ClusterDescription:
     @property
     def storage_machines(self) -> tuple[MachineDescription, ...]:
         """The managers and workers, which form the GlusterFS pool."""
-        return tuple(machine for machine in self.machines if machine.role is not NodeRole.EDGE)
+        return tuple(machine for machine in self.machines if machine.role is not NodeRole.COMPUTE_ONLY)
 
     @property
     def ssh_profile(self) -> Profile:

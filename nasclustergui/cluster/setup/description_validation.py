@@ -107,7 +107,7 @@ def _is_network(text: str) -> bool:
 def disk_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
     for index, machine in enumerate(description.machines):
         field = f"nodes[{index}].disks"
-        if machine.disks and machine.role is NodeRole.EDGE:
+        if machine.disks and machine.role is NodeRole.COMPUTE_ONLY:
             hint = _("Remove its disks, or make it a worker.")
             yield _error(field, _("{value} is an edge node, which has no bricks."), machine.name, hint)
         seen = set()

@@ -40,12 +40,12 @@ def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPa
     """Return the parts that concern a machine with this role."""
     choices = {
         SetupPart.BASE: True,
-        SetupPart.VOLUME: bool(services.volume) and role is not NodeRole.EDGE,
+        SetupPart.VOLUME: bool(services.volume) and role is not NodeRole.COMPUTE_ONLY,
         SetupPart.VIRTUAL_IP: bool(services.virtual_ip),
         SetupPart.SWARM: services.swarm,
         SetupPart.PROMETHEUS: services.prometheus,
         SetupPart.LOGS: services.logs,
-        SetupPart.SMB: bool(services.smb_addresses) and role is not NodeRole.EDGE,
+        SetupPart.SMB: bool(services.smb_addresses) and role is not NodeRole.COMPUTE_ONLY,
     }
     return tuple(part for part, is_chosen in choices.items() if is_chosen)
 
@@ -105,7 +105,7 @@ class SetupMachineFacts:
 
     @property
     def is_storage(self) -> bool:
-        return self.description.role is not NodeRole.EDGE
+        return self.description.role is not NodeRole.COMPUTE_ONLY
 
     @property
     def pending_parts(self) -> tuple[SetupPart, ...]:

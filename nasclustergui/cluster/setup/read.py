@@ -59,7 +59,7 @@ def _read_machine(
 ) -> SetupMachineFacts:
     node = session.nodes[machine.name]
     survey = report.machines[machine.name]
-    command = shell(resource_text("setup", "facts.sh"), COMPLETED_FILE).as_read_only()
+    command = shell(resource_text("setup", "facts.sh"), COMPLETED_FILE).as_side_effect_free()
     return SetupMachineFacts(
         description=machine,
         chosen_parts=chosen_parts(session.description.services, machine.role),

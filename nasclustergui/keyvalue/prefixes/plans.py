@@ -167,7 +167,11 @@ def _delete_consequences(stats: PrefixStats) -> Iterator[Consequence]:
     if store.is_consul:
         return
     text = _("etcdctl del --prefix {prefix} would delete everything at once, without a backup or checks.")
-    yield Consequence(Severity.INFO, _("This differs from etcdctl"), text.format(prefix=stats.name or '""'))
+    yield Consequence(
+        Severity.INFO,
+        _("Unlike etcdctl, this backs up and checks the keys first"),
+        text.format(prefix=stats.name or '""'),
+    )
 
 
 def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra: bool, backup: Path) -> Plan:

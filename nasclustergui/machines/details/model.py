@@ -130,7 +130,7 @@ class NetworkInterface:
         speed_mbps: In Mbit/s.
         master: The bond or bridge that it belongs to.
         errors, dropped: Packets since boot, in both directions.
-        received, sent: Bytes since boot.
+        rx_bytes, tx_bytes: Totals since boot.
     """
 
     name: str

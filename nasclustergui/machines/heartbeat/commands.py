@@ -1,7 +1,7 @@
 """Commands and plan steps that inspect, install and remove the heartbeat service.
 
 The heartbeat is a systemd service on each node that keeps the node registered in etcd or Consul, under a lease.
-A step's `follow` names what the store's driver waits for after the command.
+A step's `background_task` names what the store's driver waits for after the command.
 """
 
 from __future__ import annotations

@@ -200,7 +200,7 @@ class NodeDockerClient:
         """
         started = time.monotonic()
         name = self.node.name
-        result = self.node.run(DIAL_STDIO.as_read_only(), deadline.job)
+        result = self.node.run(DIAL_STDIO.as_side_effect_free(), deadline.job)
         deadline.extend(time.monotonic() - started)
         if not result.status:
             self._use_dial_stdio_until = time.monotonic() + SOCKET_RETRY_DELAY

@@ -1,8 +1,8 @@
 """Membership and maintenance operations of etcd.
 
 With authentication enabled, all of them require etcd's root user. A membership change that may have been applied is
-never retried; it raises StoreError with `ambiguous` set. Maintenance calls address one member, since each has its own
-database, and block until they are done, which may take minutes.
+never retried; it raises StoreError with `outcome_unknown` set. Maintenance calls address one member, since each has its
+own database, and block until they are done, which may take minutes.
 """
 
 from __future__ import annotations

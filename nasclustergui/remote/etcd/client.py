@@ -11,7 +11,9 @@ The results of methods marked `@record_and_replay` are stored in recordings and 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
@@ -116,7 +118,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         max_events: int = 1000,
         job: Job | None = None,
     ) -> KeyHistory:
-        """Return the history of one key from `start_revision` on, limited to the `max_events` events.
+        """Return the history of one key from `start_revision` on, limited to the newest `max_events`.
 
         `until_revision` is the revision of its last change, or 0 if that is unknown. See `watch.read_key_history`.
         """
@@ -171,7 +173,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
     ) -> TxnResult:
         """Atomically run `success` if all comparisons hold, otherwise `failure`.
 
-        A transaction that may have been applied is never retried; it raises StoreError with `ambiguous` set.
+        A transaction that may have been applied is never retried; it raises StoreError with `outcome_unknown` set.
         """
         request = wire.txn_request(tuple(compare), tuple(success), tuple(failure))
         first_key = next((printable(operation.key) for operation in (*success, *failure)), "")
@@ -302,3 +304,7 @@ def watch_range(
 ) -> KeyWatch:
     """Watch the keys in [start, end), like `EtcdClient.watch_prefix`. Does not block."""
     return client.watch((start or _OPEN_END, _OPEN_END if end is None else end), on_events, on_state, start_revision)
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -314,7 +314,7 @@ class EtcdSession:
     def recorded_call(self, request: Callable[[], str], _kind: Callable[[], Any], call: Callable[[], T]) -> T:
         """Run `call` and record its result under the key `request()`.
 
-        Playback overrides this, and decodes the recorded result as the type `_kind()`. See `recorded.recorded`.
+        Playback overrides this, and decodes the recorded result as the type `_kind()`. See `record_and_replay`.
         """
         return call() if self.recorder is None else self.recorder.record_call(request(), call)
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from nasclustergui import deprecated_names
 from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.threads import DaemonPool
@@ -207,3 +208,7 @@ class SshNodes:
             node.link.close()
         if self._cached_connector is not None:
             self._cached_connector.close()
+
+
+if not TYPE_CHECKING:
+    __getattr__ = deprecated_names(__name__)

@@ -53,7 +53,7 @@ def _check_problem(state: CephState, check: HealthCheck) -> Problem:
         action=_details_action(advice.tab, check.code if advice.tab == "health" else ""),
         subject="Ceph",
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if check.code in _CAUSE_OF_CHECK.values() else Urgency.NORMAL,
-        responsible_nodes=nodes,
+        silenced_with_nodes=nodes,
         caused_by_nodes=nodes,
         caused_by_problems=(f"ceph/check/{cause}",) if cause else (),
         silence_reason=_("This check is muted in Ceph.") if check.muted else "",

@@ -25,7 +25,7 @@ def read_host(node: Node, fsid: str, job: Job) -> CephHost:
     """Read one node. Images of another cluster than `fsid` are left out, unless that is empty."""
     script = load_compact_script("ceph", "host.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
     command = replace(shell(script, timeout=HOST_TIMEOUT), include_in_recording=False)
-    return parse_host(node.name, node.run(command.as_read_only(), job), fsid)
+    return parse_host(node.name, node.run(command.as_side_effect_free(), job), fsid)
 
 
 def read_hosts(nodes: Nodes, previous: Sequence[CephHost], fsid: str, job: Job) -> tuple[CephHost, ...]:

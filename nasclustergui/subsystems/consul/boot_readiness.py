@@ -59,7 +59,7 @@ def _file_faults(
     if arguments and "config-format" in flags:
         arguments.insert(0, f"-config-format={flags['config-format']}")
     script = resource_text("consul", "next_start.sh")
-    command = shell(script, str(pid), settings.get("data_dir", ""), program, *arguments).as_read_only()
+    command = shell(script, str(pid), settings.get("data_dir", ""), program, *arguments).as_side_effect_free()
     tags = require_tagged_lines(node.name, node.run(command, job))
     if "no_program" in tags:
         yield _("{program} cannot be run.").format(program=program)

@@ -97,7 +97,7 @@ def _unsynced_problem(node: str) -> Problem:
         advice=(_("Read the agent's log. If the service's ACL token has expired or was deleted, register it again."),),
         action=Action("consul.show", "nodes", _("Show nodes")),
         subject=node,
-        responsible_nodes=(node,),
+        silenced_with_nodes=(node,),
     )
 
 
@@ -137,7 +137,7 @@ def _server_problems(state: ConsulState) -> Iterator[Problem]:
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             hidden_by_outage_of=server.profile_node,
-            responsible_nodes=(name,),
+            silenced_with_nodes=(name,),
         )
     if len(state.servers) < state.expected_server_count:
         title = _("Consul has only {count} of {expected} servers")
@@ -172,7 +172,7 @@ def _agent_problems(state: ConsulState) -> Iterator[Problem]:
             subject=name,
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             hidden_by_outage_of=name,
-            responsible_nodes=(name,),
+            silenced_with_nodes=(name,),
         )
 
 
@@ -188,7 +188,7 @@ def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
             advice=(_("End the maintenance mode when the work is done."),),
             action=action,
             subject=name,
-            responsible_nodes=(name,),
+            silenced_with_nodes=(name,),
         )
     elif failing := [check for check in node.checks if check.status.is_failing and check.id != SERF_CHECK]:
         yield Problem(
@@ -200,7 +200,7 @@ def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
             action=action,
             subject=name,
             hidden_by_outage_of=node.profile_node,
-            responsible_nodes=(name,),
+            silenced_with_nodes=(name,),
         )
 
 
@@ -216,7 +216,7 @@ def _service_problems(state: ConsulState) -> Iterator[Problem]:
         title=_("{count} Consul services have failing instances").format(count=len(found)),
         text=summarize_names(problem.subject for problem in found),
         subject=state.datacenter,
-        responsible_nodes=(),
+        silenced_with_nodes=(),
         caused_by_nodes=(),
     )
 
@@ -235,7 +235,7 @@ def _service_problem(state: ConsulState, service: ConsulService) -> Problem:
         action=Action("consul.show", f"services/{service.name}", _("Show service")),
         subject=service.name,
         urgency=Urgency.SERVICE_OUTAGE if is_outage else Urgency.NORMAL,
-        responsible_nodes=() if is_outage else nodes,
+        silenced_with_nodes=() if is_outage else nodes,
         caused_by_nodes=nodes,
     )
 

@@ -52,7 +52,7 @@ class AclResource(StrEnum):
 @stored_as(restricted_resources="restricted")
 @dataclass(frozen=True)
 class TokenAccess:
-    """What the token may read. Consul silently omits entries from lists of the `restricted_resources` resources.
+    """What the token may read. Consul silently omits entries from lists of the `restricted_resources`.
 
     With `rights_unknown`, Consul cannot be asked, and all resources count as restricted.
     """
@@ -218,7 +218,7 @@ class ConsulSession:
 @stored_as(alive_server_count="alive_servers", server_count="servers")
 @dataclass(frozen=True)
 class Datacenter:
-    """A datacenter and its servers in the WAN gossip pool. There are 0 `server_count` if that pool cannot be read."""
+    """A datacenter and its servers in the WAN gossip pool. `server_count` is 0 if that pool cannot be read."""
 
     name: str
     server_count: int = 0

@@ -251,7 +251,7 @@ class DockerManager(Manager[DockerState]):
         command = Command(
             ("grep", "-qE", "^(Proc-Type: 4,|-----BEGIN )ENCRYPTED", key_file), include_in_recording=False
         )
-        result = self._nodes[engine.node].run(command.as_read_only(), job)
+        result = self._nodes[engine.node].run(command.as_side_effect_free(), job)
         if result.status > 1:
             raise CommandFailed(engine.node, str(command), result.status, result.stderr)
         return result.status == 0

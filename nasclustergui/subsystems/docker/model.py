@@ -311,7 +311,6 @@ class SwarmNode:
         id: Docker's node ID.
         name: Its name in the profile, or else its host name.
         profile_node: Its name in the profile; "" if it is not in the profile.
-        manager, leader: Its role.
         reachable: For a manager, whether the other managers can reach it.
         status: "ready", "down", "disconnected" or "unknown".
         status_message: Docker's status message, if any.

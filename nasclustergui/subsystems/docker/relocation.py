@@ -216,7 +216,7 @@ def _bind_sources(cluster: Cluster, node: str, paths: Sequence[str], job: Job) -
     command = Command(
         ("sh", "-c", resource_text("docker", "bind_sources.sh"), "sh", *paths), include_in_recording=False
     )
-    lines = run_checked(cluster.nodes[node], command.as_read_only(), job).stdout.splitlines()
+    lines = run_checked(cluster.nodes[node], command.as_side_effect_free(), job).stdout.splitlines()
     if len(lines) != len(paths):
         raise UnexpectedOutput(_("{node} returned unexpected output.").format(node=node))
     return {path: BindSource(*line.split()[:2]) for path, line in zip(paths, lines, strict=True)}

@@ -30,7 +30,7 @@ UsageSamples = Mapping[str, UsageSample]  # by container ID
 
 
 def usage_query() -> Query[UsageSamples]:
-    argv = "sh", "-c", resource_text("docker", "uses.sh"), "uses"
+    argv = "sh", "-c", resource_text("docker", "container_usage.sh"), "uses"
     return Query(Command(argv, timeout=5.0, needs_root=False, include_in_recording=False), _parse)
 
 

@@ -58,7 +58,7 @@ def find_mount(device: str, target: Mount) -> Command:
 
 
 def read_running_option(resource: Resource, option: str) -> Command:
-    return shell(_READ_OPTION, resource.drbd_name, option).as_read_only()
+    return shell(_READ_OPTION, resource.drbd_name, option).as_side_effect_free()
 
 
 def edit_configuration(file: str, resource: Resource, action: str, *arguments: str) -> Command:

@@ -41,7 +41,7 @@ class AdjustPreview:
 
 def preview_adjust(manager: DrbdManager, node: str, resource: str, job: Job, *, stacked: bool = False) -> AdjustPreview:
     options = ("--stacked",) if stacked else ()
-    command = shell(_DRY_RUN, *options, "adjust", resource, timeout=STATE_CHANGE_TIMEOUT).as_read_only()
+    command = shell(_DRY_RUN, *options, "adjust", resource, timeout=STATE_CHANGE_TIMEOUT).as_side_effect_free()
     words = manager.run(node, command, job).stdout.split()
     if "accepted" in words:
         return AdjustPreview(changes_layout=not _LAYOUT_SUBCOMMANDS.isdisjoint(words))
@@ -60,7 +60,7 @@ def check_external_metadata(manager: DrbdManager, step: Step, job: Job) -> None:
     """Raise PlanOutdated if DRBD would trust a blank disk, because the metadata of the previous one survived."""
     for number in step.driver_args["volumes"].split():
         volume = f"{step.driver_args['resource']}/{number}"
-        command = shell(_FIND_SWAPPED_DISK, volume, timeout=STATE_CHANGE_TIMEOUT).as_read_only()
+        command = shell(_FIND_SWAPPED_DISK, volume, timeout=STATE_CHANGE_TIMEOUT).as_side_effect_free()
         if disk := manager.run(step.node, command, job).stdout.strip():
             text = _("{disk} on {node} looks blank, but has old external metadata. DRBD would not copy the data to it.")
             hint = _("If the disk is new, replace the disk instead, or run “drbdadm create-md {volume}” there first.")

@@ -22,7 +22,7 @@ from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
-from nasclustergui.subsystems.etcd.store import EtcdStore, etcd_step
+from nasclustergui.subsystems.etcd.store import EtcdAccess, etcd_step
 
 UsersAndRoles = tuple[frozenset[str], frozenset[str]]
 
@@ -31,7 +31,7 @@ def heartbeat_user(node: str) -> str:
     return f"{HEARTBEAT_ROLE}-{node}"
 
 
-def read_users_and_roles(store: EtcdStore, job: Job) -> UsersAndRoles | None:
+def read_users_and_roles(store: EtcdAccess, job: Job) -> UsersAndRoles | None:
     """Return the existing users and roles, or None if the current login may not list, and hence not create, them."""
     try:
         return etcd_users.user_names(store.admin_client(), job), etcd_users.role_names(store.admin_client(), job)

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 
 
 @dataclass(frozen=True)
-class EtcdStore(EtcdKeySpace):
+class EtcdAccess(EtcdKeySpace):
     """Access to one cluster's etcd. Every method may block, so use it in worker threads only."""
 
     nodes: Nodes  # SSH access to the profile's nodes
@@ -39,13 +39,13 @@ class EtcdStore(EtcdKeySpace):
 
 
 # Performs an `etcdctl …` command. Raises CommandFailed if etcd rejects it, StoreError or OutcomeUnknown.
-CommandHandler = Callable[[EtcdStore, Command, Job], Result]
+CommandHandler = Callable[[EtcdAccess, Command, Job], Result]
 
 # Returns why the step cannot run now, or "" if it can. Raises NasError if that cannot be determined.
-Precondition = Callable[[EtcdStore, Step, Job], str]
+Precondition = Callable[[EtcdAccess, Step, Job], str]
 
 # Waits until the operation that a step started has finished. Raises NasError if it fails.
-TaskWaiter = Callable[[EtcdStore, Step, Job], None]
+TaskWaiter = Callable[[EtcdAccess, Step, Job], None]
 
 
 DRIVER = "etcd"  # the ID of the subsystem that runs these steps

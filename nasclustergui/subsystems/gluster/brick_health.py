@@ -235,7 +235,7 @@ def _set_problem(
         total=str(total),
         number=str(number),
     )
-    return replace(problem, responsible_nodes=tuple(sorted({brick.node for brick in offline_bricks})))
+    return replace(problem, silenced_with_nodes=tuple(sorted({brick.node for brick in offline_bricks})))
 
 
 def _lost_access_title(volume: Volume, access: Access) -> str:

@@ -93,7 +93,7 @@ class GlusterClient:
         for name in self.nodes_by_preference(preferred_node):
             try:
                 parsed = self._run_with_retries(
-                    name, command=command.as_read_only(), parse=parse, job=job, attempts=READ_ATTEMPTS
+                    name, command=command.as_side_effect_free(), parse=parse, job=job, attempts=READ_ATTEMPTS
                 )
             except (NodeError, ServiceDown) as error:
                 job.raise_if_cancelled()
@@ -110,7 +110,7 @@ class GlusterClient:
         """Run a read-only command on this specific node. Raises the same errors as `query`."""
         try:
             return self._run_with_retries(
-                name, command=command.as_read_only(), parse=parse, job=job, attempts=READ_ATTEMPTS
+                name, command=command.as_side_effect_free(), parse=parse, job=job, attempts=READ_ATTEMPTS
             )
         except (NodeError, ServiceDown) as error:
             self._record_fault(name, error)

@@ -1,6 +1,6 @@
 """Discover the trusted storage pool from one node, and find the parts of it that the profile does not cover.
 
-A `Gap` is such a part: something that runs in the cluster but that the application cannot check.
+A `CoverageGap` is such a part: something that runs in the cluster but that the application cannot check.
 """
 
 from __future__ import annotations
@@ -77,13 +77,14 @@ def _missing_peer(state: GlusterState, peer: Peer) -> CoverageGap:
     if not volumes:
         return missing_node_gap(GLUSTERFS, name, _("These peers of the trusted storage pool host no bricks."))
     reason = _("The bricks, disks and services of these peers cannot be checked.")
-    # `blocks` are the nodes that the reboot check refuses as a result: those that share a volume with the peer.
+    # `blocks_reboot_of` are the nodes that the reboot check refuses as a result: those that share a volume with the
+    # peer.
     return missing_node_gap(GLUSTERFS, name, reason, blocks_reboot_of=partners or {state.queried_node})
 
 
 def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Query glusterd for its peers."""
-    command = pool_list().as_read_only()
+    command = pool_list().as_side_effect_free()
     peers = parse_peers(GlusterResponse(command, node.run(command, job), node.name))
     return ServiceDetection(
         peers=tuple(DetectedPeer(peer.hostnames) for peer in peers if LOCALHOST not in peer.hostnames)

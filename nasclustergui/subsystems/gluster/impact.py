@@ -1,8 +1,4 @@
-"""The effects on files when nodes or disks fail, for `Subsystem.impact`. The rules are in `safety`.
-
-In a `FailureScenario`, `nodes` and `disks` are those that are assumed to fail, `unreachable` are the nodes that are
-already down, and `offline_nodes` are both kinds of nodes together.
-"""
+"""The effects on files when nodes or disks fail, for `Subsystem.impact`. The rules are in `safety`."""
 
 from __future__ import annotations
 

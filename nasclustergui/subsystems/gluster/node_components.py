@@ -32,7 +32,7 @@ def nodes_outside_pool(state: GlusterState, profile: Profile) -> dict[str, str]:
     members = {peer.node for peer in state.peers}
     if "" in members:  # an unidentified peer could be any of them
         return {}
-    outside = (node.name for node in profile.nodes if node.role != NodeRole.EDGE and node.name not in members)
+    outside = (node.name for node in profile.nodes if node.role != NodeRole.COMPUTE_ONLY and node.name not in members)
     return dict.fromkeys(outside, _("not in the pool"))
 
 

@@ -52,7 +52,7 @@ class Pool:
 
     def run_on_node(self, node: str, command: Command, job: Job) -> Result:
         """Run a read-only command on this node, whatever its exit status. Raises NodeError or Cancelled."""
-        return self.nodes[node].run(command.as_read_only(), job)
+        return self.nodes[node].run(command.as_side_effect_free(), job)
 
     def query_node(self, node: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
         """Run a read-only command on this node and return the parsed response."""

@@ -53,7 +53,7 @@ def _server_problems(state: K3sState) -> Iterator[Problem]:
                 subject=name,
                 urgency=Urgency.CAUSES_OTHER_PROBLEMS,
                 hidden_by_outage_of=name,
-                responsible_nodes=(name,),
+                silenced_with_nodes=(name,),
             )
 
 
@@ -77,7 +77,7 @@ def _node_problems(node: KubeNode) -> Iterator[Problem]:
         subject=name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         hidden_by_outage_of=node.profile_node,
-        responsible_nodes=(name,),
+        silenced_with_nodes=(name,),
         caused_by_problems=(f"k3s/server/{name}",),
     )
 
@@ -100,7 +100,7 @@ def _object_problem(state: K3sState, item: KubeObject, diagnosis: Diagnosis, pod
         action=Action("k3s.open", item.ref.key, _("Show details")),
         subject=item.ref.full_name,
         urgency=Urgency.SERVICE_OUTAGE if diagnosis.severity is Severity.CRITICAL else Urgency.NORMAL,
-        responsible_nodes=lost_nodes if diagnosis.severity < Severity.CRITICAL else (),
+        silenced_with_nodes=lost_nodes if diagnosis.severity < Severity.CRITICAL else (),
         caused_by_nodes=lost_nodes,
         caused_by_problems=tuple(f"k3s/node/{name}" for name in lost_nodes),
     )

@@ -22,7 +22,7 @@ _MAX_REASON_LENGTH = 300  # Characters of the checker's output
 def check_reboot(
     state: MonitoringState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
-    """Yield a reason against the reboot (an `Effect`) for each component on these nodes that would not start again."""
+    """Yield a reason against the reboot for each component on these nodes that would not start again."""
     yield from notification_effects(state, nodes)
     for node_state in state.nodes:
         # The scripts find the processes themselves, because the state misses one that is starting or listens on another

@@ -57,7 +57,7 @@ REMOVE_COMMAND = Command(("sh", "-c", REMOVE_SCRIPT))
 
 
 def status_command(store: StoreKind) -> Command:
-    return shell(STATUS_SCRIPT, INSTALL_DIR, UNIT_PATH, UNIT, store.value, timeout=15.0).as_read_only()
+    return shell(STATUS_SCRIPT, INSTALL_DIR, UNIT_PATH, UNIT, store.value, timeout=15.0).as_side_effect_free()
 
 
 def engine_files(node: str, store: StoreKind) -> dict[str, str]:

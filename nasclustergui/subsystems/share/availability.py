@@ -110,7 +110,7 @@ def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
 
 
 def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[str] = ()) -> Status:
-    """Return the share's status, or what it would be without the `failed_nodes` nodes."""
+    """Return the share's status, or what it would be without the `failed_nodes`."""
     serving = [name for name in serving_nodes(state, share) if name not in failed_nodes]
     if is_share_disabled(share):
         return DisplayState.STOPPED, _("Disabled")

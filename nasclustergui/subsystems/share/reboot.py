@@ -31,7 +31,7 @@ def _check_command(state: ShareState, node: ShareNode) -> Command:
     arguments = ["ctdb" if node.ctdb_running else "standalone", "samba" if node.smbd_running else ""]
     for path in _needed_mounts(state, node):
         arguments += [path, mount_unit(path.removeprefix(f"{MOUNT_ROOT}/"))]
-    return shell(resource_text("share", "boot_check.sh"), *arguments).as_read_only()
+    return shell(resource_text("share", "boot_check.sh"), *arguments).as_side_effect_free()
 
 
 def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[FailureEffect]:

@@ -22,7 +22,7 @@ T = TypeVar("T")
 ShareDialogContext = DialogContext[ShareState, ShareManager]
 
 
-class SambaTable(ActionTable, Generic[T]):
+class ShareStateTable(ActionTable, Generic[T]):
     """Lists one kind of item of the state. `title` is its accessible name, marked with `N_`."""
 
     title: str

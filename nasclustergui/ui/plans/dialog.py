@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Plan, Risk, is_confirmed, required_confirmation
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.core.script import to_script
 from nasclustergui.core.units import format_duration
 from nasclustergui.ui.dialogs.frame import DialogFrame
@@ -79,7 +79,7 @@ class PlanDialog(DialogFrame):
     ) -> None:
         """`changes_since_confirmed` lists the differences that kept a previously confirmed plan from running."""
         risk_badge = Badge(RISK_STATE[plan.risk], risk_label(plan.risk))
-        full_plan = with_follow_ups(plan)
+        full_plan = with_steps_of_chained_plans(plan)
         steps = StepList(full_plan.steps)
         is_short = len(steps.step_model.rows) <= MAX_SHORT_PLAN_ROWS
         width = SINGLE_STEP_WIDTH if len(full_plan.steps) == 1 else SHORT_PLAN_WIDTH if is_short else LONG_PLAN_WIDTH

@@ -54,7 +54,7 @@ class RoleEditors:
             role=role,
             rack=self.rack.text().strip(),
             address="" if address == self._default_address else address,
-            disks=() if role is NodeRole.EDGE else machine.disks,
+            disks=() if role is NodeRole.COMPUTE_ONLY else machine.disks,
         )
 
 

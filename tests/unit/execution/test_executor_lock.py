@@ -21,7 +21,7 @@ from nasclustergui.core.errors import (
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, Recipe
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.execution.executor import Executor
 from tests.support.executor_fakes import PROFILE, FakeAudit, FakeDriver, fails, plan, refused, states, step, undoable
@@ -158,7 +158,7 @@ def test_follow_up_plan_is_rebuilt_before_it_runs(driver: FakeDriver, audit: Fak
         )
 
     first = turn(("a", "b", "c"))
-    assert [s.title for s in with_follow_ups(first).steps] == ["Do a", "Do b", "Do c"]
+    assert [s.title for s in with_steps_of_chained_plans(first).steps] == ["Do a", "Do b", "Do c"]
     outcomes = Executor({"gluster": driver}, audit, PROFILE, replan=anew).run(first, Job("x"))
     assert [word for word in driver.seen if word.startswith("run")] == ["run a", "run B", "run C"]
     assert [(o.number, o.title) for o in outcomes] == [(1, "Do a"), (2, "Do b"), (3, "Do c")]

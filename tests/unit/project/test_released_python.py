@@ -154,3 +154,20 @@ def test_objects_that_a_session_offers_keep_their_earlier_names() -> None:
     assert Playback.answer is Playback.latest_answer
     renamed = _table()["keywords"]["execution.executor:Executor.run"]
     assert {renamed["confirmed"], renamed["wait_lock"]} <= inspect.signature(Executor.run).parameters.keys()
+
+
+def test_nodes_and_stores_keep_their_earlier_names() -> None:
+    from nasclustergui.keyvalue.cluster_lock.guard import StoreLockGuard
+    from nasclustergui.keyvalue.cluster_lock.lock import ClusterLockHandle
+    from nasclustergui.remote.consul.kv import ConsulStore
+    from nasclustergui.remote.etcd.client import EtcdClient
+    from nasclustergui.remote.ssh.nodes import SshNodes
+
+    assert SshNodes.link is SshNodes.link_info
+    assert SshNodes.listen is SshNodes.add_connection_listener
+    assert StoreLockGuard.hold is StoreLockGuard.acquire
+    assert StoreLockGuard.plan_break is StoreLockGuard.plan_break_lock
+    assert ClusterLockHandle.check is ClusterLockHandle.ensure_held
+    for store in (EtcdClient, ConsulStore):
+        assert store.count is store.count_and_revision
+        assert store.lease is store.grant_lease

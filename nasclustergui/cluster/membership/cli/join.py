@@ -213,7 +213,7 @@ def _heartbeat_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
     if options.token_file and report.facts.consul is None:
         raise InvalidInput(_("The cluster profile lists no Consul agents."), field="token-file")
     token = read_password_file(options.token_file) if options.token_file else None
-    if not report.facts.consul_store:
+    if not report.facts.consul_store_facts:
         return replace(_etcd_login(report, options), token=token)
     etcd_options = ("etcd_user", "own_user", "password_file", "ca", "cert", "key", "ca_cert", "ca_key")
     if any(getattr(options, name) for name in etcd_options):

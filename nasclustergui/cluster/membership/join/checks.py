@@ -225,7 +225,7 @@ def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
         text = _("This cluster has no etcd or Consul, so the node is not registered")
         yield JoinFinding(JoinCheck.CLUSTER_STORE, Severity.INFO, text)
         return
-    consul = facts.consul_store
+    consul = facts.consul_store_facts
     if obstacle := consul_heartbeat.find_obstacle(consul) if consul else _etcd_obstacle(facts, machine):
         yield obstacle
         return

@@ -47,7 +47,7 @@ def verify_login(
     issued_certificate: ClientCertificate | None = None,
 ) -> None:
     """Test the etcd login from the node. Raises InvalidInput (field "login") with etcd's message."""
-    if facts.consul_store:
+    if facts.consul_store_facts:
         return  # a new token cannot be tested before it exists; the plan waits for the registration
     if facts.certificate_required and not login.cert:
         finding = missing_certificate_finding()

@@ -160,21 +160,21 @@ class JoinFacts:
     consul: ConsulNodeFacts | None = None
 
     @property
-    def consul_store(self) -> ConsulNodeFacts | None:
+    def consul_store_facts(self) -> ConsulNodeFacts | None:
         """`consul` if the cluster's own keys are in Consul, otherwise None."""
         return self.consul if self.consul and self.consul.is_cluster_store else None
 
     @property
     def store(self) -> StoreKind | None:
         """Where the node registers."""
-        if self.consul_store:
+        if self.consul_store_facts:
             return StoreKind.CONSUL
         return StoreKind.ETCD if self.has_etcd else None
 
     @property
     def heartbeat_endpoints(self) -> tuple[str, ...]:
         """The URLs that its heartbeat should use."""
-        return (self.consul_store.agent_url,) if self.consul_store else self.etcd_endpoints
+        return (self.consul_store_facts.agent_url,) if self.consul_store_facts else self.etcd_endpoints
 
     @property
     def will_run_etcd(self) -> bool:
@@ -182,7 +182,7 @@ class JoinFacts:
         return self.role == NodeRole.MANAGER and (self.has_etcd or self.consul is None)
 
     @property
-    def needs_promotion(self) -> bool:
+    def needs_etcd_membership(self) -> bool:
         return self.will_run_etcd and self.etcd_member is None
 
     @property
@@ -196,7 +196,7 @@ class JoinFacts:
     @property
     def is_storage_node(self) -> bool:
         """Whether it is to be a peer of the pool. Edge nodes are not."""
-        return self.has_gluster and self.role != NodeRole.EDGE
+        return self.has_gluster and self.role != NodeRole.COMPUTE_ONLY
 
     @property
     def gluster_peer(self) -> Peer | None:
@@ -229,7 +229,7 @@ class JoinFacts:
     @property
     def registration(self) -> Registration | None:
         """The machine's leased registration in the cluster's store."""
-        state = self.consul_store.state if self.consul_store else self.etcd
+        state = self.consul_store_facts.state if self.consul_store_facts else self.etcd
         registrations = state.node_records.registrations if state else ()
         return next((registration for registration in registrations if registration.name == self.name), None)
 

@@ -55,7 +55,7 @@ def describe_missing_parts(facts: JoinFacts) -> tuple[str, ...]:
         parts.append(_("glusterd not enabled"))
     if facts.store is not None and not facts.is_heartbeat_active:
         parts.append(_("no heartbeat"))
-    if facts.needs_promotion:
+    if facts.needs_etcd_membership:
         parts.append(_("no etcd member"))
     return tuple(parts)
 
@@ -220,7 +220,7 @@ def node_step(
 
 def heartbeat_settings(facts: JoinFacts, login: HeartbeatLogin) -> HeartbeatSettings:
     """Return the heartbeat's settings. A future manager registers as a worker until it is an etcd member."""
-    role = NodeRole.WORKER if facts.needs_promotion else facts.role
+    role = NodeRole.WORKER if facts.needs_etcd_membership else facts.role
     return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=facts.etcd_endpoints, login=login)
 
 
@@ -243,8 +243,8 @@ def _heartbeat_steps(
 def _install_steps(
     facts: JoinFacts, login: HeartbeatLogin, ca_pem: str, issued_certificate: ClientCertificate | None
 ) -> tuple[Step, ...]:
-    if facts.consul_store:
-        return consul_heartbeat.install_steps(facts, facts.consul_store, login.token)
+    if facts.consul_store_facts:
+        return consul_heartbeat.install_steps(facts, facts.consul_store_facts, login.token)
     install = heartbeat.install_steps(
         facts.name,
         heartbeat_settings(facts, login),
@@ -297,9 +297,9 @@ def etcd_user_steps(facts: JoinFacts, login: HeartbeatLogin) -> tuple[Step, ...]
 
 
 def _is_configured(facts: JoinFacts, installed: HeartbeatStatus, login: HeartbeatLogin) -> bool:
-    if facts.consul_store:
+    if facts.consul_store_facts:
         return login.token is None and installed.settings == consul_heartbeat.desired_settings(
-            facts, facts.consul_store
+            facts, facts.consul_store_facts
         )
     return has_same_settings(installed, heartbeat_settings(facts, login))
 
@@ -335,7 +335,7 @@ def _join_consequences(report: JoinReport) -> Iterator[Consequence]:
             "It is unknown whether they can resolve its name."
         )
         yield Consequence(Severity.WARN, title, text)
-    if facts.needs_promotion:
+    if facts.needs_etcd_membership:
         text = _(
             "Until it is promoted, the node registers as a worker. "
             "Promotion is a separate plan because it changes the etcd quorum."
@@ -355,8 +355,8 @@ def heartbeat_blocked_reason(facts: JoinFacts) -> str:
     """Return why the node cannot run a heartbeat, or ""."""
     if facts.store is None:
         return _("The cluster's profile has neither etcd nor Consul.")
-    if facts.consul_store:
-        if obstacle := consul_heartbeat.find_obstacle(facts.consul_store):
+    if facts.consul_store_facts:
+        if obstacle := consul_heartbeat.find_obstacle(facts.consul_store_facts):
             return join_sentences(f"{obstacle.text}.", obstacle.hint)
     elif facts.etcd is None or not facts.etcd.has_leader:
         return _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
@@ -428,8 +428,8 @@ def _heartbeat_consequences(
     elif installed.running:
         title = _("The node briefly disappears from {store}").format(store=store)
         yield Consequence(Severity.INFO, title, _("Its keys reappear within seconds."))
-    if facts.consul_store:
-        text = "" if login.token else consul_heartbeat.token_note(facts, facts.consul_store)
+    if facts.consul_store_facts:
+        text = "" if login.token else consul_heartbeat.token_note(facts, facts.consul_store_facts)
     else:
         text = _(
             "The heartbeat is a short, commented shell script that calls etcdctl. "
@@ -468,7 +468,7 @@ def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
     undo = _("Install it again. You will have to re-enter the etcd password.")
     if facts.consul:
         text = join_sentences(text, _("Its scaling engine and service discovery lose their Consul login too."))
-    if facts.consul_store:
+    if facts.consul_store_facts:
         undo = _("Install it again.")
     return Plan(
         title=_("Remove the heartbeat from {node}").format(node=facts.name),

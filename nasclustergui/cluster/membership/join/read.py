@@ -122,7 +122,7 @@ def add_machine_facts(session: Session, facts: JoinFacts, target: Node, job: Job
     if facts.consul is not None and facts.machine is not None:
         with suppress(NasError):
             facts = replace(facts, consul=read_machine_facts(facts.consul, target, facts.machine.addresses, job))
-    if facts.consul_store:
+    if facts.consul_store_facts:
         return replace(facts, certificate_required=False)
     login, send_ca = _find_login(session.profile, facts)
     return replace(

@@ -138,12 +138,13 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
     results = _required_results(answers, [name for name in tasks if name != "disks"])
     report = results["inspection"]
     demotion = results.get("demotion")
-    store_facts = report.facts.consul_store or demotion
+    # The facts about Consul and about etcd both include the state of that store.
+    store_facts = report.facts.consul_store_facts or demotion
     drains = store_facts.state.node_records.drains if store_facts is not None else {}
     state = _through_other_node(results["gluster"], node)
     disks = answers["disks"] if isinstance(answers["disks"], tuple) else ()
     known = ClusterState(session.profile, states_by_subsystem={GLUSTER.id: state})
-    eligible = eligible_disks(known.with_disk_usage(disks), node, state, drains)
+    eligible = eligible_disks(known.annotate_disks_with_volumes(disks), node, state, drains)
     login_error = inspection_failure(report).text if report.facts.machine is None and report.findings else ""
     key = results.get("drain") or DrainKeyState()
     # the result of "users" is the pair (user names, role names)

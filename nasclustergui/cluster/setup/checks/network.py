@@ -27,13 +27,15 @@ def virtual_ip_of(description: ClusterDescription) -> str:
 
 def core_ports(role: NodeRole) -> dict[int, str]:
     """Return the TCP ports of GlusterFS and etcd on a node, each with the program that will listen on it."""
-    ports = {} if role is NodeRole.EDGE else {GLUSTERD_PORT: "glusterd"}
+    ports = {} if role is NodeRole.COMPUTE_ONLY else {GLUSTERD_PORT: "glusterd"}
     return ports | {ETCD_CLIENT_PORT: "etcd", ETCD_PEER_PORT: "etcd"} if role is NodeRole.MANAGER else ports
 
 
 def ports_to_probe(machine: MachineSurvey, role: NodeRole) -> dict[int, str]:
     """Return the core ports and both ends of the range from which each brick gets a random port."""
-    return core_ports(role) | dict.fromkeys(() if role is NodeRole.EDGE else machine.brick_port_range, "glusterfsd")
+    return core_ports(role) | dict.fromkeys(
+        () if role is NodeRole.COMPUTE_ONLY else machine.brick_port_range, "glusterfsd"
+    )
 
 
 def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
@@ -126,7 +128,9 @@ def _check_addresses(
         )
     network = description.storage.network
     if network and not machine.storage_address:
-        severity = Severity.WARN if description.machine(machine.name).role is NodeRole.EDGE else Severity.CRITICAL
+        severity = (
+            Severity.WARN if description.machine(machine.name).role is NodeRole.COMPUTE_ONLY else Severity.CRITICAL
+        )
         yield _no_address_in(network, severity)
     for ip in dict.fromkeys((machine.address, machine.storage_address)):
         address = machine.find_interface_address(ip)

@@ -65,7 +65,7 @@ def check_machines(
 
 
 def _survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
-    command = shell(resource_text("setup", "survey.sh"), OWNER_FILE, COMPLETED_FILE).as_read_only()
+    command = shell(resource_text("setup", "survey.sh"), OWNER_FILE, COMPLETED_FILE).as_side_effect_free()
     survey = parse_machine_survey(node.name, node.run(command, job))
     storage = survey.address_in(description.storage.network) if description.storage.network else None
     address = description.machine(node.name).address

@@ -54,7 +54,7 @@ def _check_units(description: ClusterDescription, machine: MachineSurvey) -> Ite
     role = description.machine(machine.name).role
     has_balancer = bool(description.services.virtual_ip) and role is NodeRole.MANAGER
     is_needed = {
-        "glusterd": role is not NodeRole.EDGE,
+        "glusterd": role is not NodeRole.COMPUTE_ONLY,
         "etcd": role is NodeRole.MANAGER,
         HEARTBEAT_UNIT: True,
         "systemd-timesyncd": "ntp" not in machine.tools,

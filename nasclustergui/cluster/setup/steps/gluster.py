@@ -104,7 +104,8 @@ def volume_steps(facts: SetupFacts) -> LifecycleSteps:
     plan = plan_create_volume(spec, pool, facts.description.name)
     # Cancelling keeps the volume, because its brick directories could not be used again.
     create, start = (replace(step, undo_command=None, undo_text="", undo_postconditions=()) for step in plan.steps)
-    # A postcondition waits for the bricks instead of `follow`, so that the exported script does not stop to ask.
+    # A postcondition waits for the bricks instead of `background_task`, so that the exported script does not stop to
+    # ask.
     is_up = (volume_started(name), bricks_respond(name, [brick.name for brick in bricks]))
     return LifecycleSteps((create, replace(start, background_task="", postconditions=is_up)), plan.consequences)
 

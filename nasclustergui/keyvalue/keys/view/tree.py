@@ -12,7 +12,7 @@ from nasclustergui.keyvalue.keys.read import ChildrenPage, TreeEntry, child_of
 from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem, rank
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 
-MARK_SECONDS = 6.0
+HIGHLIGHT_SECONDS = 6.0
 MAX_REMEMBERED_EVENTS = 20_000  # kept to replay them on a page that was read before they happened
 
 
@@ -337,7 +337,7 @@ class KeyTree:
                 self._marked.append(entry)
             if not (mark is ItemHighlight.CHANGED and entry.highlight is ItemHighlight.ADDED):
                 entry.highlight = mark
-            entry.highlighted_until = time.monotonic() + MARK_SECONDS
+            entry.highlighted_until = time.monotonic() + HIGHLIGHT_SECONDS
         self._notify_changed(entry)
 
     def _notify_changed(self, entry: TreeItem | None) -> None:

@@ -34,7 +34,7 @@ def parse_followers(node: str, text: str) -> tuple[ServiceFollower, ...]:
 
 
 def read_prerequisites(nodes: Iterable[Node], job: Job) -> FollowerPrerequisites:
-    command = shell(_PREREQUISITES).as_read_only()
+    command = shell(_PREREQUISITES).as_side_effect_free()
     tags = {node.name: require_tagged_lines(node.name, node.run(command, job)) for node in nodes}
 
     def nodes_without(tag: str) -> tuple[str, ...]:

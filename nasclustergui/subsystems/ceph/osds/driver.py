@@ -75,7 +75,7 @@ def _raise_if_all_failed(node: Node, units: Sequence[str], job: Job) -> None:
     """End the wait for an OSD once systemd has given up restarting every unit that could run it."""
     if not units:
         return
-    states = node.run(Command(("systemctl", "is-failed", *units)).as_read_only(), job).stdout.split()
+    states = node.run(Command(("systemctl", "is-failed", *units)).as_side_effect_free(), job).stdout.split()
     if set(states) == {"failed"}:
         raise PostconditionUnsatisfiable(
             _("{unit} has failed on {node}.").format(unit=", ".join(units), node=node.name),
@@ -93,7 +93,7 @@ def _verify_up_on_disk(manager: CephManager, args: Mapping[str, str], job: Job) 
         return ""
     # Ceph learns an OSD's disk only when it starts. The OSD of a replaced disk may still link to the same name.
     node = manager.nodes[args["node"]]
-    list_units = shell(load_compact_script("ceph", "osd_units.sh"), args["disk"], _OSD_ROOT).as_read_only()
+    list_units = shell(load_compact_script("ceph", "osd_units.sh"), args["disk"], _OSD_ROOT).as_side_effect_free()
     _raise_if_all_failed(node, node.run(list_units, job).stdout.split(), job)
     return _("No running OSD uses this disk.")
 

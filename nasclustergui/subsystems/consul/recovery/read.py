@@ -35,7 +35,7 @@ def read_peers(agent: ConsulClient, job: Job) -> tuple[str, ...]:
 
 
 def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
-    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, NODE_ADDRESSES_SCRIPT).as_read_only()
+    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, NODE_ADDRESSES_SCRIPT).as_side_effect_free()
     tags = require_tagged_lines(node.name, node.run(command, job))
     if "installed" not in tags and "running" not in tags:
         return None

@@ -46,7 +46,7 @@ def _node_problems(node: DrbdNode) -> Iterator[Problem]:
             action=Action("drbd.read", subject="", label=_("Retry")),
             subject=node.name,
             hidden_by_outage_of=node.name,
-            responsible_nodes=(node.name,),
+            silenced_with_nodes=(node.name,),
         )
     elif node.config_errors:
         effect = _("Running resources continue, but drbdadm fails for all of them, and none starts after a reboot.")

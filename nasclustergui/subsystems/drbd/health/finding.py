@@ -39,7 +39,7 @@ class ResourceFinding(NamedTuple):
             action=self.action or resource_action("open", _("Show resource"), resource),
             subject=resource.name,
             urgency=Urgency.SERVICE_OUTAGE if is_critical else Urgency.NORMAL,
-            responsible_nodes=causes,
+            silenced_with_nodes=causes,
             caused_by_nodes=() if is_critical else causes,
         )
 

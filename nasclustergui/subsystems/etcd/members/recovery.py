@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.members.quorum import assess_remove, initial_
 from nasclustergui.subsystems.etcd.members.read import EtcdNodeSettings, read_settings
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, QuorumCounts, count_quorum, unknown_leader_reason
 from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, backend_quota_bytes
-from nasclustergui.subsystems.etcd.store import EtcdStore, etcd_plan, etcd_step
+from nasclustergui.subsystems.etcd.store import EtcdAccess, etcd_plan, etcd_step
 
 TEST_KEY = "/cluster/selftest"
 _recovery_plan = partial(etcd_plan, icon="heart-pulse", estimated_seconds=30.0)
@@ -341,13 +341,13 @@ def _timestamp(now: float | None) -> str:
     return time.strftime("%Y%m%d-%H%M%S", time.localtime(now))
 
 
-def read_and_plan_free_space(store: EtcdStore, cluster: str, keep: int, job: Job) -> Plan:
+def read_and_plan_free_space(store: EtcdAccess, cluster: str, keep: int, job: Job) -> Plan:
     """Read the state and plan recovery from a full database. Raises NasError."""
     state = store.read_state(job)
     return plan_free_space(state, cluster, read_quota(store, state, job), keep)
 
 
-def read_quota(store: EtcdStore, state: EtcdState, job: Job) -> int | None:
+def read_quota(store: EtcdAccess, state: EtcdState, job: Job) -> int | None:
     """Read the smallest quota configured on the members' nodes, in bytes. Return None if no node can be read."""
     return min(
         [
@@ -359,7 +359,7 @@ def read_quota(store: EtcdStore, state: EtcdState, job: Job) -> int | None:
     )
 
 
-def read_and_plan_recover_member(store: EtcdStore, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_recover_member(store: EtcdAccess, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan recovering a member, or a node that is no longer a member. Raises NasError."""
     state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
@@ -372,7 +372,7 @@ def read_and_plan_recover_member(store: EtcdStore, cluster: str, name: str, job:
     return plan_recover_member(state, cluster, read_settings(store, node, job), member)
 
 
-def read_and_plan_force_new_cluster(store: EtcdStore, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_force_new_cluster(store: EtcdAccess, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan forcing a new cluster from the named member. Raises NasError."""
     state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
@@ -395,7 +395,7 @@ def most_up_to_date_member(state: EtcdState) -> Member | None:
     return max(candidates, key=_log_position, default=None)
 
 
-def _try_read_settings(store: EtcdStore, node: str, job: Job) -> EtcdNodeSettings | None:
+def _try_read_settings(store: EtcdAccess, node: str, job: Job) -> EtcdNodeSettings | None:
     try:
         return read_settings(store, node, job) if node else None
     except NasError:

@@ -15,10 +15,10 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.keyvalue.location import ETCD_LOCATION
 from nasclustergui.keyvalue.section import KeyReader, KeySection
 from nasclustergui.subsystems.etcd.model import EtcdState
-from nasclustergui.subsystems.etcd.store import EtcdStore
+from nasclustergui.subsystems.etcd.store import EtcdAccess
 from nasclustergui.ui.jobs.runner import JobRunner
 
-StoreFactory = Callable[[], EtcdStore]
+StoreFactory = Callable[[], EtcdAccess]
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class EtcdSection(KeySection):
             self.propose(lambda: plan_factory(state, self.reader.cluster_name, *args))
 
 
-class EtcdReader(KeyReader[EtcdStore]):
+class EtcdReader(KeyReader[EtcdAccess]):
     """The background reader of the etcd sections. `lock_status` is the state of the cluster lock."""
 
     lock_changed = Signal()

@@ -1,8 +1,7 @@
 """Verify the copies of a file on their nodes, and plan the repair of corrupted copies from good ones.
 
-A step's `check` names its preconditions, and its `follow` the function that waits for the result. `expect=""` means
-that the output need not contain a success marker. A plan's `touches` are the resource paths that it locks.
-`@replannable` lets a plan be rebuilt from fresh state.
+`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
+fresh state.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Plans that enable, disable and configure bitrot detection and the scrubber.
 
-A step's `check` names its preconditions. `expect=""` means that the output need not contain a success marker. A plan's
-`touches` are the resource paths that it locks. `@replannable` lets a plan be rebuilt from fresh state.
+`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
+fresh state.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""The plan that configures a brick's file system to be mounted at boot.
-
-A plan's `touches` are the resource paths that it locks.
-"""
+"""The plan that configures a brick's file system to be mounted at boot."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Steps that rename an old directory before a brick is created at its path.
 
-A step's `check` names its preconditions. `expect=""` means that the output need not contain a success marker.
-`@replannable` lets a plan be rebuilt from fresh state.
+`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
+fresh state.
 """
 
 from __future__ import annotations

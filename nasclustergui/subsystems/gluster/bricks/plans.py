@@ -1,7 +1,6 @@
 """Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced.
 
-A step's `check` names its preconditions, and its `follow` the function that waits for the result. A plan's `touches`
-are the resource paths that it locks. `@replannable` lets a plan be rebuilt from fresh state.
+`@replannable` lets a plan be rebuilt from fresh state.
 """
 
 from __future__ import annotations

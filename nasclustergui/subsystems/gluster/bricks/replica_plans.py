@@ -1,7 +1,6 @@
 """Plans that change the replica count of a volume.
 
-A step's `check` names its preconditions. A plan's `touches` are the resource paths that it locks. `@replannable` lets a
-plan be rebuilt from fresh state.
+`@replannable` lets a plan be rebuilt from fresh state.
 """
 
 from __future__ import annotations

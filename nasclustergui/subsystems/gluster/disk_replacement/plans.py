@@ -1,8 +1,7 @@
 """Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal.
 
-A step's `check` names its preconditions, and its `follow` the function that waits for the result. `expect=""` means
-that the output need not contain a success marker. A plan's `touches` are the resource paths that it locks.
-`@replannable` lets a plan be rebuilt from fresh state.
+`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
+fresh state.
 """
 
 from __future__ import annotations
@@ -368,7 +367,7 @@ def _brick_change_step(
     /,
     **check_args: str,
 ) -> Step:
-    """Return a step that removes the brick `old` or its content. `check_args` are arguments for `extra_checks`."""
+    """Return a step that removes the brick `old` or its content. `check_args` go to `extra_preconditions`."""
     precondition = all_of(
         Require.VOLUME_STARTED,
         Require.VOLUME_UUID_UNCHANGED,

@@ -72,7 +72,7 @@ class GeoWorker:
         node: Gluster's name for the node.
         crawl: "Changelog Crawl", "Hybrid Crawl", "History Crawl", or "" for none.
         last_synced: The time by the node's clock, as text. "" if nothing has been synced.
-        entry, data, meta: The number of pending operations of each kind, None if not reported.
+        pending_entry_ops, pending_data_ops, pending_meta_ops: None if not reported.
         failures: The number of files that could not be replicated, None if not reported.
         raw_status: The status text as gluster printed it.
     """

@@ -1,6 +1,6 @@
 """Plans for the self-heal daemon. The plans that trigger heals are in `gluster.volumes.plans`.
 
-A step's `check` names its preconditions. `@replannable` lets a plan be rebuilt from fresh state.
+`@replannable` lets a plan be rebuilt from fresh state.
 """
 
 from __future__ import annotations

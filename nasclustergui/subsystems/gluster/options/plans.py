@@ -1,7 +1,6 @@
 """Plans that change options, with one reversible step per option.
 
-A step's `check` names its preconditions. A plan's `touches` are the resource paths that it locks. `@replannable` lets a
-plan be rebuilt from fresh state.
+`@replannable` lets a plan be rebuilt from fresh state.
 """
 
 from __future__ import annotations

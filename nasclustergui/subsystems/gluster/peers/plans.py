@@ -2,10 +2,7 @@
 
 They raise InvalidInput for changes that GlusterFS would refuse.
 
-A step's `check` names the preconditions that are tested just before it runs, and its `follow` names the function that
-waits for the work it starts. `expect` is text that the output must contain when the plan is exported as a script.
-`touches` lists the resource paths that a plan locks against other plans. A `@replannable` plan can be rebuilt from
-fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 """
 
 from __future__ import annotations

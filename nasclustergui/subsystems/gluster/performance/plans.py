@@ -1,7 +1,6 @@
 """Plans that start and stop profiling and reset the counters of `volume top`.
 
-A step's `check` names the preconditions that are tested just before it runs. `expect` is text that the output must
-contain when the plan is exported as a script. A `@replannable` plan can be rebuilt from fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 """
 
 from __future__ import annotations

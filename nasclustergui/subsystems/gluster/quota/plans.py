@@ -1,7 +1,6 @@
 """Plans that enable and disable quotas and change limits and quota settings.
 
-A step's `check` names the preconditions that are tested just before it runs. A `@replannable` plan can be rebuilt from
-fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 """
 
 from __future__ import annotations

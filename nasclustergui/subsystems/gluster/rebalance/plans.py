@@ -1,9 +1,6 @@
 """Plans that monitor a running rebalance, or recover from an orphaned or stale one.
 
-A step's `check` names the preconditions that are tested just before it runs, and its `follow` names the function that
-waits for the work it starts. `expect` is text that the output must contain when the plan is exported as a script.
-`touches` lists the resource paths that a plan locks against other plans. A `@replannable` plan can be rebuilt from
-fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 
 A rebalance process is orphaned ("left over") if its node was offline when the rebalance ended and resumed it
 afterwards. A stale record is a rebalance that one glusterd still lists although its process is gone.

@@ -1,7 +1,6 @@
 """Plans that change snapshots. They raise InvalidInput for anything that gluster would reject or mishandle.
 
-A step's `check` names the preconditions that are tested just before it runs. `touches` lists the resource paths that a
-plan locks against other plans. A `@replannable` plan can be rebuilt from fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 
 The check `snapshot_running` requires all bricks of the snapshot to be running, and `snapshot_room` requires the volume
 to be below its snapshot limit.

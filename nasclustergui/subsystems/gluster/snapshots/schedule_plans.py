@@ -1,7 +1,5 @@
 """Plans that install a snapshot schedule on the nodes and remove it.
 
-A step's `check` names the preconditions that are tested just before it runs. `expect` is text that the output must
-contain when the plan is exported as a script. `touches` lists the resource paths that a plan locks against other plans.
 A `@replannable` plan can be rebuilt from fresh state.
 """
 

@@ -54,7 +54,7 @@ class BrickCopy:
         size: In bytes.
         mode: Permission bits.
         nlink: Number of hard links, excluding the one below .glusterfs.
-        mtime, ctime_ns, atime_ns: Nanoseconds since the epoch, as clients see them (`trusted.glusterfs.mdata`) or else
+        mtime_ns, ctime_ns, atime_ns: Since the epoch, as clients see them (`trusted.glusterfs.mdata`) or else
             as on the brick.
         symlink_target: The target of a symlink.
         blames: The operations that each other brick has missed, according to this copy.

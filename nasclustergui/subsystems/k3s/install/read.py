@@ -24,7 +24,7 @@ _PRINT_FIRST_FILE = 'for file; do [ ! -s "$file" ] || exec cat -- "$file"; done'
 
 
 def read_target(node: Node, address: str, job: Job) -> InstallTarget:
-    tags = require_tagged_lines(node.name, node.run(shell(_PORTS_AND_ROUTES).as_read_only(), job))
+    tags = require_tagged_lines(node.name, node.run(shell(_PORTS_AND_ROUTES).as_side_effect_free(), job))
     ports = frozenset(int(socket.rpartition(":")[2]) for socket in tags.get("socket", ()) if socket)
     return InstallTarget(read_host(node, job), address, ports, routed_networks=tuple(tags.get("route", ())))
 

@@ -111,9 +111,9 @@ def silence_covers(silence: Silence, problem: Problem) -> bool:
         return False  # a node that is not silenced has failed too
     parts = (part.partition(":")[0] for part in problem.key.split("/"))  # gluster/data/brick/node3:/bricks/d1
     subjects = {problem.subject, problem.unreachable_node, *parts}
-    covers_all_nodes = {*problem.responsible_nodes} <= {*silence.nodes}
+    covers_all_nodes = {*problem.silenced_with_nodes} <= {*silence.nodes}
     return (
         not silence.nodes
         or not subjects.isdisjoint(silence.nodes)
-        or (bool(problem.responsible_nodes) and covers_all_nodes)
+        or (bool(problem.silenced_with_nodes) and covers_all_nodes)
     )

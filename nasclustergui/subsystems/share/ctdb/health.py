@@ -108,7 +108,7 @@ def _takeover_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
                 advice=(_("Remove “bind interfaces only” from smb.conf, and restart Samba."),),
                 action=show_nodes_action(node.name),
                 subject=node.name,
-                responsible_nodes=(node.name,),
+                silenced_with_nodes=(node.name,),
             )
         if node.floating_profile_host:
             yield Problem(
@@ -145,6 +145,6 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         action=action,
         subject=node.name,
         hidden_by_outage_of=node.name,
-        responsible_nodes=(node.name,),
+        silenced_with_nodes=(node.name,),
         caused_by_problems=(OUTAGE_PROBLEM_KEY,),
     )

@@ -8,11 +8,11 @@ from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns
 from nasclustergui.subsystems.share.ctdb.dialogs import MoveAddressDialog
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
-from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.tables.action_table import RowAction
 
 
-class ShareNodesTable(SambaTable[str]):
+class ShareNodesTable(ShareStateTable[str]):
     title = N_("Share nodes")
     columns = staticmethod(node_columns)
     items = staticmethod(node_names)

@@ -83,7 +83,7 @@ def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupF
 
 
 def _read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
-    tags = require_tagged_lines(node.name, node.run(shell(_READ_FACTS, *service_files()).as_read_only(), job))
+    tags = require_tagged_lines(node.name, node.run(shell(_READ_FACTS, *service_files()).as_side_effect_free(), job))
     return NfsNodeFacts(
         node=node.name,
         packages=read_packages(node, PACKAGES, job),

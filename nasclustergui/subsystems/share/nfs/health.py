@@ -21,7 +21,7 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
                 text=_("See /var/log/ganesha/ganesha.log on the node."),
                 action=_show_action(),
                 subject=server.node,
-                responsible_nodes=(server.node,),
+                silenced_with_nodes=(server.node,),
             )
     for export in state.nfs.unavailable_exports:
         text = _("Check that volume {volume} is started and mounted, and that {directory} exists in it.")
@@ -93,7 +93,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         action=action,
         subject=node,
         hidden_by_outage_of=node,
-        responsible_nodes=(node,),
+        silenced_with_nodes=(node,),
     )
 
 

@@ -14,14 +14,14 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
 from nasclustergui.subsystems.share.nfs.dialogs import NfsExportDialog, NfsSetupDialog
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
-from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.buttons import Button, button
 
 
-class ExportsTable(SambaTable[ExportRow]):
+class ExportsTable(ShareStateTable[ExportRow]):
     title = N_("NFS exports")
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:

@@ -10,13 +10,13 @@ from nasclustergui.subsystems.share.model import ShareState, SmbSession
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
-from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.parts import Button
 
 
-class SessionsTable(SambaTable[SmbSession]):
+class SessionsTable(ShareStateTable[SmbSession]):
     title = N_("Sessions")
     read_error = staticmethod(sessions_read_error)
 
@@ -36,7 +36,7 @@ class SessionsTable(SambaTable[SmbSession]):
         return "users", _("No SMB sessions"), _("NFS clients are not listed here."), []
 
 
-class OpenFilesTable(SambaTable[FileHandle]):
+class OpenFilesTable(ShareStateTable[FileHandle]):
     title = N_("Open files")
     read_error = staticmethod(sessions_read_error)
     items = staticmethod(file_handles)

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 
 def join_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
     """Return the steps that follow the node's entry into the pool. An obstacle does not prevent the join."""
-    is_edge = any(entry.name == node and entry.role == NodeRole.EDGE for entry in facts.profile.nodes)
+    is_edge = any(entry.name == node and entry.role == NodeRole.COMPUTE_ONLY for entry in facts.profile.nodes)
     if is_edge or not facts.ctdb_members or node not in facts.nodes or facts.nodes[node].is_ctdb_member:
         return LifecycleSteps()
     in_pool = replace(facts.nodes[node], volumes=facts.ctdb_members[0].volumes)

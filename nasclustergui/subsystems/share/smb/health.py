@@ -64,7 +64,7 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
                 advice=(_("Check Samba, the volume and its mounts."),),
                 action=_show_action(broken[0]),
                 subject=node.name,
-                responsible_nodes=(node.name,),
+                silenced_with_nodes=(node.name,),
                 caused_by_problems=(OUTAGE_PROBLEM_KEY,),
             )
 
@@ -135,7 +135,7 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 ),
                 action=_show_action(affected[0]),
                 subject=node.name,
-                responsible_nodes=(node.name,),
+                silenced_with_nodes=(node.name,),
                 caused_by_problems=(f"share/volumes/{volume}/unavailable",),
             )
         elif affected := [share for share in shares if _lacks_snapshot_mount(state, node, share)]:
@@ -146,7 +146,7 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 advice=(_("Check the service {unit}.").format(unit=mount_unit(snapshot_mount_name(volume))),),
                 action=_show_action(affected[0]),
                 subject=node.name,
-                responsible_nodes=(node.name,),
+                silenced_with_nodes=(node.name,),
             )
 
 

@@ -17,14 +17,14 @@ from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
-from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.widgets.facts import Fact, FactCard
 from nasclustergui.ui.widgets.parts import Button, Row, button
 
 
-class SharesTable(SambaTable[SmbShare]):
+class SharesTable(ShareStateTable[SmbShare]):
     title = N_("SMB shares")
     details_stay_below = True
     columns = staticmethod(share_columns)

@@ -8,7 +8,7 @@ from functools import cached_property, partial
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.share.guards import config_read_error, require_admin_node
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.columns import account_columns
 from nasclustergui.subsystems.share.users.dialogs import AddSmbUserDialog, SmbGroupDialog, SmbPasswordDialog
@@ -18,7 +18,7 @@ from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.widgets.parts import Button, button
 
 
-class UsersTable(SambaTable[ClusterAccount]):
+class UsersTable(ShareStateTable[ClusterAccount]):
     title = N_("Users and groups")
     columns = staticmethod(account_columns)
     read_error = staticmethod(config_read_error)

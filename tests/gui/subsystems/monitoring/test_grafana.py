@@ -10,7 +10,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.grafana import read
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.grafana_states import grafana_facts
 
@@ -39,7 +39,7 @@ def test_setup_needs_consent_and_adds_the_load_balancer(qtbot: QtBot, flow: Graf
     dialog.bind.setText(":3080")
     with qtbot.waitSignal(flow.plan_ready) as ready:
         dialog.accept()
-    assert any(b"10.20.0.11:3000" in step.command.stdin for step in with_follow_ups(ready.args[0]).steps)
+    assert any(b"10.20.0.11:3000" in step.command.stdin for step in with_steps_of_chained_plans(ready.args[0]).steps)
 
 
 def test_missing_grafana_offers_the_setup(qtbot: QtBot, flow: GrafanaFlow) -> None:

@@ -34,7 +34,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
-from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.keyvalue.nodes.drain import DrainKeyState
 from nasclustergui.keyvalue.nodes.model import DrainMarker
 from nasclustergui.remote.ssh.link import LinkState
@@ -78,10 +78,10 @@ def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
     assert maintenance_order(MaintenanceFacts(STATE), BOOTS) == ("node2", "node3", "node4", "node1")
     plan = plan_maintenance(FACTS, BOOTS, REBOOT)
     assert plan.title == "Reboot node2, then node3, node4, node1"
-    assert [title for title in titles(with_follow_ups(plan)) if title.startswith("Reboot")] == [
+    assert [title for title in titles(with_steps_of_chained_plans(plan)) if title.startswith("Reboot")] == [
         "Reboot node2", "Reboot node3", "Reboot node4", "Reboot node1",
     ]  # fmt: skip
-    assert "Transfer leadership from node1 to node2" in titles(with_follow_ups(plan))
+    assert "Transfer leadership from node1 to node2" in titles(with_steps_of_chained_plans(plan))
     assert plan_maintenance(FACTS, BOOTS, REBOOT, pause_after_first=True).follow_up_recipe is None
 
 

@@ -118,7 +118,7 @@ def test_draining_node_is_reported_and_its_disks_are_unavailable() -> None:
     assert not any(p.subject for p in find_problems(maintained) if p.key == "etcd/maintenance"), "node3 may be silenced"
     assert [e.title for e in events_between(ETCD, etcd)] == ["Node node3 is being drained"]
     assert [e.title for e in events_between(etcd, ETCD)] == ["Node node3 was undrained"]
-    disks = after.with_disk_usage((disk("node3"), disk("node4")))
+    disks = after.annotate_disks_with_volumes((disk("node3"), disk("node4")))
     assert [each.usable for each in disks] == [False, True]
 
 

@@ -30,7 +30,7 @@ def node(request: pytest.FixtureRequest) -> Iterator[SshNode]:
 
 
 def test_removed_from_commands_and_queries(node: SshNode) -> None:
-    assert node.run(BOTH) == node.run(BOTH.as_read_only()) == Result(0, "out\n", "err\n")
+    assert node.run(BOTH) == node.run(BOTH.as_side_effect_free()) == Result(0, "out\n", "err\n")
 
 
 def test_removed_from_stream(node: SshNode) -> None:
@@ -54,7 +54,7 @@ def test_removed_from_terminal_status_query(node: SshNode) -> None:
 
 def test_output_of_forced_command_is_kept() -> None:
     with local_sshd("ForceCommand echo This account is not available.; false\n") as sshd, node_of(sshd) as node:
-        assert node.run(BOTH) == node.run(BOTH.as_read_only()) == Result(1, "This account is not available.\n")
+        assert node.run(BOTH) == node.run(BOTH.as_side_effect_free()) == Result(1, "This account is not available.\n")
 
 
 def test_marker_split_across_reads_and_repeated_in_output() -> None:

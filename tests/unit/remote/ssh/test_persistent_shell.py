@@ -29,7 +29,7 @@ pytestmark = pytest.mark.skipif(SSHD is None, reason="needs OpenSSH")
 
 
 def query(*argv: str, timeout: float | None = 20.0) -> Command:
-    return Command(argv, timeout, needs_root=False).as_read_only()
+    return Command(argv, timeout, needs_root=False).as_side_effect_free()
 
 
 @contextmanager

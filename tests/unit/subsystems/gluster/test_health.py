@@ -50,7 +50,7 @@ def test_set_with_offline_brick() -> None:
     assert "One more node failure may interrupt access." in found.text
     assert "node1:/bricks/d1/data0" in found.text
     assert found.action == START
-    assert (found.key, found.responsible_nodes) == ("gluster/data/set/1", ("node1",))
+    assert (found.key, found.silenced_with_nodes) == ("gluster/data/set/1", ("node1",))
 
 
 def test_arbiter_does_not_count_as_replica() -> None:

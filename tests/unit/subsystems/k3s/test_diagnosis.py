@@ -52,7 +52,7 @@ def test_pods_of_a_dead_node_do_not_count(failure: dict[str, object]) -> None:
     assert code_of(state, WEB) == "degraded"
     outage = next(problem for problem in K3S.problems(state, ()) if problem.subject == "shop/single")
     assert (outage.severity, outage.caused_by_nodes) == (Severity.CRITICAL, ("node2",))
-    assert outage.responsible_nodes == (), "silencing the node must not hide an outage"
+    assert outage.silenced_with_nodes == (), "silencing the node must not hide an outage"
 
 
 def test_pod_that_stays_unready_becomes_a_fault_with_its_latest_warning() -> None:

@@ -178,7 +178,7 @@ class NodeForm(QWidget):
         self.port = QSpinBox()
         self.rack = QComboBox()
         self.role = combo(
-            tuple((role_title(role), role.value) for role in (NodeRole.WORKER, NodeRole.MANAGER, NodeRole.EDGE))
+            tuple((role_title(role), role.value) for role in (NodeRole.WORKER, NodeRole.MANAGER, NodeRole.COMPUTE_ONLY))
         )
         self._set_up_fields(profile)
         self.fields = {
@@ -219,7 +219,7 @@ class NodeForm(QWidget):
         about = {
             NodeRole.WORKER: _("Storage and containers. Not an etcd member."),
             NodeRole.MANAGER: _("Also an etcd member. It joins as a worker and is promoted afterwards."),
-            NodeRole.EDGE: _("Containers and compute only. It has no bricks and is not a peer of the pool."),
+            NodeRole.COMPUTE_ONLY: _("Containers and compute only. It has no bricks and is not a peer of the pool."),
         }
         if self._profile.consul.nodes and not self._profile.etcd.endpoints:
             about[NodeRole.WORKER] = _("Storage and containers.")

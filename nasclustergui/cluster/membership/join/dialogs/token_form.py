@@ -27,7 +27,7 @@ class HeartbeatTokenForm(QWidget):
         self.setLayout(col(Label(_("Consul login for the heartbeat"), "heading"), self.status_label, self.token_field))
 
     def show_facts(self, facts: JoinFacts) -> None:
-        if (consul := facts.consul_store) is None:
+        if (consul := facts.consul_store_facts) is None:
             return
         self._is_required = must_supply_token(facts, consul)
         self.status_label.set_text(token_note(facts, consul) if consul.state.has_leader else "")

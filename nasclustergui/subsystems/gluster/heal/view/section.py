@@ -123,7 +123,7 @@ class HealSection(TaskSection):
         findings = diagnose_heal(
             volume, view.state, history, probe=self._probe, previous_probe=self._previous_probe, entries=listed, now=now
         )
-        # `view.unreadable` is why the pool cannot be read now, or "".
+        # `view.read_only_reason` is why the pool cannot be read now, or "".
         blockers = disabled_reasons(volume, view.state, view.read_only_reason)
         reasons_by_action = {
             # this also starts daemons, so it stays available when all bricks are online

@@ -1,7 +1,8 @@
 """The Snapshots section of the pool: snapshots and schedules by volume, and the actions on them.
 
 A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
-`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+`read_only_reason` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for
+confirmation.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """The split-brain section: the entries with a preview of the policy's effect, and the selected entry's copies.
 
-A section is a tab of the page. `unreadable` gives the reason why nothing can be changed now, or "". To propose a plan
-is to show it for confirmation.
+A section is a tab of the page. `read_only_reason` gives the reason why nothing can be changed now, or "". To propose a
+plan is to show it for confirmation.
 """
 
 from __future__ import annotations

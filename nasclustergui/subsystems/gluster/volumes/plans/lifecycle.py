@@ -1,7 +1,6 @@
 """Plans that start, stop, delete, rebalance and heal volumes.
 
-A step's `check` names the preconditions that are tested just before it runs. `touches` lists the resource paths that a
-plan locks against other plans. A `@replannable` plan can be rebuilt from fresh state.
+A `@replannable` plan can be rebuilt from fresh state.
 """
 
 from __future__ import annotations

@@ -204,9 +204,9 @@ def test_silences_and_acknowledgements_suppress_matching_problems() -> None:
     )
     assert suppression_reason(about, brick, 15)
     assert not suppression_reason(about, replace(brick, key="gluster/other/brick"), 15)
-    copies = replace(brick, key="gluster/data/set/1", responsible_nodes=("node3",))
+    copies = replace(brick, key="gluster/data/set/1", silenced_with_nodes=("node3",))
     assert suppression_reason(now, copies, 15)
-    assert not suppression_reason(now, replace(copies, responsible_nodes=("node1", "node3")), 15)
+    assert not suppression_reason(now, replace(copies, silenced_with_nodes=("node1", "node3")), 15)
 
 
 def test_silence_of_one_problem_does_not_cover_a_longer_name() -> None:

@@ -1,5 +1,5 @@
-# What containers use, a line each: id, seconds since the node started, seconds of processors, MiB of memory without
-# files that the kernel could forget. For both versions of control groups, wherever Docker's lie.
+# Print one line per container: its ID, the uptime of the node, CPU seconds, and MiB of memory without the inactive
+# page cache. Works with cgroup v1 and v2, and with any cgroup parent.
 cd "${1:-/sys/fs/cgroup}" || exit
 now=$(cut -d' ' -f1 /proc/uptime)
 if [ -d memory ]; then set -- cpuacct/ memory/; else set -- .; fi
